@@ -1,4 +1,5 @@
-/* Asking for a lock: granted, held by somebody, refused, or no answer, and never one taken for another. */
+/* Acquiring a lock: sends the request, adapts it to older nodes, and confirms the grant. The four results (granted,
+ * held by another holder, refused, no response) are always kept apart. */
 #include "lib/acquire.h"
 
 #include <stdio.h>
@@ -14,12 +15,14 @@
 #include "lib/random.h"
 #include "lib/result.h"
 
-enum { LEGACY_MEMORY_MS = 60000 }; /* an upgrade of the service is noticed after so long */
+/* How long a client that has met a 0.3.0 node leaves out the newer fields, before it tries them again. */
+enum { LEGACY_MEMORY_MS = 60000 };
 enum { POLL_FIRST_MS = 500, POLL_MOST_MS = 5000 };
 
 /* ---- the request ---- */
 
-/* What is left of the call's time, for a second one. */
+/* Reduces the wait and the timeout of `call` to what is left of them since `begin_ns`, so that a follow-up request
+ * stays within the same time limit. */
 static void shorten(struct baton_call *call, const struct baton *client, uint64_t begin_ns)
 {
     uint64_t now_ns = deadline_now_ns();
@@ -73,7 +76,8 @@ static void explain_old_node(const json_t *body, struct baton_result *result)
                    version);
 }
 
-/* Without its restrictions the request could be granted, so it is never repeated. */
+/* Sends a body for which acquire_body_is_restricted is true. If the service is too old for it, the request is not
+ * repeated without the new fields, because it could then be granted in violation of them. */
 static enum baton_status send_restricted(struct baton *client, struct baton_call *call, json_t **response,
                                          struct baton_result *result)
 {
@@ -86,12 +90,13 @@ static enum baton_status send_restricted(struct baton *client, struct baton_call
     return result->status;
 }
 
-/* An older node refuses the newer fields, and the request is repeated without them. They aren't part of the idempotency
- * fingerprint, so in a mixed cluster the repeat finds a grant that a newer node has made meanwhile. */
+/* Sends the acquire. If an older node rejects a newer field as unknown, repeats it without such fields. The service
+ * ignores these fields when it compares requests with the same idempotency key, so in a mixed cluster the repeat still
+ * finds a grant that a newer node has made meanwhile. */
 static enum baton_status send_downgrading(struct baton *client, json_t *body, struct baton_call *call,
                                           json_t **response, struct baton_result *result)
 {
-    /* 0.3.0 would take the word for a name, and grant it once ever. */
+    /* 0.3.0 would treat "@firing" as an ordinary occurrence name, and so would grant it only once, ever. */
     bool may_downgrade = !result_has_string(body, "occurrence", BATON_FIRING);
     if (acquire_body_is_restricted(body)) {
         return send_restricted(client, call, response, result);
@@ -123,7 +128,9 @@ static enum baton_status send_downgrading(struct baton *client, json_t *body, st
     return baton_call(client, call, response, result);
 }
 
-/* A request without `overlap` is only stricter. The response says that it was dropped, since another process may adopt it. */
+/* Sends the acquire, and repeats it without `overlap` if a node doesn't know that field. That is safe, because the
+ * request only becomes stricter. `"overlap": false` is then added to the response, so that a process that adopts the
+ * grant (acquire_adopt) can warn about it too. */
 static enum baton_status send_overlapping(struct baton *client, json_t *body, struct baton_call *call,
                                           json_t **response, struct baton_result *result)
 {
@@ -142,7 +149,8 @@ static enum baton_status send_overlapping(struct baton *client, json_t *body, st
     return status;
 }
 
-/* Sends a body that has `field`. False: the service is too old for the request, and the field was removed for another try. */
+/* Sends a body that contains `field`, and returns true if `result` is final. Returns false if the service is too old
+ * for the request; `field` has then been removed from `body`, and the caller sends it again. */
 static bool send_with_field(struct baton *client, const char *field, struct baton_call *call, json_t *body,
                             json_t **response, struct baton_result *result)
 {
@@ -158,8 +166,11 @@ static bool send_with_field(struct baton *client, const char *field, struct bato
     return false;
 }
 
-/* Nodes up to 0.7.0 reject `skip_overlap`, and record such a skip as a miss; the response says that it was dropped. Nodes up to 0.6.0
- * reject `start_within_ms`, so there the host's clock decides. */
+/* Besides the fields that send_overlapping and send_downgrading handle, two fields are dropped if a node rejects them:
+ * - `skip_overlap`, which nodes up to 0.7.0 don't know. They record such a skip as a missed firing. The field is
+ *   therefore set to false in the response, so that acquire_each_warning can warn about it.
+ * - `start_within_ms`, which nodes up to 0.6.0 don't know. Only the host's clock then decides whether the firing may
+ *   still start. */
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result)
 {
@@ -188,7 +199,7 @@ static struct baton_lock *lock_open(struct baton *client, const struct baton_req
     if (lock == NULL) {
         return NULL;
     }
-    /* never longer than what was asked for, whatever is answered */
+    /* Never rely on a longer TTL than was requested, whatever the response says. */
     uint64_t ttl_ms = request->ttl_ms != 0 && request->ttl_ms < terms->ttl_ms ? request->ttl_ms : terms->ttl_ms;
     struct deadline_terms deadline = {
         .first_sent_ns = call->first_sent_ns,
@@ -271,7 +282,8 @@ static bool run_ended_as(const json_t *problem, const char *outcome)
     return result_has_string(json_object_get(problem, "run"), "outcome", outcome);
 }
 
-/* The key belongs to a grant that expired before its response arrived: another key may get the lock. */
+/* Whether the idempotency key belongs to a grant that expired before the client learned of it. A request with a new key
+ * may still get the lock. */
 static bool expired_unseen(const struct acquire_reply *reply)
 {
     return strcmp(reply->result.code, "grant_ended") == 0 && run_ended_as(reply->response, "expired");
@@ -284,8 +296,9 @@ uint64_t acquire_poll_delay_ms(uint64_t waited_ms)
 
 /* ---- the confirmation ---- */
 
-/* The deadline counts from when the grant was asked for. A renewal brings back the time lost in a wait or a slow response, and
- * shows that the lock is still there. */
+/* Whether a new grant must be renewed before the job starts. Its deadline counts from when the request was sent, so a
+ * wait or a slow response has used up part of the TTL. A renewal restores that time, and proves that the lock is still
+ * held. */
 static bool needs_renewal(const struct baton_lock *lock)
 {
     return lock->is_provisional || lock->was_awaited ||
@@ -302,7 +315,9 @@ enum confirmation acquire_confirm(struct acquire_reply *reply)
     struct baton_result result;
     enum baton_status status = lock_renew(lock, lock->client, 0, 0, &response, &result);
     if (status == BATON_OK && baton_lock_left_ms(lock) < (lock->ttl_ms - lock->grace_ms) / 3 * 2) {
-        json_decref(response); /* it was so slow that the next one is overdue, and the job could be stopped first */
+        /* The renewal was so slow that the next one is already overdue, and the job could be stopped before that one
+         * succeeds. So renew again before the job starts. */
+        json_decref(response);
         status = lock_renew(lock, lock->client, 0, 0, &response, &result);
     }
     bool has_lapsed = lock->is_provisional && status == BATON_REFUSED && run_ended_as(response, "abandoned");
@@ -323,9 +338,9 @@ enum confirmation acquire_confirm(struct acquire_reply *reply)
     return has_lapsed ? CONFIRMATION_LAPSED : CONFIRMATION_FAILED;
 }
 
-/* ---- both, for baton_acquire ---- */
+/* ---- baton_acquire: request and confirmation together ---- */
 
-/* Nobody will run the job: frees the slot when that is quickly done, else the lock expires. */
+/* Releases a lock whose job will not run. Tries for at most a second; if that fails, the lock is left to expire. */
 static void give_back(struct baton_lock *lock)
 {
     uint64_t timeout_ms = lock->client->timeout_ms;
@@ -335,10 +350,11 @@ static void give_back(struct baton_lock *lock)
     client->timeout_ms = timeout_ms;
 }
 
-/* Returns whether to ask again, because a grant has ended before any job could run under it.
+/* Confirms the grant in `reply`, if there is one, and disposes of the lock if that fails. Returns whether to send the
+ * acquire again, because a grant ended before any job could run under it.
  *
- * A caller with a key of its own may repeat the request and get this very lock. A delayed release would free it under the job,
- * so such a lock is never given back. */
+ * A caller that supplied its own idempotency key may repeat the request and get this same grant. A delayed release
+ * could then free the lock while the job runs, so with `has_own_key` the lock is only forgotten, never released. */
 static bool settle(struct acquire_reply *reply, bool has_own_key)
 {
     if (reply->lock == NULL) {
@@ -382,7 +398,8 @@ static void log_warning(void *context, const char *code, const char *line)
     client_say(context, BATON_WARNING, "%s", line);
 }
 
-/* One request under the caller's key or a drawn one, and its confirmation. Returns whether to ask again. */
+/* Sends one acquire and confirms its grant. Uses the caller's idempotency key, or else a new random one. Returns
+ * whether to send the acquire again, as `settle` decides. */
 static bool try_once(struct baton *client, const struct baton_request *request, const struct baton_call *times,
                      struct acquire_reply *reply)
 {
@@ -404,7 +421,8 @@ static bool try_once(struct baton *client, const struct baton_request *request, 
     return asks_again;
 }
 
-/* A rejected token or request is neither a skip nor an outage: it needs a correction. */
+/* Logs the final result. A refusal other than 409, such as a rejected API token or an invalid request, is logged as an
+ * error: unlike a skip or an outage, it needs somebody to correct it. */
 static void conclude(const struct baton *client, const struct baton_request *request, struct baton_result *result)
 {
     if (result->status == BATON_REFUSED && result->http_status != 409) {
@@ -414,7 +432,8 @@ static void conclude(const struct baton *client, const struct baton_request *req
     }
 }
 
-/* The service lets no request wait for a halt or a parent, so these are polled. False: there is nothing to wait for. */
+/* The service doesn't queue a request that is blocked by a halt or by a job in `after`, so the client polls instead. If
+ * `result` is such a refusal and some of `wait_ms` is left, sleeps until the next poll and returns true. */
 static bool await_obstacle(struct baton *client, const struct baton_request *request, const struct baton_result *result,
                            uint64_t begin_ns)
 {

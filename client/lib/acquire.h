@@ -13,53 +13,62 @@
 
 struct acquire_reply {
     struct baton_result result;
-    struct baton_lock *lock; /* the grant, or NULL */
-    json_t *response;        /* the grant or the problem, or NULL; to be decref'd */
+    struct baton_lock *lock; /* the granted lock, or NULL */
+    json_t *response;        /* the body of the grant or of the error, or NULL; the caller decrefs it */
 };
 
-/* One request under request->idempotency_key, which is required. Logs nothing. Of `times`, only timeout_ms and
- * repeat_until_ns count. */
+/* Sends one acquire, and does not confirm the grant. `request->idempotency_key` is required. Leaves the logging of the
+ * result to the caller. Only `timeout_ms` and `repeat_until_ns` of `times` are used. */
 enum baton_status acquire_ask(struct baton *client, const struct baton_request *request, const struct baton_call *times,
                               struct acquire_reply *reply);
 
-/* The same for `grant`, the response to a request that another process sent at `sent_ns` or later. */
+/* Fills `reply` as acquire_ask does, but from `grant`: the response to an acquire that another process sent at
+ * `sent_ns` or later. Sends nothing. */
 enum baton_status acquire_adopt(struct baton *client, const struct baton_request *request, json_t *grant,
                                 uint64_t sent_ns, struct acquire_reply *reply);
 
-/* The call of acquire_ask, for a caller with a body of its own. `call` has the path, the key and the times. Removes from `body`
- * what the service turns out not to know. */
+/* The HTTP call of acquire_ask, for a caller that has built the body itself. The caller sets the path, the idempotency
+ * key and the time limits in `call`. Optional fields that the service turns out not to know are removed from `body`,
+ * and the request is repeated. */
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result);
 
-/* Whether `body` was rejected for a feature that needs the upgrade of all nodes. An old node does not know the field, and a new one
- * responds with 503 while there is an old one. */
+/* Whether `result` means that `body` uses a feature that is available only once all nodes are upgraded. An old node
+ * rejects the field as unknown, and a new node responds with 503 while the cluster still has an old one. */
 bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result);
 
-/* Turns that rejection of a decline without constraints into the usual response. */
+/* If `body` is a decline without constraints, and the service is too old to record it, replaces `result` with the
+ * normal result of a decline: 409 "frozen", blocked by "declined". */
 void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result);
 
-/* The time until the next request, after `waited_ms` of waiting for a halt to end or for a parent. */
+/* Returns the delay before the next poll, for a client that has waited `waited_ms` for a halt to end or for a job in
+ * `after` to succeed. */
 uint64_t acquire_poll_delay_ms(uint64_t waited_ms);
 
 enum confirmation {
     CONFIRMATION_DONE,
-    CONFIRMATION_LAPSED, /* too late: reply->lock is freed, and no attempt was used */
-    CONFIRMATION_FAILED, /* it may have taken effect: reply->lock is to be released as abandoned */
+    CONFIRMATION_LAPSED, /* the provisional grant had ended, without using an attempt; `reply->lock` is freed */
+    /* The job must not start, but the renewal may have taken effect. The caller should release `reply->lock` as
+     * abandoned. */
+    CONFIRMATION_FAILED,
 };
 
-/* Renews a grant that is provisional or old. Unless that is done, reply->result says why. */
+/* Renews the grant in `reply` if it is provisional, was waited for, or has already lost a tenth of its time. Unless the
+ * result is CONFIRMATION_DONE, `reply->result` says what went wrong. */
 enum confirmation acquire_confirm(struct acquire_reply *reply);
 
 /* Logs a refusal, or that the service is unavailable. */
 void acquire_log(const struct baton *client, const struct baton_request *request, const struct baton_result *result);
 
-/* acquire_facts.c: fills `facts` and `attempts_left` of the result from the response. */
+/* Sets `facts` and `attempts_left` in `reply->result` from the response. Defined in acquire_facts.c. */
 void acquire_read_facts(const struct baton_request *request, struct acquire_reply *reply);
 
-/* `code`: "below_floor", "ahead", "unplanned", "timetable" or "no_ledger". */
+/* Receives one warning. `line` is its text, and `code` its kind: "below_floor", "ahead", "unplanned", "timetable",
+ * "no_ledger" or "no_overlap". */
 typedef void acquire_warn(void *context, const char *code, const char *line);
 
-/* acquire_facts.c: calls `warn` for each likely mistake that the reply shows. */
+/* Calls `warn` for each likely mistake that the reply reveals, and for each feature that an older service has ignored.
+ * Defined in acquire_facts.c. */
 void acquire_each_warning(const struct baton_request *request, const struct acquire_reply *reply, acquire_warn *warn,
                           void *context);
 

@@ -5,7 +5,7 @@
 #include "lib/client.h"
 #include "lib/result.h"
 
-/* NULL: no memory. */
+/* Builds the body of POST /acquisitions. Returns NULL if out of memory. */
 static json_t *batch_render(struct acquire_item *const *items, size_t count)
 {
     json_t *list = json_array();
@@ -19,7 +19,8 @@ static json_t *batch_render(struct acquire_item *const *items, size_t count)
     return json_pack("{s:o}", "locks", list);
 }
 
-/* As response_judge has it for the single route: a 5xx other than 507 decides nothing. */
+/* Fills `reply` from one entry of the batch's `results`; an entry without `status` is a grant. As in response_judge for
+ * a single acquire, a 5xx other than 507 leaves the request undecided, and becomes BATON_UNAVAILABLE. */
 static void take_result(struct acquire_reply *reply, json_t *response)
 {
     uint64_t status = 0;

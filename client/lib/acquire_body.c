@@ -1,4 +1,4 @@
-/* The body of an acquire, from a checked request. */
+/* Validates a `struct baton_request`, and builds the JSON body of its acquire. */
 #include "lib/acquire_body.h"
 
 #include <string.h>
@@ -9,7 +9,8 @@
 
 enum { WAIT_MOST_MS = 3600000 };
 
-/* An instant may have spaces ("2026-12-25 03:00:00Z"). The service parses it, so whatever begins with a year is passed on. */
+/* Whether `text` may be sent as an occurrence. Only an instant may contain spaces ("2026-12-25 03:00:00Z"). The service
+ * parses instants, so any printable text that begins with four digits is accepted here. */
 static bool is_occurrence(const char *text)
 {
     if (strspn(text, "0123456789") < 4) {
@@ -22,7 +23,8 @@ static bool is_occurrence(const char *text)
     return len <= LOCK_OCCURRENCE_MAX && text[len] == 0;
 }
 
-/* The service checks the ranges. */
+/* Returns an error message if the constraints don't fit together, or else NULL. The service checks the ranges of the
+ * numbers. */
 static const char *constraints_complaint(const struct baton_constraints *constraints)
 {
     const char *on_error = constraints->on_error;
@@ -41,7 +43,7 @@ static const char *constraints_complaint(const struct baton_constraints *constra
     return NULL;
 }
 
-/* NULL, or what is wrong with the request. */
+/* Returns an error message if the request is invalid, or else NULL. */
 static const char *complaint(const struct baton_request *request)
 {
     if (request->schedule == NULL || !name_is_schedule(request->schedule)) {
@@ -62,7 +64,7 @@ static const char *complaint(const struct baton_request *request)
     if (request->timetable != NULL && (request->timetable->cron == NULL) == (request->timetable->every_ms == 0)) {
         return "timetable: set either cron or every_ms";
     }
-    /* a thousandth of the TTL is for what clocks may differ */
+    /* The deadline sets aside a thousandth of the TTL for clock drift, so the grace period must fit into the rest. */
     if (request->ttl_ms != 0 && request->grace_ms >= request->ttl_ms - request->ttl_ms / 1000) {
         return "grace_ms: it leaves no time within ttl_ms";
     }
@@ -79,7 +81,8 @@ static bool put_flag(json_t *body, const char *key, bool is_set)
     return !is_set || json_object_set_new(body, key, json_true()) == 0;
 }
 
-/* Whether a valid expression has a period with a start, or a weekday with an offset. */
+/* Whether a valid cron expression has a period with a start ("@every 2w from …") or a weekday with an offset
+ * ("tue#2+2"). Both need feature version 7. */
 static bool cron_needs_calendar(const char *cron)
 {
     static const char blanks[] = " \t\r\n";
@@ -180,7 +183,7 @@ static bool put_metadata(json_t *body, const char *text)
     return is_put;
 }
 
-/* NULL, or what went wrong. */
+/* Adds the request's optional fields to `body`. Returns an error message, or NULL on success. */
 static const char *fill(json_t *body, const struct baton_request *request)
 {
     if (body == NULL || !put_number(body, "ttl_ms", request->ttl_ms) ||

@@ -1,4 +1,4 @@
-/* acquire_body: a request and its timetable as JSON. Not installed. */
+/* acquire_body: builds the JSON for an acquire, its constraints and its timetable. Not installed. */
 #ifndef BATON_LIB_ACQUIRE_BODY_H
 #define BATON_LIB_ACQUIRE_BODY_H
 
@@ -6,31 +6,37 @@
 
 #include "baton.h"
 
-/* A bit of baton_request.flags for baton's own programs: the field `skip_overlap`. */
+/* A bit of `baton_request.flags` that only baton's own programs use. It sends `skip_overlap`, so that a firing that is
+ * refused because an earlier run holds the lock is recorded as skipped, and not as a problem. */
 enum { ACQUIRE_SKIP_OVERLAP = 1 << 30 };
 
-/* To be decref'd. NULL: the request is invalid, and `result` says why. */
+/* Validates the request and returns its body, which the caller decrefs. Returns NULL if the request is invalid or
+ * memory ran out; `result` then says why. */
 json_t *acquire_body_make(const char *holder, const struct baton_request *request, struct baton_result *result);
 
-/* To be decref'd. NULL: no memory, or a text isn't UTF-8. */
+/* Returns the JSON of the constraints, which the caller decrefs. Returns NULL if out of memory, or if a string isn't
+ * UTF-8. */
 json_t *acquire_body_constraints(const struct baton_constraints *constraints);
 
-/* Whether it has fields of feature version 5 or later that must never be dropped. */
+/* Whether the body has fields that need feature version 5 or later, and that must never be dropped to suit an older
+ * node: constraints, `decline`, `reruns` or `calendar`. */
 bool acquire_body_is_restricted(const json_t *body);
 
-/* Whether the expression in an acquire or a declaration needs feature version 7. */
+/* Whether the cron expression in the body of an acquire, or of a timetable's declaration, needs feature version 7. */
 bool acquire_body_needs_calendar(const json_t *body);
 
-/* Whether its constraints need feature version 6. */
+/* Whether the body's constraints need feature version 6: `stage`, `max_failures`, `reboots` or a percentage. */
 bool acquire_body_needs_rounds(const json_t *body);
 
-/* Removes `"constraints": {}`, which 0.4.0 doesn't know. False: the body has no such field. */
+/* Removes `"constraints": {}`, since 0.4.0 doesn't know that field. Returns false if the field is absent or not
+ * empty. */
 bool acquire_body_drop_empty_constraints(json_t *body);
 
-/* Removes the fields that 0.3.0 doesn't know. False: there were none. */
+/* Removes the fields that 0.3.0 doesn't know. Returns false if that had already been done. */
 bool acquire_body_downgrade(json_t *body);
 
-/* `holder` is for a declaration of its own; NULL within an acquire. To be decref'd. NULL: no memory, or a text isn't UTF-8. */
+/* Returns the JSON of the timetable, which the caller decrefs. Pass `holder` for a separate declaration request, and
+ * NULL for a timetable inside an acquire. Returns NULL if out of memory, or if a string isn't UTF-8. */
 json_t *acquire_body_timetable(const struct baton_timetable *timetable, const char *holder);
 
 #endif

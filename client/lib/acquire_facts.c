@@ -1,4 +1,4 @@
-/* What the response to an acquire says beyond its code, and the warnings that follow from it. */
+/* Reads the details of an acquire's response into `baton_result.facts`, and derives warnings from them. */
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -7,7 +7,8 @@
 
 enum { TEXT_BYTES = 768 };
 
-/* For 0.3.0, which doesn't say so. */
+/* Whether one of the holders in a "lock_held" error is running `occurrence`. This is needed for 0.3.0, which doesn't
+ * send the field `same_occurrence`. */
 static bool is_held_for(const json_t *problem, const char *occurrence)
 {
     const json_t *holders = json_object_get(problem, "holders");
@@ -115,7 +116,8 @@ void acquire_each_warning(const struct baton_request *request, const struct acqu
     if (timetable != NULL && (reply->result.facts & BATON_DECLARED) == 0) {
         tell(&listener, "timetable", "the timetable wasn't declared: %s", detail != NULL ? detail : "refused");
     }
-    /* Only with a grant: one host for each firing is enough to say so. */
+    /* While the service has a 0.3.0 node, the timetable is not declared, and the response has no `timetable`. Only the
+     * host that got the grant warns, since one warning per firing is enough. */
     if (request->timetable != NULL && reply->lock != NULL && timetable == NULL) {
         tell(&listener, "no_ledger",
              "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the "

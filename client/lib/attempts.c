@@ -1,8 +1,9 @@
-/* An acquire that waits is silent by design, so it needs two other signs of life:
- * - It is sent with "Expect: 100-continue". The interim response proves that a running node has it; from then on it is the
- *   only attempt, and keeps its place in the queue.
- * - Now and then the lock is read over another connection. If nobody waits for it, the node has frozen or is cut off, and the
- *   acquire is sent again. */
+/* An acquire that waits for a lock gets no response for a long time, so silence doesn't show that its node has failed.
+ * A failed node is detected in two other ways:
+ * - The request has "Expect: 100-continue". The interim response proves that a running node has received the request.
+ *   From then on that request is the only open attempt, and keeps its place in the queue.
+ * - Now and then, the lock's state is read over another connection. If it shows no waiters, the node with the request
+ *   is frozen or cut off, and the acquire is sent again. */
 #include "lib/attempts.h"
 
 #include <stdio.h>
@@ -15,14 +16,14 @@
 #include "lib/result.h"
 
 enum {
-    OPEN_MAX = 4,          /* attempts at once */
-    CHECK_FIRST_MS = 4000, /* between checks of a wait; doubled each time */
+    OPEN_MAX = 4,          /* the maximum number of attempts that are open at once */
+    CHECK_FIRST_MS = 4000, /* the first interval between checks of a waiting acquire; it doubles each time */
     CHECK_MOST_MS = 32000,
 };
 
 struct attempt {
     struct exchange exchange;
-    size_t at; /* its endpoint */
+    size_t at; /* the index of its endpoint */
     uint64_t sent_ns;
     bool is_open;
 };
@@ -34,7 +35,7 @@ struct attempts {
     size_t n_open;
     json_t *answer;
     bool is_over;
-    uint64_t check_ns; /* when the wait is checked next */
+    uint64_t check_ns; /* when the waiting acquire is checked next */
     uint64_t check_delay_ms;
 };
 
@@ -50,7 +51,8 @@ static struct attempt *oldest(struct attempts *attempts, const struct attempt *e
     return found;
 }
 
-/* When it has been silent for too long. */
+/* Returns the time at which the attempt has been silent for too long. Once a node has confirmed a waiting acquire with
+ * "100 Continue", silence counts only from the end of the wait. */
 static uint64_t overdue_ns(const struct retry_plan *plan, const struct attempt *attempt)
 {
     uint64_t since_ns = MAX(attempt->sent_ns, attempt->exchange.heard_ns);
@@ -60,7 +62,7 @@ static uint64_t overdue_ns(const struct retry_plan *plan, const struct attempt *
     return since_ns + plan->patience_ms * NS_PER_MS;
 }
 
-/* ---- ending ---- */
+/* ---- the end of an attempt ---- */
 
 static void note_sent(struct baton_call *call, const struct attempt *attempt)
 {
@@ -74,7 +76,7 @@ static void attempt_end(struct attempts *attempts, struct attempt *attempt)
     attempts->n_open--;
 }
 
-/* Closes its connection. The request may still take effect. */
+/* Gives up an open attempt and closes its connection. Its request may still take effect. */
 static void abandon(struct attempts *attempts, struct attempt *attempt)
 {
     attempt_end(attempts, attempt);
@@ -108,7 +110,9 @@ static void finish(struct attempts *attempts, struct attempt *attempt)
         attempts->call->last_sent_ns = attempt->sent_ns;
     }
     if (verdict == VERDICT_ANSWERED) {
-        abandon_others(attempts, NULL); /* first, so that its endpoint ends up as the good one */
+        /* Abandon the other attempts first. That can move `client->current`, which retry_go_on must set last, so that
+         * the next call begins at the endpoint that has responded. */
+        abandon_others(attempts, NULL);
     }
     attempts->is_over = !retry_go_on(attempts->plan, attempt->at, verdict, exchange);
     if (!attempts->is_over && attempts->n_open == 0) {
@@ -116,8 +120,9 @@ static void finish(struct attempts *attempts, struct attempt *attempt)
     }
 }
 
-/* A delete's 404 may be the work of an older attempt whose response is still on its way. Returns how much longer to wait for
- * that response; 0: no longer. `ended` is the oldest attempt that has ended. */
+/* A DELETE can get 404 because an older attempt of the same call has already deleted the object, and that attempt's
+ * response is still on its way. Returns how much longer to wait for that response, or 0 not to wait. `ended` is the
+ * oldest attempt that has ended. */
 static uint64_t wait_for_original_ms(struct attempts *attempts, const struct attempt *ended)
 {
     const struct retry_plan *plan = attempts->plan;
@@ -125,11 +130,13 @@ static uint64_t wait_for_original_ms(struct attempts *attempts, const struct att
         oldest(attempts, NULL) == ended || atomic_load(&plan->client->stopping)) {
         return 0;
     }
-    uint64_t halfway_ns = ended->exchange.heard_ns / 2 + plan->deadline_ns / 2; /* its node may be frozen */
+    /* Wait for only half of the remaining time, because the older attempt's node may be frozen. */
+    uint64_t halfway_ns = ended->exchange.heard_ns / 2 + plan->deadline_ns / 2;
     return deadline_left_ms(halfway_ns, deadline_now_ns());
 }
 
-/* Oldest first: a duplicate's response may describe what the original did, such as 404 after a delete. */
+/* Processes the attempts that have ended, oldest first. The order matters because the response to a duplicate may only
+ * reflect the effect of the original, such as a 404 after a DELETE. */
 static void finish_ended(struct attempts *attempts)
 {
     while (!attempts->is_over) {
@@ -152,9 +159,10 @@ static void finish_ended(struct attempts *attempts)
     }
 }
 
-/* ---- starting ---- */
+/* ---- the start of an attempt ---- */
 
-/* The body of this attempt; a wait goes on where the last one broke off. NULL: there is none, or no memory. */
+/* Serializes the body for a new attempt. For a call that waits, `wait_ms` is set to the part of the wait that is left.
+ * Returns NULL if the call has no body, or if out of memory. */
 static char *render_body(const struct baton_call *call, const struct retry_plan *plan)
 {
     if (call->body == NULL || call->wait_ms == 0) {
@@ -167,7 +175,8 @@ static char *render_body(const struct baton_call *call, const struct retry_plan 
     return text;
 }
 
-/* The oldest attempt is never given up for another: on a slow cluster it is the one that will be answered. */
+/* Returns an unused slot. If there is none, abandons the second oldest attempt. The oldest is kept, because on a slow
+ * cluster it is the one that will get the response. */
 static struct attempt *free_slot(struct attempts *attempts)
 {
     if (attempts->n_open == OPEN_MAX) {
@@ -208,7 +217,8 @@ static void start(struct attempts *attempts)
     free(body);
 }
 
-/* When the next attempt may start; UINT64_MAX: not before one has ended. */
+/* Returns when the next attempt may start, or UINT64_MAX if none may start: either the request can't be hedged and has
+ * an open attempt, or it is too late for a repeat (`repeat_until_ns`). */
 static uint64_t start_ns(const struct attempts *attempts)
 {
     const struct retry_plan *plan = attempts->plan;
@@ -221,7 +231,9 @@ static uint64_t start_ns(const struct attempts *attempts)
             continue;
         }
         due_ns = MAX(due_ns, overdue_ns(plan, attempt));
-        if (attempts->n_open == OPEN_MAX) { /* behind a proxy that drops interim responses, all of them are waiting */
+        /* Behind a proxy that drops "100 Continue", all open attempts may be waiting in the service's queue. So during
+         * a wait, replace one only every CHECK_FIRST_MS. */
+        if (attempts->n_open == OPEN_MAX) {
             due_ns = MAX(due_ns, MIN(attempt->sent_ns + CHECK_FIRST_MS * NS_PER_MS, plan->wait_until_ns));
         }
     }
@@ -230,7 +242,7 @@ static uint64_t start_ns(const struct attempts *attempts)
     return is_first || is_in_time ? due_ns : UINT64_MAX;
 }
 
-/* ---- waits ---- */
+/* ---- waiting acquires ---- */
 
 static bool nobody_waits(struct attempts *attempts, const struct attempt *waiter)
 {
@@ -251,7 +263,8 @@ static bool nobody_waits(struct attempts *attempts, const struct attempt *waiter
     return is_empty;
 }
 
-/* Returns when it is to be called again. */
+/* Looks after a waiting acquire that a node has confirmed: abandons the other attempts, and checks from time to time
+ * that the lock still has a waiter. Returns when to call this again; 0 means at once. */
 static uint64_t tend_wait(struct attempts *attempts)
 {
     struct attempt *waiter = NULL;
@@ -270,14 +283,15 @@ static uint64_t tend_wait(struct attempts *attempts)
         return due_ns;
     }
     if (nobody_waits(attempts, waiter)) {
-        waiter->exchange.was_continued = false; /* it is overdue, and stays open until another one is confirmed */
+        /* This makes the attempt overdue, so a new one starts. It stays open until a node confirms another one. */
+        waiter->exchange.was_continued = false;
     }
     attempts->check_ns = deadline_now_ns() + attempts->check_delay_ms * NS_PER_MS;
     attempts->check_delay_ms = MIN(2 * attempts->check_delay_ms, CHECK_MOST_MS);
     return 0;
 }
 
-/* ---- the loop ---- */
+/* ---- the main loop ---- */
 
 static uint64_t poll_ns(const struct attempts *attempts)
 {

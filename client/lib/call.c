@@ -1,4 +1,4 @@
-/* A call: its attempts, and what they come to for the caller. */
+/* Runs a call's attempts, and turns their outcome into the caller's `struct baton_result`. */
 #include "lib/call.h"
 
 #include <stdio.h>
@@ -31,7 +31,8 @@ static bool has_certificate_fault(const struct retry_plan *plan)
     return false;
 }
 
-/* Nobody decided: why, and what the last one said, as far as it is the contract's. */
+/* Fills `result` for a call that no response has decided. It gets the reason why each endpoint failed, and the API's
+ * error code from the last response, `answer`, if that has one. */
 static enum baton_status unavailable(struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     char why[sizeof result->text];
@@ -56,7 +57,7 @@ static enum baton_status unavailable(struct retry_plan *plan, const json_t *answ
     return BATON_UNAVAILABLE;
 }
 
-/* What became of the call, in `result`. */
+/* Fills `result` with the outcome of the call, and returns its status. */
 static enum baton_status conclude(struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     if (!plan->is_answered) {
@@ -87,7 +88,8 @@ static bool token_was_replaced(const struct baton *client, const struct stat *be
             now.st_ctim.tv_nsec != before->st_ctim.tv_nsec);
 }
 
-/* A waiting request can outlive its token. It is repeated if the token file has changed meanwhile. */
+/* Runs the attempts. The API token can be rotated while a request waits, so after a 401 the call starts over if the
+ * token file has changed meanwhile. */
 static json_t *attempt_with_current_token(struct retry_plan *plan, struct baton_call *call)
 {
     for (;;) {
@@ -126,8 +128,8 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     return status;
 }
 
-/* One attempt at a body without an end. Returns whether there may be another: not once bytes were taken, since only the
- * caller knows where to go on. */
+/* Makes one attempt at a streamed response, and returns whether another attempt may follow. None may follow a 2xx
+ * response: its bytes have been passed to the caller, and only the caller knows where to resume. */
 static bool attempt_stream(struct retry_plan *plan, struct exchange *exchange, json_t **answer)
 {
     size_t at = retry_start(plan, exchange);
@@ -181,7 +183,8 @@ void baton_call_trust_endpoints(struct baton *client)
 char *baton_call_escape(const char *text)
 {
     char *escaped = curl_escape(text, 0);
-    char *copy = escaped != NULL ? strdup(escaped) : NULL; /* a program may have given libcurl another allocator */
+    /* Copy the string so that `free` can release it: the program may have given libcurl another allocator. */
+    char *copy = escaped != NULL ? strdup(escaped) : NULL;
     curl_free(escaped);
     return copy;
 }

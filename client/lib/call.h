@@ -1,6 +1,7 @@
-/* call: one exchange with the service, over as many endpoints and attempts as its time allows.
+/* call: one request to the service, retried over as many endpoints and attempts as its time limit allows.
  *
- * Inside libbaton, and for the `baton` command, which shows more than the library has functions for. Not installed. */
+ * Used inside libbaton, and by the `baton` command, which needs more of the HTTP API than baton.h covers. Not
+ * installed. */
 #ifndef BATON_LIB_CALL_H
 #define BATON_LIB_CALL_H
 
@@ -10,47 +11,57 @@
 
 struct baton_call {
     const char *method;          /* "GET", "POST", "PUT", "DELETE" */
-    const char *path;            /* "/locks/compaction", with its query; ids come through baton_call_escape */
+    const char *path;            /* such as "/locks/compaction", with any query; escape ids with baton_call_escape */
     const json_t *body;          /* borrowed, or NULL */
     const char *idempotency_key; /* or NULL */
-    uint64_t wait_ms;            /* the service may take so much longer: each attempt sends what is left as "wait_ms" */
-    uint64_t timeout_ms;         /* 0: the client's */
-    /* CLOCK_BOOTTIME; 0: none. From then on the request is not sent again, and its response is awaited only briefly. */
+    /* How long the service may hold the request, in addition to the timeout. Each attempt sends the rest of this time
+     * as "wait_ms" in its body. */
+    uint64_t wait_ms;
+    uint64_t timeout_ms; /* 0: use the client's timeout */
+    /* A time on CLOCK_BOOTTIME after which the request is not sent again, and a pending response is awaited only
+     * briefly. 0: no such limit. */
     uint64_t repeat_until_ns;
-    /* For what may be sent twice: a 504, a broken connection or an answer that makes no sense is tried again at the next
-     * endpoint, while there is time. Without it only what surely changed nothing is: no connection, a 503, or a GET that
-     * got no response. */
+    /* Set this if the request is safe to send twice. After a 504, a broken connection or an unintelligible response, it
+     * is then retried at the next endpoint while there is time. Without it, a request is retried only if it certainly
+     * changed nothing: no connection was made, the status was 503, or it is a GET that got no response. */
     bool may_repeat;
-    /* Renews or releases a held lock: a bad token file counts as a failed attempt and is read again, since the lock is at
-     * stake. Other calls fail with BATON_INVALID. */
+    /* Set this to renew or release a held lock. Since the lock is at stake, an unusable token file then only fails one
+     * attempt, and the next attempt reads the file again. Other calls fail at once with BATON_INVALID. */
     bool is_for_held_lock;
-    bool is_acquire;   /* a 404 then means a wrong endpoint */
-    bool is_one_round; /* no endpoint responds twice: for questions about the nodes themselves */
-    uint64_t
-        first_sent_ns; /* out: CLOCK_BOOTTIME before the first attempt that may have taken effect; 0: there was none */
-    uint64_t last_sent_ns; /* out: before the one that was answered */
+    bool is_acquire; /* the request is an acquire, so a 404 means that the endpoint is wrong */
+    /* Don't retry an endpoint after a failure, unless it dropped the connection without a response. So no endpoint
+     * responds twice, which suits requests about the nodes themselves, such as GET /health. */
+    bool is_one_round;
+    /* Output: CLOCK_BOOTTIME just before the first attempt that may have taken effect, or 0 if there was none. */
+    uint64_t first_sent_ns;
+    uint64_t last_sent_ns; /* output: CLOCK_BOOTTIME just before the attempt that decided the call */
 };
 
-/* BATON_OK: a 2xx, and *answer is its JSON object, to be decref'd. Else `result` is filled as baton.h says, and *answer is
- * the problem when there was one, or NULL. `answer` may be NULL. What isn't JSON comes through baton_call_stream. */
+/* Makes the call. BATON_OK means a 2xx, and `*answer` is its JSON object. Otherwise `result` is filled as baton.h
+ * describes, and `*answer` is the JSON of the error response, or NULL if there is none. The caller decrefs `*answer`;
+ * `answer` may be NULL. Use baton_call_stream for a response that isn't JSON. */
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result);
 
-/* A body that is no JSON, or has no end (events, backup, metrics): `take` gets it as it arrives, and false from it ends the
- * call, which is BATON_OK as well. BATON_UNAVAILABLE: nobody answered, or it broke off. No time-out while bytes or
- * comments come. `headers`: "Name: value" lines, NULL-terminated, or NULL. */
+/* Sends a GET for a response that isn't JSON or never ends (events, a backup, metrics), and passes the body to `take`
+ * as it arrives. If `take` returns false, the call ends with BATON_OK. BATON_UNAVAILABLE means that no node responded,
+ * or that the body broke off. The call doesn't time out while bytes arrive, even if they are only keep-alive comments.
+ * `headers` is a NULL-terminated array of "Name: value" lines, or NULL. */
 enum baton_status baton_call_stream(struct baton *client, const char *path, const char *const *headers,
                                     bool (*take)(void *context, const char *bytes, size_t len), void *context,
                                     struct baton_result *result);
 
-/* Makes the client's calls cancellable, and undoes an earlier cancellation. `is_cancelled` is asked whenever `fd` is readable,
- * which it must clear, and at least once a second. Once it says so, calls return BATON_UNAVAILABLE at once. */
+/* Makes the client's calls cancellable, and undoes an earlier cancellation. During a call, `is_cancelled` is called
+ * whenever `fd` is readable, and at least once a second; it must drain `fd`. Once it returns true, calls return
+ * BATON_UNAVAILABLE at once. */
 void baton_call_cancel_when(struct baton *client, int fd, bool (*is_cancelled)(void *context), void *context);
 
-/* For a caller with a lock's token from another process: its endpoints have served before, so they are retried until the timeout. */
+/* Treats the client's endpoints as known to lead to the service, so that a call retries until its timeout even if they
+ * all look wrong. For a caller that got a lock's fencing token from another process, which has used them. */
 void baton_call_trust_endpoints(struct baton *client);
 
-/* Percent-encodes `text` as one segment or one value of a query. malloc'd; NULL: no memory. */
+/* Percent-encodes `text` for use as one path segment or one query value. The caller frees the result. Returns NULL if
+ * out of memory. */
 char *baton_call_escape(const char *text);
 
 #endif

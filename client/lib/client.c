@@ -1,4 +1,4 @@
-/* A client: its options, copied and checked, and the turns of its transfers. No connection is made before the first call. */
+/* Opens, copies and closes a client, and drives its libcurl transfers. No connection is made before the first call. */
 #include "lib/client.h"
 
 #include <errno.h>
@@ -16,14 +16,16 @@
 #include "lib/result.h"
 #include "lib/secret.h"
 
-/* Longer waits are several turns. poll doesn't count while the machine sleeps, so the clock is looked at each second. */
+/* The longest that one client_turn blocks. The timeout of `poll` doesn't advance while the machine is suspended, so
+ * callers get to read the clock at least once a second. */
 enum { TURN_MOST_MS = 1000 };
 
 #define DEFAULT_ENDPOINT "http://127.0.0.1:7420"
 
 static void curl_begin(void)
 {
-    (void)curl_global_init(CURL_GLOBAL_DEFAULT); /* never undone: other users of curl in this process may live longer */
+    /* curl_global_cleanup is never called, because other code in this process may still be using libcurl. */
+    (void)curl_global_init(CURL_GLOBAL_DEFAULT);
 }
 
 static bool copy_text(char **to, const char *text)
@@ -107,7 +109,8 @@ static enum baton_status client_fill(struct baton *client, const struct baton_op
         !copy_text(&client->ca_file, options->ca_file)) {
         return result_set(result, BATON_INVALID, "no memory for a client");
     }
-    /* Recent libcurl keeps its lookup threads here, and would wait for a silent name server when the client is closed. */
+    /* Recent versions of libcurl keep their DNS threads in the multi handle. Without this option, closing the client
+     * would wait for an unresponsive name server. */
     (void)curl_multi_setopt(client->multi, CURLMOPT_QUICK_EXIT, 1L);
     return BATON_OK;
 }
@@ -151,7 +154,8 @@ enum baton_status baton_open(const struct baton_options *options, struct baton *
         return BATON_INVALID;
     }
     (*client)->is_patient = false;
-    /* A path that can't be read is better told now than by the first job. An empty token file may still be filled. */
+    /* Report an unreadable file now, and not when the first job is due. An empty token file is accepted, because it may
+     * still be filled. */
     if (check_file(&token_option, (*client)->token_file, result) != SECRET_OK ||
         check_file(&ca_option, (*client)->ca_file, result) != SECRET_OK ||
         secret_check((*client)->token_file, NULL, result) == SECRET_INVALID) {
@@ -165,7 +169,7 @@ enum baton_status baton_open(const struct baton_options *options, struct baton *
 void baton_close(struct baton *client)
 {
     if (client == NULL || client->process != getpid()) {
-        return; /* in a child of fork: to close would say goodbye on the parent's connections */
+        return; /* in a forked child, a cleanup would shut down connections that the parent still uses */
     }
     while (client->locks != NULL) {
         baton_forget(client->locks);
@@ -179,7 +183,7 @@ struct baton *client_copy(const struct baton *client)
     char list[CLIENT_ENDPOINTS_MAX * (CLIENT_URL_MAX + sizeof "https://,")] = "";
     size_t len = 0;
     for (size_t i = 0; i < client->n_endpoints; i++) {
-        /* The one that works comes first. */
+        /* Rotate the list, so that the copy starts with the endpoint that this client would try first. */
         const struct endpoint *endpoint = &client->endpoints[(client->current + i) % client->n_endpoints];
         len += (size_t)snprintf(list + len, sizeof list - len, "%s%s", i == 0 ? "" : ",", endpoint->url);
     }
@@ -219,7 +223,7 @@ void client_turn(struct baton *client, uint64_t ms)
 {
     int running = 0;
     int left = 0;
-    if (!atomic_load(&client->stopping)) { /* at once when a transfer has just begun */
+    if (!atomic_load(&client->stopping)) { /* the poll returns at once if a transfer has just been added */
         (void)curl_multi_poll(client->multi, client->wake_fds, client->n_wake_fds,
                               (int)(ms < TURN_MOST_MS ? ms : TURN_MOST_MS), NULL);
     }

@@ -1,4 +1,4 @@
-/* client: what one `struct baton` is made of, and the turns of its transfers. Private to libbaton. */
+/* client: the contents of `struct baton`, its endpoints, and the polling of its transfers. Private to libbaton. */
 #ifndef BATON_LIB_CLIENT_H
 #define BATON_LIB_CLIENT_H
 
@@ -15,7 +15,7 @@
 
 enum {
     CLIENT_ENDPOINTS_MAX = 32,
-    CLIENT_URL_MAX = 1024, /* bytes of an endpoint */
+    CLIENT_URL_MAX = 1024, /* the maximum length of an endpoint's URL, in bytes */
     CLIENT_TIMEOUT_MS = 10000,
     CLIENT_WAKE_FDS = 2,
     ADDRESS_SET_MAX = 16,
@@ -29,91 +29,101 @@ struct address_set {
 
 struct endpoint {
     char *url;          /* "http://10.0.0.1:7420", no slash at the end */
-    char *address;      /* "10.0.0.1:7420", as the service names its leader */
-    bool is_loopback;   /* no proxy is asked for it */
-    uint64_t failed_ns; /* when it last gave no good answer; 0: never */
-    /* Addresses of its host that were tried and haven't responded well since. New connections prefer the others. */
+    char *address;      /* "10.0.0.1:7420", the form in which the service names its leader */
+    bool is_loopback;   /* requests to it bypass any proxy */
+    uint64_t failed_ns; /* when an attempt at it last failed; 0: never, or it has responded since */
+    /* The IP addresses of its host that were tried and have not sent a response below status 500 since. New connections
+     * prefer the other addresses. */
     struct address_set suspects;
-    bool was_untrusted; /* its last certificate was rejected */
+    bool was_untrusted; /* its certificate was rejected in the last exchange */
 };
 
-/* Everything here belongs to one thread, but for `stopping`. */
+/* Only one thread at a time may use a client. The exception is `stopping`, which other threads may set. */
 struct baton {
     struct endpoint endpoints[CLIENT_ENDPOINTS_MAX];
     size_t n_endpoints;
-    size_t current;           /* the one that is asked first */
-    bool ignores_leader;      /* `current` stays with an endpoint for as long as it responds */
-    bool has_reached_service; /* some endpoint has decided a call */
+    size_t current;           /* the index of the endpoint that the next call tries first */
+    bool ignores_leader;      /* don't move `current` to the leader; it stays while its endpoint responds */
+    bool has_reached_service; /* some endpoint has sent a response that decided a call */
     char holder[BATON_NAME_MAX + 1];
     char *token_file;
     struct secret_pipe piped_secret;
     char *ca_file;
-    bool is_ca_scoped; /* `ca_file` comes from the program's client file, and is only for that file's endpoints */
-    char credentials_hint[512]; /* added to an error that the lack of a token or CA explains; "": none */
+    /* `ca_file` comes from baton's client file (base/client_file.h), and applies only to that file's endpoints. */
+    bool is_ca_scoped;
+    char credentials_hint[512]; /* appended to an error that a missing API token or CA file explains; "": none */
     bool is_patient;            /* see client_open_patient */
     uint64_t timeout_ms;
-    const char *const *headers; /* borrowed lines for every call, NULL-terminated; NULL: none */
+    const char *const *headers; /* extra header lines for baton_call, borrowed and NULL-terminated; or NULL */
     baton_log *log;
     void *log_context;
-    CURLM *multi;                                 /* keeps the connections */
-    struct curl_waitfd wake_fds[CLIENT_WAKE_FDS]; /* what else ends a turn (keepalive.c) */
+    CURLM *multi;                                 /* runs the transfers, and caches their connections */
+    struct curl_waitfd wake_fds[CLIENT_WAKE_FDS]; /* other descriptors that end the wait in client_turn */
     unsigned n_wake_fds;
-    atomic_bool stopping;                /* every wait ends at once (keepalive.c) */
+    atomic_bool stopping;                /* once set, every call and wait ends at once */
     bool (*is_cancelled)(void *context); /* sets `stopping`; see baton_call_cancel_when */
     void *cancel_context;
-    uint64_t is_legacy_until_ns;         /* until then the service is taken to be 0.3.0, which refuses newer fields */
-    pid_t process;                       /* a child of fork has the memory, but not the connections */
-    struct baton_lock *locks;            /* granted and not released */
-    struct deadline_page *deadline_page; /* for the next lock; NULL before the first */
+    /* Until this time the service is assumed to be 0.3.0, so acquires leave out the newer fields. */
+    uint64_t is_legacy_until_ns;
+    pid_t process;                       /* the pid that opened the client; a forked child must not use it */
+    struct baton_lock *locks;            /* the list of locks that are granted and not yet freed */
+    struct deadline_page *deadline_page; /* the page for the next lock's deadline; NULL before the first lock */
 };
 
-/* As baton_open, for a program that outlasts its token file and CA file: they are not looked at, and a call that cannot use them
- * is an outage. */
+/* Like baton_open, for a long-running program whose token file or CA file may be missing for a while. The files are not
+ * checked here, and a call that can't use them returns BATON_UNAVAILABLE, as in an outage. */
 enum baton_status client_open_patient(const struct baton_options *options, struct baton **client,
                                       struct baton_result *result);
 
-/* SECRET_EMPTY: one of the two files is absent, or the token file is empty. Unless it is SECRET_OK, `result` is BATON_INVALID. */
+/* Checks that the token file and the CA file are readable, and that the API token is well-formed. Returns SECRET_EMPTY
+ * if one of the files doesn't exist, or the token file is empty. Unless it returns SECRET_OK, `result` is set to
+ * BATON_INVALID with the reason. */
 enum secret_status client_check_files(const struct baton_options *options, struct baton_result *result);
 
-/* Another client with the same options and no locks, for another thread. NULL: no memory. */
+/* Returns a new client with the same options and no locks, for use on another thread. Returns NULL if out of memory. */
 struct baton *client_copy(const struct baton *client);
 
-/* Fills `result` and returns BATON_INVALID when this process may not use the client. */
+/* Returns BATON_OK, except in a forked child of the process that opened the client. There it fills `result` and returns
+ * BATON_INVALID. */
 enum baton_status client_check(const struct baton *client, struct baton_result *result);
 
-/* Waits for something to happen with transfers, at most `ms`, and handles it. */
+/* Waits up to `ms`, but at most a second, for activity on the client's transfers or `wake_fds`. Then lets libcurl
+ * advance the transfers, and records the result of each that has ended. */
 void client_turn(struct baton *client, uint64_t ms);
 
-/* Until CLOCK_BOOTTIME is `until_ns`, or `stopping`; transfers go on. */
+/* Sleeps until `until_ns` on CLOCK_BOOTTIME, or until `stopping` is set. Transfers continue meanwhile. */
 void client_sleep_until(struct baton *client, uint64_t until_ns);
 
-/* Starts a thread with all signals blocked, since they belong to the program. */
+/* Starts a thread with all signals blocked, so that signals go to the program's own threads. */
 bool client_start_thread(pthread_t *thread, void *(*run)(void *context), void *context);
 
 void client_say(const struct baton *client, enum baton_level level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Reads the endpoints of a comma-separated list. False: `result` says what is wrong. */
+/* Parses a comma-separated list into the client's endpoints. If it returns false, `result` says what is wrong. */
 bool endpoints_parse(struct baton *client, const char *list, struct baton_result *result);
 void endpoints_close(struct baton *client);
 
-/* Compares scheme, host, port and path, however they are spelled. Names are not resolved. */
+/* Whether the client has an endpoint with the same scheme, host, port and path as `endpoint`. The case of the host name
+ * doesn't matter, and names are not resolved. */
 bool endpoints_contain(const struct baton *client, const struct endpoint *endpoint);
 
-/* The next call begins at the leader, when it is one of the endpoints and hasn't failed lately. */
+/* Makes the next call begin at `leader` ("HOST:PORT"), if that is one of the endpoints and hasn't failed recently. Does
+ * nothing with `ignores_leader`. */
 void endpoints_follow(struct baton *client, const char *leader);
 
 bool address_set_has(const struct address_set *set, const char *address);
-/* A full set drops its oldest address. */
+/* Adds the address unless it is present. A full set drops its oldest address. */
 void address_set_add(struct address_set *set, const char *address);
 void address_set_remove(struct address_set *set, const char *address);
 
 enum probe { PROBE_UNKNOWN, PROBE_YES, PROBE_NO };
 
-/* Whether the endpoint's port completes a TLS handshake. Nothing is sent over the connection. */
+/* Probes whether the endpoint's port completes a TLS handshake. No request is sent over the connection. */
 enum probe endpoint_speaks_tls(const struct endpoint *endpoint, uint64_t timeout_ms);
 
-/* Whether the resolver says that the endpoint's host doesn't exist. libcurl doesn't tell that from a temporary failure. */
+/* Probes whether the resolver says that the endpoint's host name doesn't exist. libcurl's error doesn't distinguish
+ * that from a temporary DNS failure. */
 enum probe endpoint_is_unknown(const struct endpoint *endpoint, uint64_t timeout_ms);
 
 #endif

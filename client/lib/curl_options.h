@@ -1,7 +1,7 @@
 /* curl_options: options newer than libcurl 7.76, the oldest supported version.
  *
- * Option numbers are part of libcurl's ABI. A binary built with old headers therefore uses these options when it runs with a
- * newer library, and an older library rejects them with CURLE_UNKNOWN_OPTION. */
+ * Option numbers are part of libcurl's ABI. A binary built with old headers therefore uses these options when it runs
+ * with a newer library, and an older library rejects them with CURLE_UNKNOWN_OPTION. */
 #ifndef BATON_LIB_CURL_OPTIONS_H
 #define BATON_LIB_CURL_OPTIONS_H
 

@@ -1,16 +1,19 @@
-/* The client's half of the promise that two jobs never run at once. */
+/* The client's part of the guarantee that two holders never run a job at once: its deadline is never later than the
+ * lock's expiry on the service. */
 #include "lib/deadline.h"
 
 #include <sys/param.h>
 #include <time.h>
 
-/* Each side's clock may run wrong by 500 ppm, as much as the kernel corrects: together a thousandth. */
+/* The client's clock and the leader's may each be off by 500 ppm, the most that the kernel corrects. Together that is
+ * one part in a thousand. */
 enum { DRIFT_DIVISOR = 1000 };
 
-/* The cluster counts whole milliseconds, which can shorten a lock by less than this. */
+/* The cluster counts in whole milliseconds. Its rounding can shorten a lock, but by less than this. */
 enum { ROUNDING_MS = 2 };
 
-/* `ms` after `from_ns`, by a clock that may be slow. Rounded down; can't overflow below 2^53 ms in microseconds. */
+/* Returns the time `ms` after `from_ns`, less 0.1 % in case the local clock runs slow. The result is rounded down, and
+ * saturates. The product is in microseconds, so that it can't overflow for up to 2^53 ms. */
 static uint64_t after(uint64_t from_ns, uint64_t ms)
 {
     uint64_t us = MIN(ms, DEADLINE_MS_MAX) * (DRIFT_DIVISOR - 1); /* ms × 1000 × 999/1000 */
@@ -48,6 +51,6 @@ uint64_t deadline_left_ms(uint64_t deadline_ns, uint64_t now_ns)
 uint64_t deadline_now_ns(void)
 {
     struct timespec now;
-    (void)clock_gettime(CLOCK_BOOTTIME, &now); /* can't fail: the clock exists since Linux 2.6.39 */
+    (void)clock_gettime(CLOCK_BOOTTIME, &now); /* can't fail: Linux has had this clock since 2.6.39 */
     return (uint64_t)now.tv_sec * 1000000000ull + (uint64_t)now.tv_nsec;
 }

@@ -1,4 +1,5 @@
-/* Endpoints: where the service is, as the user wrote it, which endpoint and address is asked first, and probes of failed ones. */
+/* Endpoints: parses the URLs that the user gave, chooses which endpoint and IP address to try first, and probes
+ * endpoints that have failed. */
 #include <netdb.h>
 #include <poll.h>
 #include <pthread.h>
@@ -15,14 +16,15 @@
 #include "lib/result.h"
 
 #define DEFAULT_PORT      "7420"
-#define FORGIVEN_AFTER_NS 30000000000ull /* the leader's hint isn't followed to an endpoint that failed so lately */
+/* For this long after an endpoint has failed, the client doesn't switch to it even if it is named as the leader. */
+#define FORGIVEN_AFTER_NS 30000000000ull
 
 static bool host_is_loopback(const char *host)
 {
     return strcasecmp(host, "localhost") == 0 || strncmp(host, "127.", 4) == 0 || strcmp(host, "[::1]") == 0;
 }
 
-/* "http://HOST:PORT/PATH" in its parts; NULL where there is none. */
+/* The parts of a URL such as "http://HOST:PORT/PATH". A part that is absent is NULL. */
 struct url_parts {
     char *scheme;
     char *user;
@@ -53,7 +55,7 @@ static void parts_free(struct url_parts *parts)
     }
 }
 
-/* NULL, or what is wrong with it. */
+/* Returns why the URL can't be an endpoint, or NULL if it can. */
 static const char *parts_complaint(const struct url_parts *parts)
 {
     if (parts->scheme == NULL || parts->host == NULL || parts->port == NULL || parts->path == NULL) {
@@ -90,7 +92,8 @@ static bool endpoint_fill(struct endpoint *endpoint, const struct url_parts *par
     return true;
 }
 
-/* A URL means what it means everywhere (port 80 or 443 unless it names one); a mere host is http, at the service's port. */
+/* Parses one endpoint. A URL with a scheme has the usual default port, 80 or 443. Without a scheme, the endpoint uses
+ * http, and baton's port by default. */
 static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct baton_result *result)
 {
     bool has_scheme = strstr(text, "://") != NULL;
@@ -102,7 +105,7 @@ static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct b
         return false;
     }
     struct url_parts parts = {0};
-    /* "http:/host" and "http//host" would be the host "http" */
+    /* With "http://" prepended, the typos "http:/host" and "http//host" would be parsed as a host named "http". */
     bool is_mistyped =
         !has_scheme && (strstr(text, ":/") != NULL || strncasecmp(text, "http//", strlen("http//")) == 0 ||
                         strncasecmp(text, "https//", strlen("https//")) == 0);
@@ -118,7 +121,7 @@ static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct b
     if (complaint == NULL && !endpoint_fill(endpoint, &parts)) {
         complaint = "no memory for it";
     }
-    /* What stands before an @ is a secret, and this text is likely to be logged. */
+    /* The URL's userinfo may contain a password, and error messages are likely to be logged, so they leave it out. */
     const char *shown = strrchr(text, '@') != NULL ? strrchr(text, '@') + 1 : text;
     if (complaint != NULL) {
         (void)result_set(result, BATON_INVALID, "endpoint \"%.200s\": %s", shown, complaint);
@@ -191,7 +194,7 @@ void endpoints_follow(struct baton *client, const char *leader)
 
 /* ---- suspect addresses ---- */
 
-/* Its index, or `n`. */
+/* Returns the index of `address`, or `set->n` if it is not in the set. */
 static size_t address_set_find(const struct address_set *set, const char *address)
 {
     size_t i = 0;
@@ -245,7 +248,8 @@ enum probe endpoint_speaks_tls(const struct endpoint *endpoint, uint64_t timeout
     (void)curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
-    /* With GnuTLS, libcurl would still parse the system's CA store, and the timeout does not interrupt that. */
+    /* Without these two options, libcurl with GnuTLS would parse the system's CA store although nothing is verified,
+     * and the timeout does not interrupt that. */
     (void)curl_easy_setopt(easy, CURLOPT_CAINFO, (char *)NULL);
     (void)curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
@@ -259,9 +263,10 @@ enum probe endpoint_speaks_tls(const struct endpoint *endpoint, uint64_t timeout
     return end == CURLE_OK ? PROBE_YES : end == CURLE_OPERATION_TIMEDOUT ? PROBE_UNKNOWN : PROBE_NO;
 }
 
-/* getaddrinfo has no timeout, so it runs on a thread that owns this and may outlive the probe. */
+/* One DNS lookup. getaddrinfo has no timeout, so it runs on its own thread, which owns this struct and may outlive the
+ * probe. */
 struct lookup {
-    int reply; /* a socket for one byte: the enum probe */
+    int reply; /* the socket on which the thread sends its result, an `enum probe` in one byte */
     char host[CLIENT_URL_MAX];
 };
 
@@ -283,7 +288,7 @@ static void *lookup_run(void *context)
     return NULL;
 }
 
-/* True: the thread owns `reply`. */
+/* Starts the lookup's thread. If this returns true, the thread closes `reply`; otherwise the caller must. */
 static bool lookup_start(const struct endpoint *endpoint, int reply)
 {
     struct lookup *lookup = malloc(sizeof *lookup);

@@ -20,7 +20,7 @@ bool event_stream_is_between_events(const struct event_stream *stream)
     return stream->line == NULL;
 }
 
-/* An empty line: the event is complete. */
+/* Passes the event that an empty line has completed to `take`, if it has data. Returns whether to keep reading. */
 static bool dispatch(struct event_stream *stream)
 {
     bool more = stream->data == NULL || stream->take(stream->context, stream->kind, stream->id, stream->data);
@@ -40,7 +40,7 @@ static bool take_line(struct event_stream *stream)
     }
     char *value = strchr(line, ':');
     if (value == line) {
-        return true; /* a comment: the service lives */
+        return true; /* a comment line, which the service sends as a keep-alive */
     }
     if (value != NULL) {
         *value++ = 0;

@@ -1,4 +1,5 @@
-/* One request to one endpoint. The other side is taken to be hostile: nothing that it sends is kept without a bound. */
+/* One HTTP request to one endpoint, with libcurl. The server is not trusted: everything that is stored from its
+ * response has a size limit. */
 #include "lib/exchange.h"
 
 #include <netdb.h>
@@ -16,18 +17,19 @@
 #include "lib/trust.h"
 
 enum {
-    RETRY_DNS_CACHE_S = 5,    /* a retry doesn't rely on older addresses: the node may have moved */
-    RETRY_AFTER_MOST_S = 600, /* a proxy's mistake must not stop an agent for days */
+    RETRY_DNS_CACHE_S = 5,    /* the maximum age of cached DNS results in a retry, since the node may have moved */
+    RETRY_AFTER_MOST_S = 600, /* caps Retry-After, so that a proxy's mistake can't stop an agent for days */
 };
 
-/* The value when `line` is the header `name`, which includes its colon; else NULL. */
+/* If `line` is the header `name`, returns its value, and otherwise NULL. `name` includes the colon. */
 static const char *header_value(const char *line, const char *name)
 {
     size_t len = strlen(name);
     return strncasecmp(line, name, len) == 0 ? line + len + strspn(line + len, " \t") : NULL;
 }
 
-/* A node that can't serve is left, with its connection: behind a load balancer the next one leads elsewhere. */
+/* Handles the end of a response's headers. After a 5xx the connection is not reused, because behind a load balancer a
+ * new connection can reach another node. */
 static void take_status(struct exchange *exchange)
 {
     long status = 0;
@@ -37,7 +39,7 @@ static void take_status(struct exchange *exchange)
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_IP, &address);
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_PORT, &port);
-    (void)curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &after_s); /* seconds, or a date */
+    (void)curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &after_s); /* libcurl converts a date to seconds */
     exchange->retry_after_ms = after_s > 0 ? (uint64_t)MIN(after_s, RETRY_AFTER_MOST_S) * 1000 : 0;
     exchange->http_status = status >= 200 ? (int)status : 0;
     if (status == 100) {
@@ -73,7 +75,7 @@ static size_t on_head(char *bytes, size_t size, size_t n, void *context)
     take_header(exchange, line);
     exchange->heard_ns = deadline_now_ns();
     exchange->head_len += len;
-    return exchange->head_len <= EXCHANGE_HEAD_MAX ? len : 0; /* interim answers may go on for ever */
+    return exchange->head_len <= EXCHANGE_HEAD_MAX ? len : 0; /* a server could send 1xx responses forever */
 }
 
 static size_t on_body(char *bytes, size_t size, size_t n, void *context)
@@ -85,7 +87,7 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *context)
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     if (exchange->take != NULL && status / 100 == 2) {
         exchange->was_stopped = !exchange->take(exchange->context, bytes, len);
-        exchange->heard_ns = deadline_now_ns(); /* time that `take` was blocked is not the server's silence */
+        exchange->heard_ns = deadline_now_ns(); /* time spent in `take` doesn't count as the server's silence */
         return exchange->was_stopped ? 0 : len;
     }
     if (len > EXCHANGE_BODY_MAX - exchange->len) {
@@ -102,8 +104,9 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *context)
     return len;
 }
 
-/* libcurl always begins with the first address of a name, and stays with one that accepts the connection, as a frozen node's
- * does. Without a socket it goes on to the next address. */
+/* libcurl's callback to open a socket, which skips suspect addresses. libcurl always begins with the first address of a
+ * name, and stays with any that accepts the connection, which a frozen node still does. If this callback returns no
+ * socket, libcurl goes on to the next address. Each address that is tried is a suspect until it responds. */
 static curl_socket_t on_socket(void *context, curlsocktype purpose, struct curl_sockaddr *address)
 {
     struct exchange *exchange = context;
@@ -112,18 +115,19 @@ static curl_socket_t on_socket(void *context, curlsocktype purpose, struct curl_
     (void)purpose;
     exchange->lookup_until_ns = 0;
     if (getnameinfo(&address->addr, address->addrlen, text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0) {
-        text[strcspn(text, "%")] = 0; /* libcurl reports addresses without their zone */
+        text[strcspn(text, "%")] = 0; /* drop the IPv6 zone, which libcurl omits when it reports an address */
         if (exchange->avoids_suspects && address_set_has(suspects, text)) {
             exchange->has_skipped = true;
             return CURL_SOCKET_BAD;
         }
         address_set_add(suspects, text);
     }
-    /* The job that the caller starts must not inherit the connection: the service would take it for a living client. */
+    /* SOCK_CLOEXEC: a job that the caller starts must not inherit the connection, or the service would think that the
+     * client is still alive. */
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-/* The connection is there, new or kept, and the request is about to be sent. */
+/* libcurl calls this when it has a connection, new or reused, and is about to send the request. */
 // NOLINTNEXTLINE(readability-non-const-parameter,bugprone-easily-swappable-parameters): libcurl's signature
 static int on_sending(void *context, char *address, char *local_address, int port, int local_port)
 {
@@ -143,7 +147,8 @@ static bool add_header(struct exchange *exchange, const char *line)
     return list != NULL;
 }
 
-/* Read each time, since secrets are exchanged while programs run. */
+/* Adds the Authorization header. The token file is read for each request, because API tokens are rotated while programs
+ * run. */
 static bool add_secret(struct baton *client, struct exchange *exchange)
 {
     char line[sizeof "Authorization: Bearer " + SECRET_BYTES_MAX] = "Authorization: Bearer ";
@@ -176,7 +181,8 @@ static void set_what_is_sent(struct exchange *exchange)
     CURL *easy = exchange->easy;
     char *url = NULL;
     if (asprintf(&url, "%s%s", endpoint->url, exchange->path) >= 0) {
-        (void)curl_easy_setopt(easy, CURLOPT_URL, url); /* copied; without it the transfer fails at once */
+        /* libcurl copies the URL. If `asprintf` failed, there is no URL and the transfer fails at once. */
+        (void)curl_easy_setopt(easy, CURLOPT_URL, url);
         free(url);
     }
     (void)curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);
@@ -189,7 +195,7 @@ static void set_what_is_sent(struct exchange *exchange)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, exchange->list);
     (void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "libbaton/" BATON_VERSION);
     (void)curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    if (endpoint->is_loopback) { /* elsewhere the environment's proxies count, as for every program on the machine */
+    if (endpoint->is_loopback) { /* other hosts use the environment's proxy settings, as in any program */
         (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     }
 }
@@ -198,10 +204,10 @@ static void set_bounds(struct exchange *exchange)
 {
     CURL *easy = exchange->easy;
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* doesn't wait for a name server past the time-out */
+    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* don't wait for a DNS lookup beyond the timeout */
     (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)exchange->connect_ms);
     (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)exchange->total_ms);
-    /* A wait may last an hour: a machine that is gone is noticed within a minute or so. */
+    /* An acquire can wait silently for an hour. TCP keep-alive notices a dead machine within about a minute. */
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 5L);
@@ -219,7 +225,8 @@ static void set_callbacks(struct exchange *exchange)
     exchange->reports_sending = curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, on_sending) == CURLE_OK &&
                                 curl_easy_setopt(easy, CURLOPT_PREREQDATA, exchange) == CURLE_OK;
     (void)curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, exchange->detail);
-    /* Only to name the issuer in the next error: libcurl fails the handshake over any certificate that it can't print. */
+    /* Collect the certificates only after a rejection, so that the next error message can name the issuer. It is off
+     * otherwise, because libcurl then fails the handshake over any certificate that it can't print. */
     (void)curl_easy_setopt(easy, CURLOPT_CERTINFO, exchange->endpoint->was_untrusted ? 1L : 0L);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, exchange);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, on_socket);
@@ -230,7 +237,8 @@ static void set_callbacks(struct exchange *exchange)
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, &exchange->end);
 }
 
-/* 0: the lookup may take any time, because the host is an IP address or there is nothing else to try. */
+/* Returns how long the DNS lookup may take. 0 means no limit, because the host is an IP address, or because there is
+ * neither another endpoint nor a known address to fall back on. */
 static uint64_t lookup_limit_ms(const struct exchange *exchange)
 {
     const char *host = exchange->endpoint->address;
@@ -273,15 +281,16 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
     return true;
 }
 
-/* When a stream has been silent for too long. libcurl's low-speed limit cannot tell: keep-alive comments average less than
- * its minimum of one byte a second. */
+/* Returns the time at which a stream has been silent for too long. libcurl's low-speed limit can't detect that, because
+ * keep-alive comments average less than its minimum of one byte a second. */
 static uint64_t silence_limit_ns(const struct exchange *exchange)
 {
     return (exchange->heard_ns != 0 ? exchange->heard_ns : exchange->began_ns) + NS_PER_MS * 1000 * EXCHANGE_SILENCE_S;
 }
 
-/* Before 7.80 libcurl doesn't report sending, but sets this time at that moment. From 8.21 on it sets it after a failed
- * connection as well, so the time is no substitute there. */
+/* Whether the request may have been sent. Before 7.80, libcurl doesn't call `on_sending`, but it sets the pre-transfer
+ * time at that moment. From 8.21 on, it also sets that time after a failed connection, so the time is used only where
+ * the callback is unavailable. */
 static bool was_sent(const struct exchange *exchange)
 {
     curl_off_t ready_us = 0;
@@ -297,7 +306,9 @@ uint64_t exchange_due_ns(const struct exchange *exchange)
     return is_looking_up ? exchange->lookup_until_ns : UINT64_MAX;
 }
 
-/* Neither the DNS cache with these addresses nor the connection is kept, so the next exchange looks the name up. */
+/* Restarts the transfer with the endpoint's known addresses in place of a DNS lookup. Returns false if there are none,
+ * or on an error. The addresses go into a private DNS cache and the connection is not reused, so the next exchange
+ * looks the name up again. */
 static bool use_known_addresses(struct baton *client, struct exchange *exchange)
 {
     struct known_addresses known;
@@ -381,7 +392,7 @@ void exchange_end(struct baton *client, struct exchange *exchange)
     }
     long status = 0;
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
-    exchange->http_status = status >= 200 ? (int)status : 0; /* an interim response is none */
+    exchange->http_status = status >= 200 ? (int)status : 0; /* a 1xx status counts as no response */
     exchange->may_have_arrived = was_sent(exchange);
     if (!exchange->may_have_arrived && (exchange->end == CURLE_SEND_ERROR || exchange->end == CURLE_RECV_ERROR)) {
         /* The connection broke while TLS was being set up. Newer versions of libcurl with GnuTLS report that as a
@@ -404,7 +415,8 @@ void exchange_end(struct baton *client, struct exchange *exchange)
     exchange->resolved = NULL;
 }
 
-/* libcurl's own time-out stands still while the machine sleeps. */
+/* Returns how long after its start exchange_run gives the exchange up. This backs up libcurl's own timeout, which
+ * doesn't advance while the machine is suspended. */
 static uint64_t limit_ms(const struct exchange *exchange)
 {
     if (exchange->heard_ns == 0 && exchange->head_ms != 0) {

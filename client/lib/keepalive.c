@@ -1,8 +1,10 @@
-/* Keeping a lock while its job runs: a thread with a client of its own renews it, and tells what becomes of it.
+/* baton_keep and baton_observe. A keeper is a thread with a client of its own, which renews one lock while its job runs
+ * and reports the lock's events.
  *
- * It renews when a third of the time is over, not at the same moment as everybody else; when that fails, soon again, at each
- * endpoint, until the deadline. What it tells ends with BATON_LOST, or BATON_OVER, or BATON_REVOKED when the slot was freed by
- * force; else BATON_REVOKED is followed by BATON_OVER, should the job still run then. */
+ * It renews after a third of the lock's time, with jitter so that clients don't all renew at once. After a failure it
+ * retries soon, at every endpoint, until the deadline. The last event is BATON_LOST, BATON_OVER, or BATON_REVOKED if
+ * the revocation was forced. After any other BATON_REVOKED, BATON_OVER follows if the lock is still not released at its
+ * deadline. */
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,17 +28,17 @@ struct keeper {
     baton_watch *watch;
     void *context;
     pthread_t thread;
-    int stop_fd;  /* readable: stop */
-    int timer_fd; /* on CLOCK_BOOTTIME, which the time-outs of poll don't count by */
+    int stop_fd;  /* an eventfd that keeper_close signals to wake the thread */
+    int timer_fd; /* a timer on CLOCK_BOOTTIME, since the timeout of `poll` ignores time in suspend */
     struct revocation_watch revocation;
     uint64_t renew_ns;   /* when to renew */
-    uint64_t near_ns;    /* when to tell that no renewal came through */
-    uint64_t backoff_ms; /* after a renewal that failed */
+    uint64_t near_ns;    /* when to report BATON_NEAR; UINT64_MAX once it was reported */
+    uint64_t backoff_ms; /* the delay after the next failed renewal, before jitter */
     bool only_watches;
     bool is_revoked;
-    bool is_orphan;           /* released by its own callback: it frees itself */
-    bool is_over;             /* nothing more to do */
-    struct baton_result last; /* of the last renewal */
+    bool is_orphan;           /* the callback has released the lock, so the thread frees this struct */
+    bool is_over;             /* the last event was reported, and the thread ends */
+    struct baton_result last; /* the result of the last renewal */
 };
 
 static void tell(struct keeper *keeper, enum baton_event event)
@@ -58,8 +60,9 @@ static void tell(struct keeper *keeper, enum baton_event event)
     }
 }
 
-/* Counts from the last request to the deadline, which a grace may have brought far below the TTL. After a slow response the
- * next renewal is therefore due at once. */
+/* Schedules the next renewal and BATON_NEAR. The renewal is due after about a third of the span from the last request
+ * to the deadline. That span is used instead of the TTL, because a grace period can make it much shorter. Since it
+ * starts when the request was sent, the next renewal is due at once after a slow response. */
 static void plan_renewal(struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
@@ -78,14 +81,16 @@ static uint64_t next_event_ns(const struct keeper *keeper)
     return keeper->near_ns > deadline_now_ns() ? MIN(keeper->near_ns, deadline) : deadline;
 }
 
-/* No longer than until something is to be told. */
+/* Returns the timeout for the keeper's next call: the client's, but shortened so that the call can't delay BATON_NEAR
+ * or BATON_OVER. */
 static uint64_t time_for_calls_ms(const struct keeper *keeper)
 {
     uint64_t left_ms = deadline_left_ms(next_event_ns(keeper), deadline_now_ns()) + 1;
     return left_ms < keeper->client->timeout_ms ? left_ms : keeper->client->timeout_ms;
 }
 
-/* `is_taken`: the slot stays this holder's until the deadline. */
+/* Reports BATON_REVOKED or BATON_LOST. `is_taken` means that the service keeps the slot for this holder until the
+ * deadline. Otherwise the deadline becomes 0, and this is the last event. */
 static void tell_end(struct keeper *keeper, bool is_taken)
 {
     if (!is_taken) {
@@ -96,13 +101,15 @@ static void tell_end(struct keeper *keeper, bool is_taken)
     tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
 }
 
-/* The service says that the token holds no lock any more. After a revocation the slot stays taken until the deadline, so that
- * the job can be ended in order, unless it was freed by force. */
+/* Handles a renewal that was refused with "lock_lost". After a revocation that was not forced, the holder keeps its
+ * slot until the deadline, so that the job can stop in an orderly way. */
 static void take_loss(struct keeper *keeper, const json_t *problem)
 {
     keeper->is_revoked = result_has_string(json_object_get(problem, "run"), "outcome", "revoked");
     bool is_taken = false;
-    if (keeper->is_revoked) { /* of several holders the refusal names one, and it needn't be us */
+    /* Read the lock to see whether this grant still has its slot. The refusal names only one holder, and if the lock
+     * has several, that may be another one. */
+    if (keeper->is_revoked) {
         enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
         is_taken = sight == REVOCATION_WATCH_UNKNOWN ? result_has_string(problem, "holder", keeper->client->holder)
                                                      : sight != REVOCATION_WATCH_GONE;
@@ -116,7 +123,7 @@ static void renew(struct keeper *keeper)
     enum baton_status status =
         lock_renew(keeper->lock, keeper->client, 0, time_for_calls_ms(keeper), &answer, &keeper->last);
     if (atomic_load(&keeper->client->stopping)) {
-        /* released meanwhile: whatever was answered interests nobody */
+        /* The lock was released during the renewal, so the response no longer matters. */
     } else if (status == BATON_OK) {
         plan_renewal(keeper);
         tell(keeper, BATON_RENEWED);
@@ -127,7 +134,9 @@ static void renew(struct keeper *keeper)
                    keeper->last.text);
         keeper->renew_ns = deadline_now_ns() + (keeper->backoff_ms / 2 + random_below(keeper->backoff_ms)) * NS_PER_MS;
         uint64_t after_ns = deadline_now_ns() + keeper->last.remaining_ms * NS_PER_MS;
-        if (after_ns < next_event_ns(keeper)) { /* a longer Retry-After would cost the job its lock */
+        /* Ignore a Retry-After that ends after BATON_NEAR or BATON_OVER is due, because waiting that long could lose
+         * the lock. */
+        if (after_ns < next_event_ns(keeper)) {
             keeper->renew_ns = MAX(keeper->renew_ns, after_ns);
         }
         keeper->backoff_ms = keeper->backoff_ms * 2 < BACKOFF_MOST_MS ? keeper->backoff_ms * 2 : BACKOFF_MOST_MS;
@@ -135,7 +144,8 @@ static void renew(struct keeper *keeper)
     json_decref(answer);
 }
 
-/* Without renewals: the lock itself is looked at before anything is told. */
+/* Handles an alarm of the revocation watch for baton_observe, which has no renewal to verify it: reads the lock, and
+ * reports an event only if the lock is really revoked or gone. */
 static void confirm(struct keeper *keeper)
 {
     enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
@@ -145,19 +155,20 @@ static void confirm(struct keeper *keeper)
     }
 }
 
-/* Relative, because libfaketime shifts absolute timers on every clock. It is set again if the thread was held up in between. */
+/* Sets the timer to fire at `at_ns`. It is a relative timer, because libfaketime shifts absolute timers on every clock.
+ * If the thread was delayed by over 1 ms between reading the clock and setting the timer, the timer is set again. */
 static void set_timer(const struct keeper *keeper, uint64_t at_ns)
 {
     uint64_t now_ns;
     do {
         now_ns = deadline_now_ns();
-        uint64_t left_ns = at_ns > now_ns ? at_ns - now_ns : 1; /* 0 would switch it off */
+        uint64_t left_ns = at_ns > now_ns ? at_ns - now_ns : 1; /* 0 would disarm the timer */
         struct itimerspec next = {.it_value = {(time_t)(left_ns / 1000000000u), (long)(left_ns % 1000000000u)}};
         (void)timerfd_settime(keeper->timer_fd, 0, &next, NULL);
     } while (deadline_now_ns() - now_ns > 1000000);
 }
 
-/* Until something is to be done, or the stream of events has news. */
+/* Sleeps until the next renewal or event is due, the revocation watch has work to do, or the keeper is stopped. */
 static void rest(struct keeper *keeper)
 {
     uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
@@ -174,7 +185,8 @@ static void rest(struct keeper *keeper)
         }
         client_turn(keeper->client, deadline_left_ms(due, now) + 1);
     }
-    (void)timerfd_settime(keeper->timer_fd, 0, &(struct itimerspec){0}, NULL); /* also takes back that it went off */
+    /* Disarming the timer also clears a pending expiry, so the descriptor is no longer readable. */
+    (void)timerfd_settime(keeper->timer_fd, 0, &(struct itimerspec){0}, NULL);
 }
 
 static void tend(struct keeper *keeper)
@@ -189,7 +201,8 @@ static void tend(struct keeper *keeper)
     }
 }
 
-/* One thing at a time: whatever is told may end in baton_release, after which there is no lock. */
+/* Does one step, and reports at most one event: the callback may release the lock, which must not be touched
+ * afterwards. */
 static void work(struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
@@ -197,7 +210,7 @@ static void work(struct keeper *keeper)
         keeper->is_over = true;
         tell(keeper, BATON_OVER);
     } else if (keeper->is_revoked) {
-        /* until the deadline there is nothing more to do */
+        /* A revoked lock can't be renewed, so there is nothing to do until the deadline. */
     } else if (now >= keeper->near_ns) {
         keeper->near_ns = UINT64_MAX;
         tell(keeper, BATON_NEAR);
@@ -218,7 +231,8 @@ static void keeper_free(struct keeper *keeper)
     free(keeper);
 }
 
-/* The keeper whose thread this is: its callback may release the lock. */
+/* The keeper that runs on this thread, if any. keeper_close uses it to notice that the keeper's own callback is
+ * releasing the lock, since a thread can't join itself. */
 static _Thread_local const struct keeper *here;
 
 static void *keep(void *argument)
@@ -252,7 +266,7 @@ static enum baton_status keeper_open(struct baton_lock *lock, struct keeper *kee
     keeper->client->wake_fds[0] = (struct curl_waitfd){.fd = keeper->stop_fd, .events = CURL_WAIT_POLLIN};
     keeper->client->wake_fds[1] = (struct curl_waitfd){.fd = keeper->timer_fd, .events = CURL_WAIT_POLLIN};
     keeper->client->n_wake_fds = 2;
-    lock->keeper = keeper; /* before the thread is there, whose callback may release the lock */
+    lock->keeper = keeper; /* set before the thread starts, because its callback may release the lock */
     return client_start_thread(&keeper->thread, keep, keeper) ? BATON_OK : BATON_INVALID;
 }
 

@@ -18,7 +18,7 @@ struct entry {
     bool is_refreshing;
 };
 
-/* A full table replaces its oldest entry. */
+/* The known addresses of the whole process. When the table is full, a new entry replaces the oldest. */
 static struct {
     pthread_mutex_t mutex;
     struct entry entries[ENTRIES_MAX];
@@ -37,7 +37,7 @@ static void table_unlock(void)
     (void)pthread_mutex_unlock(&table.mutex);
 }
 
-/* A child of fork has none of the threads that were refreshing. */
+/* A forked child doesn't inherit the threads that were refreshing entries, so their flags are cleared. */
 static void unlock_in_child(void)
 {
     for (size_t i = 0; i < ENTRIES_MAX; i++) {
@@ -84,7 +84,7 @@ static void table_put(const char *key, const char *text)
     table_unlock();
 }
 
-/* Returns whether the flag has changed. */
+/* Sets `is_refreshing` of the entry for `key`. Returns whether the entry exists and its flag has changed. */
 static bool table_set_refreshing(const char *key, bool is_refreshing)
 {
     table_lock();
@@ -97,7 +97,7 @@ static bool table_set_refreshing(const char *key, bool is_refreshing)
     return changes;
 }
 
-/* An address that doesn't fit is left out. */
+/* Appends an address to the list, unless it doesn't fit. */
 static void add_address(struct known_addresses *known, const char *address, long port)
 {
     char separator = ',';
@@ -137,14 +137,16 @@ bool known_addresses_get(const struct endpoint *endpoint, struct known_addresses
 
 /* ---- lookups in the background ---- */
 
-/* Belongs to its thread, which may outlive the client. */
+/* One background lookup. Its thread owns this struct, and may outlive the client. */
 struct refresh {
     CURL *easy;
     char key[KEY_BYTES];
     struct known_addresses found;
 };
 
-/* Only libcurl knows whether it would connect to the endpoint or to a proxy. Without a socket it offers each address in turn. */
+/* libcurl's callback to open a socket. It records the address and returns no socket, so libcurl offers each address in
+ * turn and never connects. The lookup goes through libcurl because only libcurl knows whether it would connect to the
+ * endpoint or to a proxy. */
 static curl_socket_t collect_address(void *context, curlsocktype purpose, struct curl_sockaddr *address)
 {
     struct refresh *refresh = context;
@@ -153,7 +155,7 @@ static curl_socket_t collect_address(void *context, curlsocktype purpose, struct
     (void)purpose;
     if (getnameinfo(&address->addr, address->addrlen, host, sizeof host, port, sizeof port,
                     NI_NUMERICHOST | NI_NUMERICSERV) == 0 &&
-        strchr(host, '%') == NULL) { /* CURLOPT_RESOLVE has no syntax for a zone */
+        strchr(host, '%') == NULL) { /* CURLOPT_RESOLVE has no syntax for an IPv6 zone */
         add_address(&refresh->found, host, strtol(port, NULL, 10));
     }
     return CURL_SOCKET_BAD;
@@ -204,7 +206,7 @@ void known_addresses_refresh(const struct endpoint *endpoint)
     }
 }
 
-/* ---- between processes ---- */
+/* ---- export to other processes ---- */
 
 json_t *known_addresses_export(void)
 {

@@ -1,7 +1,8 @@
-/* known_addresses: where each endpoint was last reached, for use when the lookup of its name is slow or fails. Private to libbaton.
+/* known_addresses: the IP address at which each endpoint was last reached, for use when the DNS lookup of its name is
+ * slow or fails. Private to libbaton.
  *
- * The table belongs to the process, and any thread may use it: a lock is acquired, renewed and released through different clients.
- * Behind a proxy, an endpoint's known address is the proxy's. */
+ * The whole process shares one thread-safe table, because a lock is acquired, renewed and released through different
+ * clients. Behind a proxy, an endpoint's known address is the proxy's. */
 #ifndef BATON_LIB_KNOWN_ADDRESSES_H
 #define BATON_LIB_KNOWN_ADDRESSES_H
 
@@ -10,24 +11,28 @@
 
 #include "lib/client.h"
 
-/* A port and its addresses in the syntax of CURLOPT_RESOLVE, for any name: "*:7420:10.0.0.1,[fd00::1]". */
+/* A port and its addresses in the syntax of CURLOPT_RESOLVE, with a wildcard for the host name:
+ * "*:7420:10.0.0.1,[fd00::1]". */
 struct known_addresses {
     char text[256];
 };
 
-/* Records that the endpoint has responded over a connection to this address. An endpoint without a name is ignored. */
+/* Records that the endpoint has responded over a connection to this address. Does nothing if the endpoint's host is
+ * that IP address itself. */
 void known_addresses_note(const struct endpoint *endpoint, const char *address, long port);
 
-/* False: no address is known. */
+/* Copies the endpoint's known addresses to `known`. Returns false if there are none. */
 bool known_addresses_get(const struct endpoint *endpoint, struct known_addresses *known);
 
-/* Looks the name up on another thread and records the result, so that a slow name service can still move an endpoint. */
+/* Looks up the endpoint's name on a background thread, and records the result. So the table follows an endpoint that
+ * has moved, even if DNS is always too slow for a request. Does nothing unless the endpoint has an entry. */
 void known_addresses_refresh(const struct endpoint *endpoint);
 
-/* The table as an object, for another process. NULL: no memory. */
+/* Returns the table as a JSON object, to pass to known_addresses_import in another process. Returns NULL if out of
+ * memory. */
 json_t *known_addresses_export(void);
 
-/* Records what `exported`, which may be NULL, has for the client's endpoints. */
+/* Records the addresses that `exported` has for the client's endpoints. `exported` may be NULL. */
 void known_addresses_import(const struct baton *client, const json_t *exported);
 
 #endif

@@ -14,7 +14,7 @@ json_t *legacy_heartbeat(const json_t *body)
     return older;
 }
 
-/* Each line is "CODE: TEXT". */
+/* Appends an entry to `details` for each string in `lines` that has the form "CODE: TEXT". */
 static void details_append(json_t *details, const json_t *lines, bool is_note)
 {
     for (size_t i = 0; i < json_array_size(lines); i++) {

@@ -1,4 +1,4 @@
-/* A lock after its grant: its renewal, and how long it may be relied on. */
+/* A granted lock: its memory, its renewal and its deadline. */
 #include "lib/lock.h"
 
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "lib/client.h"
 #include "lib/result.h"
 
-enum { PAGE_SLOTS = 510 }; /* makes the struct 4 KiB */
+enum { PAGE_SLOTS = 510 }; /* makes `struct deadline_page` 4 KiB */
 
 struct deadline_page {
     uint64_t n_taken;
@@ -65,7 +65,9 @@ bool lock_read(const json_t *answer, const char *schedule, const char *holder, s
            result_number(answer, "remaining_ms", &terms->remaining_ms);
 }
 
-/* No answer: the service may have shortened the lock. An answer for another lock is as good as none. */
+/* Updates the lock's deadline after a renewal, and returns the renewal's final status. A renewal without a response may
+ * still have taken effect, so the deadline can move earlier (see deadline_in_doubt). A response that describes another
+ * lock counts as no response. */
 static enum baton_status take_renewal(struct baton_lock *lock, const json_t *answer, struct deadline_terms *terms,
                                       struct baton_result *result, enum baton_status status)
 {
@@ -129,7 +131,7 @@ enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct b
 void baton_forget(struct baton_lock *lock)
 {
     if (lock == NULL || lock->client->process != getpid()) {
-        return; /* in a child of fork the keeper's thread doesn't exist, and the memory goes with the process */
+        return; /* a forked child has no keeper thread to join, and its memory is freed when it exits */
     }
     keeper_close(lock->keeper);
     struct baton_lock **at = &lock->client->locks;

@@ -12,14 +12,15 @@
 
 enum { LOCK_OCCURRENCE_MAX = 128 };
 
-struct keeper; /* keepalive.c */
+struct keeper; /* the background thread of a lock; see keepalive.c */
 
-/* A forked child has no renewal thread, so deadlines live in memory that it shares with its parent. Many locks use one page,
- * because a process may have only about 65,000 mappings. No slot is used twice: a child may read it after the release. */
+/* A page of shared memory that holds the deadlines of locks. A forked child has no renewal thread, so it sees its
+ * parent's renewals through this page. Many locks use one page, because a process may have only about 65,000 mappings.
+ * A slot is never reused, because a child may still read it after the lock's release. */
 struct deadline_page;
 
-/* Takes an unused slot from *current, and replaces that page first if it is NULL or full. The caller then holds one more
- * reference to *current. NULL: no memory. */
+/* Returns an unused slot of `*current`, after replacing that page if it is NULL or full. The caller then holds one more
+ * reference to `*current`. Returns NULL if out of memory. */
 _Atomic uint64_t *deadline_page_take(struct deadline_page **current);
 
 /* Drops a reference, and unmaps the page with the last one. `page` may be NULL. */
@@ -27,39 +28,43 @@ void deadline_page_drop(struct deadline_page *page);
 
 struct baton_lock {
     struct baton *client;
-    struct baton_lock *next; /* of the client's */
-    struct keeper *keeper;   /* renews it in the background, or NULL */
+    struct baton_lock *next; /* the next in the client's list of locks */
+    struct keeper *keeper;   /* from baton_keep or baton_observe, or NULL */
     char schedule[BATON_NAME_MAX + 1];
-    char occurrence[LOCK_OCCURRENCE_MAX + 1]; /* "": none */
-    char planned_at[40];                      /* "": the grant has none */
+    char occurrence[LOCK_OCCURRENCE_MAX + 1]; /* "" if the grant has none */
+    char planned_at[40];                      /* "" if the grant has none */
     uint64_t token;
-    uint64_t ttl_ms; /* of the grant */
+    uint64_t ttl_ms; /* the TTL of the grant, which renewals use by default */
     uint64_t grace_ms;
-    bool is_provisional;                 /* until the first renewal is acknowledged */
-    bool was_awaited;                    /* the request waited, so the grant's age is unknown */
-    bool reports_lines;                  /* the newlines in its release's message stay, and don't become spaces */
-    uint64_t sent_ns;                    /* of the request that set the deadline; belongs to whoever renews */
-    _Atomic uint64_t *deadline_ns;       /* any thread or forked child reads it; whoever renews writes it */
-    struct deadline_page *deadline_page; /* holds deadline_ns */
+    bool is_provisional; /* true until the first renewal has confirmed the grant */
+    bool was_awaited;    /* the request waited, so the grant's age is unknown */
+    bool reports_lines;  /* keep newlines in the release's message, instead of making them spaces */
+    /* When the request that set the deadline was sent. Only the thread that renews the lock uses this. */
+    uint64_t sent_ns;
+    _Atomic uint64_t *deadline_ns;       /* any thread or forked child may read it; the renewing thread writes it */
+    struct deadline_page *deadline_page; /* the page that contains `*deadline_ns` */
 };
 
-/* A zeroed lock with a deadline of 0, or NULL. baton_forget frees it. */
+/* Returns a zeroed lock with a deadline of 0, or NULL if out of memory. The caller sets `client` and adds the lock to
+ * that client's list, after which baton_forget frees it. */
 struct baton_lock *lock_allocate(struct baton *client);
 
-/* Whether `answer` is a lock of this schedule by this holder, and with which terms. What isn't can't be relied on, whatever
- * status it came with. */
+/* The terms of a grant or a renewal, as its response states them. */
 struct lock_terms {
     uint64_t token;
     uint64_t ttl_ms;
     uint64_t remaining_ms;
 };
+/* Returns whether `answer` describes a lock of this schedule and this holder, and reads its terms. Any other response
+ * can't be relied on, whatever its HTTP status. */
 bool lock_read(const json_t *answer, const char *schedule, const char *holder, struct lock_terms *terms);
 
-/* Renews through `client`, which is the lock's own or its keeper's. *answer is to be decref'd. */
+/* Renews the lock and updates its deadline. `client` is the lock's own client or its keeper's. A `ttl_ms` of 0 means
+ * the grant's TTL, and a `timeout_ms` of 0 the client's timeout. The caller decrefs `*answer`. */
 enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint64_t ttl_ms, uint64_t timeout_ms,
                              json_t **answer, struct baton_result *result);
 
-/* keepalive.c: ends the thread and frees it. */
+/* Stops the keeper's thread, and frees the keeper, which may be NULL. Defined in keepalive.c. */
 void keeper_close(struct keeper *keeper);
 
 #endif

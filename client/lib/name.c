@@ -1,4 +1,5 @@
-/* Job names as schedule IDs. baton.hpp and the language packages escape alike; tests/conformance has the vectors. */
+/* Converts job names into schedule ids. baton.hpp and the packages for other languages use the same escaping;
+ * tests/conformance has the test vectors. */
 #include <stdio.h>
 #include <string.h>
 

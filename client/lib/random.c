@@ -9,7 +9,8 @@
 
 #include "lib/deadline.h"
 
-/* A seccomp filter or an old kernel may deny getrandom and still offer the device. */
+/* Fills `bytes` from getrandom, or else from /dev/urandom: with a seccomp filter or an old kernel, the system call can
+ * fail while the device works. */
 static bool random_fill(void *bytes, size_t len)
 {
     ssize_t got;

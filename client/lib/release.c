@@ -1,4 +1,5 @@
-/* The end of a lock: how its job ended, sent until the service has it or it no longer matters. */
+/* baton_release and baton_report: release a lock with its job's outcome, and retry until the service responds or the
+ * time is up. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +16,7 @@ enum {
     ROUND_DELAY_MS = 200,
 };
 
-/* result_clean for each line. */
+/* Copies `text` like result_clean, but keeps its newlines. */
 static void clean_lines(char to[MESSAGE_MAX + 1], const char *text)
 {
     for (size_t used = 0;; text++) {
@@ -76,13 +77,15 @@ static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, con
     append_text(path, "message", message);
 }
 
-/* On CLOCK_BOOTTIME. */
+/* Times on CLOCK_BOOTTIME. */
 struct release_times {
-    uint64_t deadline_ns; /* of the lock, before its release */
+    uint64_t deadline_ns; /* the lock's deadline before the release set it to 0 */
     uint64_t until_ns;    /* when to stop retrying */
 };
 
-/* Each round is a call of its own, so that the delays between attempts stay short however long the outage is. */
+/* Sends the release until the service decides it, `times.until_ns` has passed, or the caller gives up. It makes a
+ * series of calls instead of one long call. Each call starts its backoff afresh, so the delays between attempts stay
+ * short however long the outage is. */
 static enum baton_status send_until(const struct baton_lock *lock, const char *path, const struct baton_ending *ending,
                                     struct release_times times, struct baton_result *result)
 {
@@ -92,7 +95,8 @@ static enum baton_status send_until(const struct baton_lock *lock, const char *p
         if (deadline_now_ns() >= ready_ns) {
             struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
             status = baton_call(client, &call, NULL, result);
-            /* A Retry-After that outlasts the lock would let another host repeat the job. */
+            /* Ignore a Retry-After that ends after the lock's deadline: the lock would expire meanwhile, and another
+             * host could repeat the job. */
             uint64_t left_ms = deadline_left_ms(times.deadline_ns, deadline_now_ns());
             bool outlasts_lock = left_ms > 0 && result->remaining_ms >= left_ms;
             ready_ns = outlasts_lock ? 0 : deadline_now_ns() + result->remaining_ms * NS_PER_MS;
@@ -109,7 +113,8 @@ static enum baton_status send_until(const struct baton_lock *lock, const char *p
     }
 }
 
-/* The outcome matters more than its details: when those are refused, as by 0.3.0, it is sent alone. */
+/* Sends the release with its details. The outcome matters more than the details, so if the service rejects them, as
+ * 0.3.0 does, the outcome is sent alone. */
 static enum baton_status send_ending(const struct baton_lock *lock, const struct baton_ending *ending,
                                      struct release_times times, struct baton_result *result)
 {
@@ -120,7 +125,7 @@ static enum baton_status send_ending(const struct baton_lock *lock, const struct
     write_path(plain_path, lock, &plain);
     enum baton_status status = send_until(lock, path, ending, times, result);
     if (status == BATON_REFUSED && result->http_status == 400 && has_reason(ending) &&
-        strcmp(ending->reason, "unverified") == 0) { /* 0.5.0 takes the message without this reason */
+        strcmp(ending->reason, "unverified") == 0) { /* 0.5.0 rejects this reason, but accepts the message */
         write_path(path, lock, &(struct baton_ending){.outcome = BATON_FAILED, .message = ending->message});
         status = send_until(lock, path, ending, times, result);
     }
@@ -136,11 +141,12 @@ static enum baton_status release(struct baton_lock *lock, const struct baton_end
     if (lock == NULL || client_check(lock->client, result) != BATON_OK) {
         return BATON_INVALID;
     }
-    keeper_close(lock->keeper); /* so that no renewal comes after the release */
+    keeper_close(lock->keeper); /* so that no renewal follows the release */
     lock->keeper = NULL;
     uint64_t overtime_ms = ending->overtime_ms < UINT32_MAX ? ending->overtime_ms : UINT32_MAX;
     uint64_t span_ms = persists ? baton_lock_left_ms(lock) + lock->grace_ms + overtime_ms : 0;
-    /* Forked children must see the end before the service does, because another host may then start at once. */
+    /* Set the deadline to 0 before the release is sent. Forked children must see that the lock has ended by the time
+     * the service frees it, because another host may then start at once. */
     struct release_times times = {.deadline_ns = atomic_exchange(lock->deadline_ns, 0),
                                   .until_ns = deadline_now_ns() + span_ms * NS_PER_MS};
     enum baton_status status = send_ending(lock, ending, times, result != NULL ? result : &own);

@@ -12,7 +12,8 @@ static void blame_endpoint(struct exchange *exchange, enum fault fault, const ch
     exchange->fault = fault;
 }
 
-/* libcurl has only the TLS back end's words for it: OpenSSL's two, and GnuTLS's two. */
+/* Whether a TLS handshake failed because the server responded in plain text. libcurl has no error code for that, so
+ * this matches the TLS back end's message: the first two phrases are OpenSSL's, and the others GnuTLS's. */
 static bool got_plain_text(const struct exchange *exchange)
 {
     static const char *const phrases[] = {"wrong version number", "packet length too long", "unexpected TLS packet",
@@ -50,7 +51,8 @@ static bool is_other_server(int status)
     return (status < 500 && status != 408 && status != 429) || status == 501;
 }
 
-/* Valid JSON that no node sends for an acquire at its own path. */
+/* Whether an acquire got a JSON response that a baton node never sends at that route. The endpoint is then another
+ * service, or its URL has a wrong path. */
 static bool is_misdirected(const struct exchange *exchange, const json_t *answer)
 {
     const int status = exchange->http_status;
@@ -58,13 +60,14 @@ static bool is_misdirected(const struct exchange *exchange, const json_t *answer
            (status == 404 || status == 405 || (status == 200 && json_object_get(answer, "schedule_id") == NULL));
 }
 
-/* A problem by its meaning: 503 changed nothing, 507 is decided, and any other 5xx may be anything. */
+/* Judges a response that is not a 2xx. With a baton error code, a 4xx or 507 decides the call, a 503 means that nothing
+ * changed, and after any other 5xx the request may have taken effect. */
 static enum verdict judge_problem(struct exchange *exchange, const json_t *answer)
 {
     const char *code = result_code(answer);
     const char *detail = json_string_value(json_object_get(answer, "detail"));
     const int status = exchange->http_status;
-    if (code == NULL) { /* a proxy, or another service at this port */
+    if (code == NULL) { /* the response is from a proxy, or from another service at this port */
         (void)snprintf(exchange->why, sizeof exchange->why,
                        "HTTP status %d without a baton error code: is the lock service at this address?", status);
         exchange->fault = is_other_server(status) ? FAULT_NOT_BATON : FAULT_OUTAGE;

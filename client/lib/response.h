@@ -7,15 +7,17 @@
 #include "lib/exchange.h"
 
 enum verdict {
-    VERDICT_ANSWERED,  /* the call is decided */
-    VERDICT_UNCHANGED, /* it surely changed nothing: may be sent again */
-    VERDICT_DOUBTFUL,  /* it may have taken effect, or may still: only for what may be sent twice */
+    VERDICT_ANSWERED,  /* the response decides the call, with a success or a refusal */
+    VERDICT_UNCHANGED, /* the request certainly changed nothing, so it may be sent again */
+    VERDICT_DOUBTFUL,  /* the request may have taken effect, or may yet; retry only if it is safe to repeat */
 };
 
-/* Parses and frees the body of an exchange that has ended. To be decref'd; NULL: there is no JSON. */
+/* Parses and frees the body of an exchange that has ended. Returns the JSON, which the caller decrefs, or NULL if there
+ * is no valid JSON. */
 json_t *response_take_json(struct exchange *exchange);
 
-/* Unless it is VERDICT_ANSWERED, `exchange->why` has the reason and `exchange->fault` its kind. */
+/* Judges an exchange that has ended; `answer` is its JSON, or NULL. Unless the verdict is VERDICT_ANSWERED,
+ * `exchange->why` has the reason and `exchange->fault` its kind. */
 enum verdict response_judge(struct exchange *exchange, const json_t *answer);
 
 #endif

@@ -1,4 +1,4 @@
-/* What the service said, checked and made fit for people. */
+/* Fills `struct baton_result`, reads fields of responses, and validates or sanitizes names and texts. */
 #include "lib/result.h"
 
 #include <stdarg.h>
@@ -12,7 +12,7 @@ enum baton_status result_set(struct baton_result *result, enum baton_status stat
     if (result == NULL) {
         return status;
     }
-    char text[sizeof result->text]; /* the arguments may be parts of `result` */
+    char text[sizeof result->text]; /* a separate buffer, because the arguments may point into `result` */
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
@@ -73,7 +73,8 @@ const json_t *result_find_holder(const json_t *lock, uint64_t token)
     return NULL;
 }
 
-/* The service's sentence, with the numbers that it speaks of in their places: "Send ttl_ms of at least 30000 ms." */
+/* Copies the error's `detail` to `text`, and replaces the field names in `names` with their values. So "Send ttl_ms of
+ * at least minimum_ms." becomes "Send ttl_ms of at least 30000 ms." */
 static void write_detail(char *text, size_t size, const char *detail, const json_t *problem)
 {
     static const char *const names[] = {"minimum_ms", "maximum_ms", "remaining_ms"};
@@ -124,7 +125,8 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
     return status;
 }
 
-/* How many bytes the character at `text` has, which is UTF-8 unless somebody cut it. */
+/* Returns the length in bytes of the UTF-8 character at `text`. It counts continuation bytes, so it is safe for a
+ * truncated character too. */
 static size_t character_bytes(const char *text)
 {
     size_t len = 1;
@@ -138,7 +140,7 @@ static bool is_control(const char *character)
 {
     const unsigned char first = (unsigned char)character[0];
     const unsigned char second = (unsigned char)character[1];
-    /* C0, DEL, and C1, whose U+009B begins what a terminal obeys */
+    /* C0 controls, DEL, and C1 controls, among which U+009B starts a terminal escape sequence. */
     return first < 0x20 || first == 0x7f || (first == 0xc2 && second >= 0x80 && second < 0xa0);
 }
 

@@ -1,9 +1,10 @@
-/* Endpoints are asked in turn, beginning with the one that answered last; after a round of failures comes a backoff, which
- * grows. Whoever says Retry-After is left alone for so long. A second attempt at an endpoint uses a new connection, so that a
- * load balancer can choose another node.
+/* Endpoints are tried in turn, beginning with `client->current`. An endpoint that has failed is tried again after a
+ * backoff, which grows with each round over all endpoints, or after its Retry-After if that is longer. A second attempt
+ * at an endpoint uses a new connection, so that a load balancer can choose another node.
  *
- * The last known address of a name may have passed to another machine. So while some endpoint has not been asked yet, a
- * failed lookup defers the attempt: nothing is sent, and the endpoint's turn comes again after the others. */
+ * If a DNS lookup fails, an exchange can use the name's last known address, but that address may belong to another
+ * machine by now. So while some endpoint has not been tried yet, a failed lookup defers the attempt instead: nothing is
+ * sent, and the endpoint is tried again after the others. */
 #include "lib/retry.h"
 
 #include <stdio.h>
@@ -16,10 +17,12 @@ enum {
     BACKOFF_FIRST_MS = 100,
     BACKOFF_MOST_MS = 2000,
     PATIENCE_MOST_MS = 1000,
-    LAST_RESPONSE_MS = 2000, /* after repeat_until_ns */
-    ATTEMPTS_LEAST = 3,      /* that fit into any time-out: one endpoint may stand for a cluster */
+    LAST_RESPONSE_MS = 2000, /* how long a pending response is still awaited after `repeat_until_ns` */
+    /* At least this many attempts fit into any timeout, because a single endpoint may be a load balancer for several
+     * nodes. */
+    ATTEMPTS_LEAST = 3,
     DOUBLINGS_MOST = 4,
-    DROPS_BEFORE_PROBE = 2, /* one is ordinary behind a load balancer */
+    DROPS_BEFORE_PROBE = 2, /* a single dropped connection is normal behind a load balancer */
 };
 
 void retry_begin(struct retry_plan *plan, struct baton *client, const struct baton_call *call)
@@ -92,11 +95,13 @@ static size_t rounds_failed(const struct retry_plan *plan)
     return plan->failures / plan->client->n_endpoints;
 }
 
-/* Attempts that overlap need no bound but the call's. The others get one that doubles, so that a slow node gets its turn. */
+/* Sets the time limits of an attempt. A hedged attempt needs only the call's limit, because the next one can start
+ * beside it. Any other attempt gets a limit for its connection, or for the first bytes of a stream. That limit doubles
+ * with each round, so that a slow node eventually has enough time. */
 static void bound(const struct retry_plan *plan, struct exchange *exchange, uint64_t now)
 {
     size_t rounds = rounds_failed(plan);
-    uint64_t left_ms = deadline_left_ms(plan->deadline_ns, now) + 1; /* 0 would mean no bound at all */
+    uint64_t left_ms = deadline_left_ms(plan->deadline_ns, now) + 1; /* 0 would mean no limit */
     uint64_t own_ms = plan->patience_ms << (rounds < DOUBLINGS_MOST ? rounds : DOUBLINGS_MOST);
     own_ms = own_ms < left_ms ? own_ms : left_ms;
     if (exchange->take != NULL) {
@@ -104,9 +109,11 @@ static void bound(const struct retry_plan *plan, struct exchange *exchange, uint
     } else if (!plan->may_overlap) {
         exchange->connect_ms = own_ms;
         exchange->total_ms = left_ms;
-        exchange->needs_new_connection = true; /* libcurl resends when a kept connection turns out to be closed */
+        /* If a reused connection turns out to be closed, libcurl sends the request again, and this request must not be
+         * sent twice. */
+        exchange->needs_new_connection = true;
     } else {
-        exchange->total_ms = left_ms + plan->patience_ms; /* the call ends first */
+        exchange->total_ms = left_ms + plan->patience_ms; /* longer than the call, so the call's deadline ends it */
         exchange->continue_ms = retry_wait_left_ms(plan) > plan->patience_ms ? plan->patience_ms / 2 + 1 : 0;
     }
 }
@@ -121,23 +128,29 @@ size_t retry_start(struct retry_plan *plan, struct exchange *exchange)
     }
     plan->next = (at + 1) % n;
     exchange->needs_new_connection = plan->not_before_ns[at] != 0;
-    plan->not_before_ns[at] = now + n * plan->patience_ms * NS_PER_MS; /* while it is silent, the others come first */
+    /* While this attempt has no response, the other endpoints are tried first. */
+    plan->not_before_ns[at] = now + n * plan->patience_ms * NS_PER_MS;
     exchange->may_defer = ++plan->started < n;
-    exchange->lookup_ms = (plan->patience_ms + 3) / 4; /* so that silent names leave time for a last known address */
+    /* Even if the DNS lookups of several endpoints hang, the call must have time left to try a last known address. */
+    exchange->lookup_ms = (plan->patience_ms + 3) / 4;
     bound(plan, exchange, now);
     return at;
 }
 
-/* The next call doesn't begin where this one failed. */
+/* Records a failed attempt: stores its cause in the endpoint's `findings` and `why`, and makes the next call begin at
+ * another endpoint. */
 static void blame(struct retry_plan *plan, size_t at, const struct exchange *exchange)
 {
     struct baton *client = plan->client;
     client->endpoints[at].failed_ns = deadline_now_ns();
     client->current = client->current == at ? (at + 1) % client->n_endpoints : client->current;
     if (plan->findings[at].fault >= FAULT_CERTIFICATE && exchange->end == CURLE_SSL_CONNECT_ERROR) {
-        return; /* a plain port rejects a handshake or just closes it, depending on its random bytes */
+        /* Keep the earlier, more precise finding. A port without TLS either rejects a handshake or just closes the
+         * connection, depending on the handshake's random bytes. */
+        return;
     }
-    /* A node without a leader holds each request before it refuses, so the last attempt often ends in silence. */
+    /* A node without a leader holds each request for a while before it responds with 503, so the call's last attempt
+     * often ends without a response. The text of the earlier 503 is then kept, since it explains more. */
     bool fell_silent = plan->findings[at].has_refusal && exchange->end == EXCHANGE_RUNS && exchange->may_have_arrived;
     if (!fell_silent) {
         memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
@@ -151,7 +164,8 @@ static void blame(struct retry_plan *plan, size_t at, const struct exchange *exc
     plan->findings[at].count++;
 }
 
-/* A load balancer accepts a connection and drops it when the node behind it is dead. */
+/* Whether the endpoint accepted the connection, but sent no response. A load balancer does that when the node behind it
+ * is dead, so another attempt may reach a live node. */
 static bool was_dropped(const struct exchange *exchange)
 {
     return exchange->http_status == 0 && (exchange->may_have_arrived || exchange->end == CURLE_SSL_CONNECT_ERROR);
@@ -169,7 +183,8 @@ static uint64_t retry_ns(const struct retry_plan *plan, const struct exchange *e
     return deadline_now_ns() + backoff_ms * NS_PER_MS;
 }
 
-/* The next call begins at the endpoint that has answered or at its leader, but never at a last known address. */
+/* Makes the next call begin at the endpoint that has responded, or at the leader that it named. If the endpoint was
+ * reached only through its last known address, the next call begins at the following endpoint instead. */
 static void prefer(struct baton *client, size_t at, const struct exchange *exchange)
 {
     if (exchange->has_failed_lookup) {
@@ -196,7 +211,7 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     plan->http_status = exchange->http_status != 0 ? exchange->http_status : plan->http_status;
     plan->retry_after_ns[at] = deadline_now_ns() + exchange->retry_after_ms * NS_PER_MS;
     if (plan->is_answered) {
-        for (size_t i = 0; i < client->n_endpoints; i++) { /* the service speaks for all of its nodes */
+        for (size_t i = 0; i < client->n_endpoints; i++) { /* a decisive response's Retry-After applies to all nodes */
             plan->retry_after_ns[i] = plan->retry_after_ns[at];
         }
         client->has_reached_service = true;
@@ -215,7 +230,7 @@ void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchang
 {
     if (was_overdue) {
         blame(plan, at, exchange);
-    } else if (plan->why[at][0] == 0) { /* an earlier reason says more than that the time ran out */
+    } else if (plan->why[at][0] == 0) { /* keep an earlier reason, which says more than "no response in time" */
         memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
     }
 }
@@ -229,7 +244,9 @@ static size_t count_faults(const struct retry_plan *plan, enum fault fault)
     return count;
 }
 
-/* A result is kept: a probe after each attempt could always take the turn of a load balancer's one live node. */
+/* Probes whether an endpoint with an ambiguous fault is wrong. A conclusive result is kept and not probed again: behind
+ * a round-robin load balancer, a probe after each attempt could always take the connection that goes to the only live
+ * node. */
 static void probe(struct retry_plan *plan, size_t at)
 {
     struct finding *finding = &plan->findings[at];
@@ -244,8 +261,11 @@ static void probe(struct retry_plan *plan, size_t at)
                                                         : endpoint_is_unknown(endpoint, left_ms);
 }
 
-/* Nothing is probed while some endpoint is known to be merely down. Names that have led to the service before aren't wrong, and
- * for a held lock every failure counts as an outage. */
+/* Whether every endpoint is misconfigured, as opposed to down. May probe endpoints to find out. The answer is no,
+ * without a probe, in these cases:
+ * - The call is for a held lock, where every failure counts as an outage.
+ * - Some endpoint has not failed yet, or has failed as in an ordinary outage.
+ * - A name doesn't resolve, but this client has reached the service before. */
 static bool are_all_wrong(struct retry_plan *plan, unsigned drops_before_probe)
 {
     if (plan->call->is_for_held_lock || plan->has_met_outage || count_faults(plan, FAULT_OUTAGE) > 0 ||

@@ -1,4 +1,4 @@
-/* retry: which endpoint is asked next, for how long, and when it is no use any more. Private to libbaton. */
+/* retry: decides which endpoint a call tries next, with which time limits, and when to give up. Private to libbaton. */
 #ifndef BATON_LIB_RETRY_H
 #define BATON_LIB_RETRY_H
 
@@ -10,32 +10,35 @@
 /* How the latest attempts at an endpoint have failed. */
 struct finding {
     enum fault fault;
-    unsigned count;      /* in a row, since a probe last ran out of time */
-    enum probe is_wrong; /* for the faults that take a probe to tell */
-    bool awaits_upgrade; /* as in the latest exchange */
-    bool has_refusal;    /* the endpoint's `why` is the text of a 503 */
-    bool fell_silent;    /* after that 503 */
+    unsigned count;      /* consecutive failures with this fault, since the last probe */
+    enum probe is_wrong; /* the probe's result, for FAULT_DROPPED and FAULT_UNRESOLVED */
+    bool awaits_upgrade; /* copied from the latest exchange */
+    bool has_refusal;    /* the endpoint's entry in `retry_plan.why` is the text of a 503 */
+    bool fell_silent;    /* the latest attempt, which followed that 503, got no response */
 };
 
 struct retry_plan {
     struct baton *client;
     const struct baton_call *call;
-    uint64_t deadline_ns;     /* of the whole call */
-    uint64_t wait_until_ns;   /* of the wait that the service was asked for, which is part of it */
-    uint64_t repeat_until_ns; /* no attempt but the first starts from then on */
+    uint64_t deadline_ns;     /* when the whole call ends, including its wait */
+    uint64_t wait_until_ns;   /* when the call's `wait_ms` ends */
+    uint64_t repeat_until_ns; /* from this time on, only the call's first attempt may still start */
     uint64_t patience_ms;     /* how long an attempt may be silent before the next one starts */
-    bool may_overlap;         /* while there is no response */
-    bool has_met_outage;      /* a node or a proxy has taken a request and then failed: its outcome may be unknown */
-    bool may_be_restarting;   /* as in an exchange, for any attempt; always for a call that waits */
+    bool may_overlap;         /* another attempt may start while an earlier one has no response yet */
+    bool has_met_outage;      /* a node or a proxy accepted a request and then failed, so its outcome may be unknown */
+    bool may_be_restarting;   /* some exchange had `may_be_restarting`, or the call has a wait */
     bool has_warned;
-    size_t started; /* attempts, including those that were deferred */
+    size_t started; /* the number of attempts so far, including deferred ones */
     size_t failures;
-    size_t next;                                        /* where to look for the next endpoint */
-    bool is_answered;                                   /* the last attempt decided */
-    int http_status;                                    /* of the newest answer; 0: none came */
-    uint64_t not_before_ns[CLIENT_ENDPOINTS_MAX];       /* 0: not asked yet */
-    uint64_t retry_after_ns[CLIENT_ENDPOINTS_MAX];      /* the end of its last response's Retry-After */
-    char why[CLIENT_ENDPOINTS_MAX][EXCHANGE_WHY_BYTES]; /* what is wrong with each */
+    size_t next;      /* the index at which the search for the next endpoint begins */
+    bool is_answered; /* the last attempt decided the call */
+    int http_status;  /* the status of the latest response; 0: none yet */
+    /* For each endpoint, the earliest time of its next attempt; 0: not tried yet. */
+    uint64_t not_before_ns[CLIENT_ENDPOINTS_MAX];
+    /* For each endpoint, when the Retry-After of its last response ends. */
+    uint64_t retry_after_ns[CLIENT_ENDPOINTS_MAX];
+    /* For each endpoint, why it failed, for the error message. */
+    char why[CLIENT_ENDPOINTS_MAX][EXCHANGE_WHY_BYTES];
     struct finding findings[CLIENT_ENDPOINTS_MAX];
 };
 
@@ -46,33 +49,38 @@ void retry_restart(struct retry_plan *plan);
 
 uint64_t retry_wait_left_ms(const struct retry_plan *plan);
 
-/* When the first endpoint may be asked again. */
+/* Returns the earliest time at which some endpoint may be tried. */
 uint64_t retry_ready_ns(const struct retry_plan *plan);
 
-/* After the last attempt: for how long Retry-After keeps another call away; 0: some endpoint may be asked now. */
+/* After the last attempt, returns how long Retry-After headers ask the next call to wait. 0 means that some endpoint
+ * may be tried now. */
 uint64_t retry_after_ms(const struct retry_plan *plan);
 
-/* Sleeps until retry_ready_ns. False: there is no time left, or the client is stopping. */
+/* Sleeps until retry_ready_ns. Returns false if the call has no time left, or the client is stopping. */
 bool retry_back_off(const struct retry_plan *plan);
 
-/* Not before retry_ready_ns. Returns the endpoint of the next attempt, and sets the bounds of `exchange`. */
+/* Returns the index of the endpoint for the next attempt, and sets the time limits of `exchange`. Don't call it before
+ * retry_ready_ns. */
 size_t retry_start(struct retry_plan *plan, struct exchange *exchange);
 
-/* Records how an attempt at endpoint `at` ended. True: there may be another. */
+/* Records how an attempt at endpoint `at` ended. Returns whether another attempt may follow. */
 bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange);
 
-/* Records an abandoned attempt. Only one that `was_overdue` counts against its endpoint. */
+/* Records an attempt that was abandoned. It counts as a failure of its endpoint only if it `was_overdue`. */
 void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchange *exchange, bool was_overdue);
 
-/* After the last attempt: baton_result.endpoint_error. May probe the endpoints, within the call's time. */
+/* After the last attempt, returns the value for `baton_result.endpoint_error`. May probe the endpoints, within the
+ * call's time limit. */
 const char *retry_endpoint_error(struct retry_plan *plan);
 
-/* Whether every endpoint is wrong, after enough attempts to get past one bad node behind a load balancer. Never for an unknown host
- * name, which may be that of a pod that is being replaced. Some proxies respond with 404 while the service restarts, so never
- * once the client has reached the service, nor for an acquire that got such a response or waits: that logs a warning instead. */
+/* Whether to give up before the timeout, because every endpoint is misconfigured. That takes enough attempts to get
+ * past one bad node behind a load balancer. It is never true in these cases:
+ * - A host name doesn't resolve. It may belong to a pod that is being replaced.
+ * - The client has reached the service before. Some proxies respond with 404 while the service restarts.
+ * - The call is an acquire that got such a 404, or that waits. A warning is logged instead. */
 bool retry_is_futile(struct retry_plan *plan);
 
-/* "URL: why; URL: why" */
+/* Writes why each endpoint failed, in the form "URL: why; URL: why". */
 void retry_explain(const struct retry_plan *plan, char *text, size_t size);
 
 #endif

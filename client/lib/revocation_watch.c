@@ -1,4 +1,4 @@
-/* A stream of events as long as there is one to be had, and questions while there is none. */
+/* Follows the schedule's event stream while one is available, and polls the lock otherwise. */
 #include "lib/revocation_watch.h"
 
 #include <jansson.h>
@@ -14,13 +14,17 @@
 #define NEVER UINT64_MAX
 
 enum {
-    FIRST_MS = 200,        /* a job that is over by then has cost no stream */
-    LOOK_MS = 500,         /* with the renewal that follows, and a node that doesn't answer, still within a second */
-    PROBATION_MS = 1000,   /* between polls until a stream has delivered twice, at least this far apart */
-    RETRY_FIRST_MS = 1000, /* doubled each time */
+    FIRST_MS = 200, /* the minimum delay before the first stream, so that very short jobs need none */
+    /* The polling interval, and the timeout of a poll. It is short enough to report a revocation within a second,
+     * including the renewal that verifies it and a node that doesn't respond. */
+    LOOK_MS = 500,
+    /* The polling interval for a stream that has begun but is not trusted yet. The stream is trusted once it delivers
+     * again at least this long after its first bytes. */
+    PROBATION_MS = 1000,
+    RETRY_FIRST_MS = 1000, /* the first backoff before a stream is reopened; it doubles with each round */
     RETRY_MOST_MS = 64000,
-    LASTING_MS = 30000,       /* a stream that lived so long was a good one */
-    WITHOUT_LEADER_MS = 5000, /* an election takes less */
+    LASTING_MS = 30000,       /* a stream that lasted this long resets the backoff */
+    WITHOUT_LEADER_MS = 5000, /* how long to stay with a node that has no leader; an election takes less */
 };
 
 static uint64_t in_ms(uint64_t ms)
@@ -37,7 +41,7 @@ void revocation_watch_begin(struct revocation_watch *watch, struct baton *client
     watch->at = random_below(client->n_endpoints);
 }
 
-/* ---- the stream ---- */
+/* ---- the event stream ---- */
 
 /* When to poll next, after a poll that succeeded. */
 static uint64_t next_look_ns(const struct revocation_watch *watch)
@@ -51,7 +55,8 @@ static uint64_t next_look_ns(const struct revocation_watch *watch)
     return watch->trusted_until_ns > deadline_now_ns() ? NEVER : in_ms(LOOK_MS);
 }
 
-/* A trusted stream replaces polling only until its next comment is overdue. */
+/* Returns when the next poll is due. A trusted stream replaces polling only until its next keep-alive comment is
+ * overdue. */
 static uint64_t look_due_ns(const struct revocation_watch *watch)
 {
     return watch->look_ns != NEVER ? watch->look_ns : watch->trusted_until_ns;
@@ -70,7 +75,7 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
     }
     if (is_leader) {
         watch->has_leader = json_is_string(json_object_get(data, "leader"));
-        watch->look_ns = in_ms(LOOK_MS); /* once more when there is a leader again */
+        watch->look_ns = in_ms(LOOK_MS); /* polling resumes without a leader, and happens once more when there is one */
         watch->open_ns = watch->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
     }
     json_decref(data);
@@ -85,7 +90,7 @@ static bool take(void *context, const char *bytes, size_t len)
         watch->first_heard_ns = deadline_now_ns();
         watch->has_leader = watch->stream.leader[0] != 0;
         watch->open_ns = watch->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
-        watch->look_ns = 0; /* what happened before the stream began isn't told by it */
+        watch->look_ns = 0; /* poll at once, since the stream doesn't report earlier events */
     }
     bool goes_on = event_stream_feed(&watch->parser, bytes, len);
     bool is_later = deadline_now_ns() - watch->first_heard_ns >= PROBATION_MS * NS_PER_MS;
@@ -107,7 +112,8 @@ static void stream_close(struct revocation_watch *watch)
     watch->trusted_until_ns = 0;
 }
 
-/* Where the last one wasn't. The first is anywhere, so that the streams of many spread over the nodes. */
+/* Opens a stream at the next endpoint. The first endpoint is random, so that the streams of many clients spread over
+ * the nodes. */
 static void stream_open(struct revocation_watch *watch)
 {
     watch->at = (watch->at + 1) % watch->client->n_endpoints;
@@ -122,13 +128,15 @@ static void stream_open(struct revocation_watch *watch)
     watch->is_open = true;
     watch->opened_ns = deadline_now_ns();
     watch->open_ns = NEVER;
-    (void)exchange_begin(watch->client, watch->at, &watch->stream); /* else it has ended at once */
+    /* If this fails, the exchange counts as ended, and stream_tend handles that. */
+    (void)exchange_begin(watch->client, watch->at, &watch->stream);
 }
 
 static void stream_tend(struct revocation_watch *watch)
 {
     if (watch->is_open && !exchange_poll(watch->client, &watch->stream)) {
-        /* each endpoint once, then with growing backoffs; a proxy may end every stream as soon as it has begun */
+        /* Try each endpoint once without a delay, and then back off. Only a stream that has lasted resets the backoff,
+         * because a proxy may end every stream as soon as it has begun. */
         bool has_lasted = deadline_now_ns() - watch->opened_ns > LASTING_MS * NS_PER_MS;
         watch->failures = has_lasted ? 0 : watch->failures;
         size_t rounds = watch->failures++ / watch->client->n_endpoints;
@@ -143,7 +151,7 @@ static void stream_tend(struct revocation_watch *watch)
     }
 }
 
-/* ---- questions ---- */
+/* ---- polling ---- */
 
 static enum revocation_watch_sight find(const struct revocation_watch *watch, const json_t *answer)
 {

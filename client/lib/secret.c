@@ -10,9 +10,10 @@
 
 #include "lib/result.h"
 
-enum { FILE_BYTES_MAX = 2 * SECRET_BYTES_MAX + 256 }; /* the longest secret in UTF-16, and blanks around it */
+/* Room for the longest secret in UTF-16, and for whitespace around it. */
+enum { FILE_BYTES_MAX = 2 * SECRET_BYTES_MAX + 256 };
 
-/* Returns the length, or -1 with errno set. */
+/* Reads up to `size` bytes of the file. Returns their number, or -1 with errno set. */
 static ssize_t file_read(const char *path, char *bytes, size_t size)
 {
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -26,7 +27,8 @@ static ssize_t file_read(const char *path, char *bytes, size_t size)
     return len;
 }
 
-/* Removes a BOM and narrows UTF-16, in place. What isn't ASCII stays invalid. Returns the new length. */
+/* Removes a byte order mark, and converts UTF-16 to single bytes, in place. A non-ASCII character stays non-ASCII, so
+ * it is rejected later. Returns the new length. */
 static size_t decode(char *bytes, size_t len)
 {
     if (len >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0) {
@@ -50,7 +52,7 @@ static bool is_blank(char byte)
     return byte == ' ' || byte == '\t' || byte == '\r' || byte == '\n';
 }
 
-/* NULL, or why `word` can't be a secret. */
+/* Returns why `word` can't be a secret, or NULL if it can. */
 static const char *word_fault(const char *word, size_t len)
 {
     if (len > SECRET_BYTES_MAX) {

@@ -1,4 +1,4 @@
-/* Who holds what. */
+/* baton_show and baton_list: read which locks are held, and by whom. */
 #include <stdio.h>
 #include <string.h>
 
@@ -14,7 +14,7 @@ static enum baton_status get(struct baton *client, const char *path, json_t **an
     return baton_call(client, &call, answer, result);
 }
 
-/* Tells of one holder. False: it isn't one. */
+/* Passes one holder's JSON to `each`. Returns false, without calling it, if the JSON is malformed. */
 static bool tell(const json_t *lock, baton_each *each, void *context)
 {
     struct baton_held held = {
@@ -26,7 +26,7 @@ static bool tell(const json_t *lock, baton_each *each, void *context)
         !name_is_printable(held.holder, BATON_NAME_MAX) || !result_number(lock, "token", &held.token)) {
         return false;
     }
-    /* A grant without an end (a reboot's) has neither. */
+    /* A grant that never expires (a FleetLock reboot slot) has neither number, so both become 0. */
     (void)result_number(lock, "ttl_ms", &held.ttl_ms);
     (void)result_number(lock, "remaining_ms", &held.remaining_ms);
     each(context, &held);
@@ -61,7 +61,8 @@ enum baton_status baton_show(struct baton *client, const char *schedule, baton_e
     return status;
 }
 
-/* One page, from behind `after`; `after` becomes its last id, or "" when there is no more. */
+/* Lists one page of locks: those whose ids follow the id in `after`. Then sets `after` to the cursor for the next page,
+ * or to "" if there is none. */
 static enum baton_status list_page(struct baton *client, const char *prefix, char after[BATON_NAME_MAX + 1],
                                    baton_each *each, void *context, struct baton_result *result)
 {

@@ -1,5 +1,5 @@
-/* libcurl reports every rejected certificate as CURLE_PEER_FAILED_VERIFICATION. The cause is in CURLINFO_SSL_VERIFYRESULT, in
- * the numbering of the TLS back end, or else only in the error text. */
+/* libcurl reports every rejected certificate as CURLE_PEER_FAILED_VERIFICATION. The cause is in
+ * CURLINFO_SSL_VERIFYRESULT, in the numbering of the TLS back end, or else only in the error text. */
 #include "lib/trust.h"
 
 #include <limits.h>
@@ -13,14 +13,15 @@
 
 enum cause { CAUSE_UNKNOWN, CAUSE_CA, CAUSE_ISSUER, CAUSE_NAME, CAUSE_EXPIRED, CAUSE_NOT_YET_VALID };
 
-/* The static baton and the archive's batond, which the kernel starts without an interpreter. Their libcurl was not built for this
- * host, so its own paths count only if they exist. */
+/* Whether this program is statically linked, and so contains its own libcurl. That is true of the static `baton` and of
+ * the release archive's `batond`, which the kernel starts without an ELF interpreter. Their libcurl was not built for
+ * this host, so its compiled-in CA paths are used only if they exist. */
 static bool carries_libcurl(void)
 {
     return getauxval(AT_BASE) == 0;
 }
 
-/* NULL: unset or empty. */
+/* Returns the value of an environment variable, or NULL if it is unset or empty. */
 static const char *variable(const char *name)
 {
     const char *value = getenv(name);
@@ -38,7 +39,7 @@ static const char *if_readable(const char *path)
     return path != NULL && access(path, R_OK) == 0 ? path : NULL;
 }
 
-/* NULL: there is none. */
+/* Returns the path of the system's CA bundle, or NULL if there is none. */
 static const char *system_bundle(void)
 {
     static const char *const paths[] = {
@@ -64,7 +65,7 @@ void trust_system(CURL *easy)
     const char *bundle = system_bundle();
     const char *folders = variable("SSL_CERT_DIR");
     char first[PATH_MAX];
-    if (folders != NULL && uses_gnutls()) { /* only OpenSSL takes a list */
+    if (folders != NULL && uses_gnutls()) { /* only OpenSSL accepts a list of directories */
         (void)snprintf(first, sizeof first, "%.*s", (int)strcspn(folders, ":"), folders);
         folders = first;
     }
@@ -75,7 +76,7 @@ void trust_system(CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAPATH, folders);
 }
 
-/* What the transfer trusted, for messages. NULL: nothing. */
+/* Returns the name of the CA store that the transfer used, for error messages, or NULL if it had none. */
 static const char *store_name(const struct trust_failure *failure)
 {
     if (failure->ca_file != NULL) {
@@ -95,16 +96,18 @@ bool trust_lacks_cas(const struct trust_failure *failure)
 
 bool trust_only(CURL *easy, const char *ca_file)
 {
-    /* A cached CA store or a resumed session would outlive a replaced file. */
+    /* Disable both caches: with a cached CA store or a resumed TLS session, the old CAs would stay trusted after the
+     * file is replaced. */
     (void)curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
-    /* CAINFO replaces the default bundle, but not the default directory. Some back ends have no directory. */
+    /* CURLOPT_CAINFO replaces the default bundle, but not the default CA directory, so that is cleared too. Some TLS
+     * back ends don't support a directory. */
     CURLcode cleared = curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
     return (cleared == CURLE_OK || cleared == CURLE_NOT_BUILT_IN) &&
            curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file) == CURLE_OK;
 }
 
-/* Bits of gnutls_certificate_status_t. */
+/* Derives the cause from `status`, which has the bits of `gnutls_certificate_status_t`. */
 static enum cause cause_of_gnutls(long status)
 {
     enum { SIGNER_NOT_FOUND = 1 << 6, NOT_ACTIVATED = 1 << 9, EXPIRED = 1 << 10, SIGNATURE_FAILURE = 1 << 11 };
@@ -123,7 +126,8 @@ static enum cause cause_of_gnutls(long status)
     return (status & NOT_ACTIVATED) != 0 ? CAUSE_NOT_YET_VALID : CAUSE_UNKNOWN;
 }
 
-/* OpenSSL and its forks quote X509_verify_cert_error_string; mbedTLS, wolfSSL, NSS and rustls have their own phrases. */
+/* Derives the cause from libcurl's error text. OpenSSL and its forks quote X509_verify_cert_error_string; mbedTLS,
+ * wolfSSL, NSS and rustls have their own phrases. */
 static enum cause cause_of_text(const char *detail)
 {
     static const struct {
@@ -168,7 +172,7 @@ bool trust_lacks_issuer(const struct trust_failure *failure)
     return cause == CAUSE_CA || cause == CAUSE_ISSUER || trust_lacks_cas(failure);
 }
 
-/* A field of the last certificate that the server sent, such as "Issuer:"; NULL: not available. */
+/* Returns a field, such as "Issuer:", of the last certificate that the server sent, or NULL if it is not available. */
 static const char *last_certificate_field(CURL *easy, const char *name)
 {
     struct curl_certinfo *chain = NULL;
@@ -184,7 +188,8 @@ static const char *last_certificate_field(CURL *easy, const char *name)
     return NULL;
 }
 
-/* Unless the chain ends in a root, nobody can tell an unknown root from a missing intermediate: the issuer is just absent. */
+/* Writes the message for an untrusted issuer. Unless the server's chain ends in a self-signed root, an unknown root CA
+ * looks the same as a missing intermediate certificate, so the message then names both causes. */
 static void explain_issuer(const struct trust_failure *failure, enum cause cause, char *text, size_t size)
 {
     const char *store = store_name(failure);

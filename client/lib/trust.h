@@ -1,6 +1,6 @@
-/* trust: which CA a libcurl transfer trusts, and why a server's certificate was rejected.
+/* trust: sets which CAs a libcurl transfer trusts, and explains why a server's certificate was rejected.
  *
- * Depends on libcurl alone: batond links it too, for --join. Not installed. */
+ * It depends only on libcurl, because batond links it too, for --join. Not installed. */
 #ifndef BATON_LIB_TRUST_H
 #define BATON_LIB_TRUST_H
 
@@ -8,16 +8,17 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Trusts the CAs in `ca_file` and no others; the file is read for each new connection. False: libcurl refused, and the
- * transfer must not start. */
+/* Makes the transfer trust the CAs in `ca_file` and no others. The file is read for each new connection. Returns false
+ * if libcurl rejects the options; the transfer must then not start. */
 bool trust_only(CURL *easy, const char *ca_file) __attribute__((warn_unused_result));
 
-/* Completes the default trust of a transfer, before any trust_only. In a program that carries its own libcurl, that is
- * SSL_CERT_FILE or else the distribution's bundle, and SSL_CERT_DIR. The host's libcurl is left as it is. */
+/* Makes the transfer trust the system's CAs; call it before any trust_only. In a statically linked program, these are
+ * the bundle in SSL_CERT_FILE or else the distribution's, and the directory in SSL_CERT_DIR. A program that uses the
+ * host's libcurl keeps that library's defaults. */
 void trust_system(CURL *easy);
 
 struct trust_failure {
-    CURL *easy; /* with CURLOPT_CERTINFO, some TLS back ends also reveal the issuer */
+    CURL *easy; /* the failed transfer; with CURLOPT_CERTINFO, some TLS back ends reveal the issuer */
     CURLcode code;
     const char *detail;  /* the transfer's CURLOPT_ERRORBUFFER */
     const char *ca_file; /* NULL: the system's CAs */
@@ -26,10 +27,11 @@ struct trust_failure {
 /* Whether the transfer failed because this system has no CAs at all. */
 bool trust_lacks_cas(const struct trust_failure *failure);
 
-/* Whether it failed because no trusted CA has issued the server's certificate. */
+/* Whether the transfer failed because no trusted CA has issued the server's certificate. */
 bool trust_lacks_issuer(const struct trust_failure *failure);
 
-/* Says whether CA, chain, name or validity period is wrong, and what to do. False: it is no TLS error; `text` is untouched. */
+/* Writes a message that says whether the CA, the chain, the name or the validity period is wrong, and what to do.
+ * Returns false, and leaves `text` alone, if the failure is not a TLS error. */
 bool trust_explain(const struct trust_failure *failure, char *text, size_t size);
 
 #endif
