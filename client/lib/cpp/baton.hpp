@@ -1,4 +1,6 @@
-// baton.hpp: baton as the distributed lock that many schedulers already have an interface for. C++17, header only; links libbaton.
+// baton.hpp: baton::DistributedLock, a wrapper of libbaton with the tryAcquire/release interface that many embedded
+// schedulers expect. C++17, header only; link with libbaton. A "node" here is one instance of your application, which
+// baton.h calls a holder.
 //
 //     baton::DistributedLock lock("http://10.0.0.1:7420,http://10.0.0.2:7420", "node-a");
 //     if (lock.tryAcquire("compaction", 900000)) {
@@ -6,12 +8,12 @@
 //         lock.release("compaction");
 //     }
 //
-// It fails closed: without an answer of the service, tryAcquire is false. Nothing here throws because of the network; only the
-// constructor throws, std::invalid_argument, when it is given something that can't be right, and memory may run out.
+// The lock fails closed: if the service doesn't respond, tryAcquire returns false. Network errors never throw. The only
+// exceptions are std::bad_alloc, and std::invalid_argument from the constructor.
 //
-// Any thread may use one object; calls on different threads don't wait for each other's answers.
+// One object may be used by many threads. A call doesn't wait for the requests of other threads.
 //
-// A lock lasts for its TTL, which is passed on unchanged, and isn't renewed unless Options::renew says so.
+// A lock lasts for the TTL that the caller passes, and is not renewed unless Options::renew is set.
 #ifndef BATON_HPP
 #define BATON_HPP
 
@@ -30,9 +32,10 @@
 namespace baton
 {
 
-// A key as the schedule's id, and back. Keys of A-Z a-z 0-9 . _ : @ - that begin with a letter or digit are their own ids. Any
-// other byte becomes ~ and two hexadecimal digits ("a b/c" is "a~20b~2Fc"), and what then doesn't begin with a letter or digit
-// gets "x~~" in front ("_tmp" is "x~~_tmp"). No two keys have the same id. An id has at most 256 bytes.
+// Returns the schedule id for a key, in the encoding of baton_escape_name. A key that consists of A-Z a-z 0-9 . _ : @ -
+// and begins with a letter or digit is its own id. Any other byte becomes ~ and two hexadecimal digits ("a b/c" is
+// "a~20b~2Fc"). If the key doesn't begin with a letter or digit, "x~~" is prepended ("_tmp" is "x~~_tmp"). No two keys
+// have the same id. An id of more than 256 bytes can't be locked.
 inline std::string scheduleOf(const std::string &key)
 {
     static const char digits[] = "0123456789ABCDEF";
@@ -51,7 +54,7 @@ inline std::string scheduleOf(const std::string &key)
     return id;
 }
 
-// The key whose id this is; an id that no key has comes back as it is.
+// The inverse of scheduleOf. An id that scheduleOf can't have produced is returned unchanged.
 inline std::string keyOf(const std::string &id)
 {
     const auto digit = [](char c) { return c >= '0' && c <= '9' ? c - '0' : c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1; };
@@ -68,31 +71,35 @@ inline std::string keyOf(const std::string &id)
 }
 
 struct Options {
-    std::string tokenFile;       // see baton_options; empty: none
-    std::string caFile;          // empty: the system's
-    std::uint64_t timeoutMs = 0; // of a call in all; 0: the default
-    std::uint64_t graceMs = 0;   // what stopping a job takes: BATON_OVER comes so much earlier
-    bool renew = false;          // keep each lock beyond its TTL, until it is released
-    // Told what becomes of a lock that is held: BATON_LOST, BATON_REVOKED, BATON_NEAR, BATON_OVER, and BATON_RENEWED. On a thread
-    // of the library; it may call anything here, must not throw, and should come back soon.
+    std::string tokenFile;       // the file with the API token (see baton_options); empty: none
+    std::string caFile;          // a PEM file with the CAs to trust; empty: the system's CAs
+    std::uint64_t timeoutMs = 0; // the time limit for one call, including all retries; 0: 10 s
+    std::uint64_t graceMs = 0;   // how long a job needs to stop; BATON_OVER comes this much earlier
+    bool renew = false;          // renew each lock in the background until it is released
+    // Receives the events of each held lock: BATON_LOST, BATON_REVOKED, BATON_NEAR, BATON_OVER and BATON_RENEWED. It
+    // runs on a thread of the library. It may call any method of the DistributedLock, must not throw, and should return
+    // quickly.
     std::function<void(const std::string &key, baton_event event)> watch;
-    // A line that the library has to say. On any thread, also on several at once.
+    // Receives the library's log lines. It may be called on any thread, and on several at once.
     std::function<void(baton_level level, const char *line)> log;
-    // Each job runs on every node in turn. The members after it are optional: see baton_constraints.
+    // Makes each job a rolling job, which runs on every node in turn (BATON_EACH_HOST). The members below are optional,
+    // and are the fields of the same names in baton_constraints.
     bool eachHost = false;
     std::uint64_t parallel = 0;
     std::uint64_t pauseMs = 0;
     std::string onError{};
-    std::string group{}; // also without eachHost
+    std::string group{}; // unlike the three above, this also works without eachHost
 };
 
 class DistributedLock
 {
   public:
-    // What getHolderNodeId answers when nobody can say: no node has such a name, for it has spaces.
+    // What getHolderNodeId returns if the holder can't be determined. It contains spaces, so it is no valid node id.
     static constexpr const char *unknownHolder = "(lock service unavailable)";
 
-    // `endpoints`: URLs, comma-separated. `nodeId`: unique among the nodes; empty: the host's name.
+    // `endpoints` are the service's URLs, separated by commas. `nodeId` is the name under which this node holds locks,
+    // and must differ on each node; if it is empty, the host name is used. Throws std::invalid_argument if an argument
+    // or an option is invalid. Makes no connection.
     explicit DistributedLock(std::string endpoints, std::string nodeId = "", Options options = {})
         : endpoints_(std::move(endpoints)), nodeId_(std::move(nodeId)), options_(std::move(options))
     {
@@ -105,17 +112,20 @@ class DistributedLock
         idle_.push_back(std::move(client));
     }
 
-    // Locks that are still held aren't released: nobody knows whether their jobs have ended. They expire.
+    // Locks that are still held are not released, because their jobs may still be running. They expire instead.
     ~DistributedLock()
     {
-        std::map<std::string, std::unique_ptr<Held>> held; // gone before the rest, since callbacks may still run
+        // Destroy the locks before the other members, and after the mutex is unlocked: their callbacks may still be
+        // running.
+        std::map<std::string, std::unique_ptr<Held>> held;
         const std::lock_guard<std::mutex> guard(mutex_);
         held.swap(held_);
     }
     DistributedLock(const DistributedLock &) = delete;
     DistributedLock &operator=(const DistributedLock &) = delete;
 
-    // Whether this node has the lock now. False also when it has it already: a second job must not run beside the first.
+    // Tries to acquire the lock, and returns whether it was granted. Also returns false if this node already holds the
+    // lock, so that a second job can't run beside the first. After false, lastResult has the reason.
     bool tryAcquire(const std::string &key, std::int64_t ttl_ms)
     {
         if (ttl_ms <= 0) {
@@ -127,8 +137,9 @@ class DistributedLock
         return acquire(key, request);
     }
 
-    // Likewise, with all that baton.h can ask for: an occurrence or BATON_FIRING, a timetable, a wait. The request's schedule is
-    // `key`, and its grace and constraints are those of the Options unless it has its own.
+    // Like tryAcquire, but takes a full baton_request, for example with an occurrence or BATON_FIRING, a timetable or a
+    // wait. `key` replaces the request's `schedule`. If the request has no `grace_ms` or no `constraints`, those of the
+    // Options are used.
     bool acquire(const std::string &key, baton_request request)
     {
         baton_result &result = threadResult() = {};
@@ -154,13 +165,13 @@ class DistributedLock
         return hold(key, std::move(client), lock);
     }
 
-    // Does nothing when this node doesn't hold the lock.
+    // Releases the lock, and reports that the job succeeded. Does nothing if this node doesn't hold the lock.
     void release(const std::string &key)
     {
         release(key, BATON_SUCCEEDED);
     }
 
-    // Likewise, and says how the job ended.
+    // Releases the lock, and reports `outcome`.
     void release(const std::string &key, baton_outcome outcome)
     {
         threadResult() = {};
@@ -171,7 +182,8 @@ class DistributedLock
         }
     }
 
-    // Likewise, with an exit code and a message. During an outage it blocks until the lock's deadline: see baton_report.
+    // Releases the lock, and reports details such as an exit code and a message. During an outage it blocks until the
+    // lock expires; see baton_report.
     void report(const std::string &key, const baton_ending &ending)
     {
         threadResult() = {};
@@ -182,8 +194,8 @@ class DistributedLock
         }
     }
 
-    // Who holds the lock: empty when it is free, unknownHolder when the service gives no answer. With eachHost, that is
-    // this node's own lock.
+    // Returns the holder of the lock: "" if it is free, and unknownHolder if the request fails. With eachHost, each
+    // node has its own lock for the key, and this looks at this node's.
     std::string getHolderNodeId(const std::string &key) const
     {
         std::string holder;
@@ -208,14 +220,15 @@ class DistributedLock
         return nodeId_;
     }
 
-    // What became of this thread's last call, on whichever object: who holds the lock, why it was refused (code, minimum_ms), or
-    // why the service is unavailable.
+    // The result of this thread's last acquire, release, report or getHolderNodeId, on any DistributedLock. It tells
+    // who holds the lock, why the request was refused (`code`, `minimum_ms`), or why the service is unavailable.
     static const baton_result &lastResult()
     {
         return threadResult();
     }
 
-    // The fencing token of a lock that this node holds, to hand to what the job writes to; 0 when it doesn't hold it.
+    // Returns the lock's fencing token, or 0 if this node doesn't hold the lock. Pass it to the storage that the job
+    // writes to.
     std::uint64_t token(const std::string &key) const
     {
         const std::lock_guard<std::mutex> guard(mutex_);
@@ -225,7 +238,8 @@ class DistributedLock
                    : 0;
     }
 
-    // The firing of a lock that this node holds, as the service named it; else empty.
+    // Returns the occurrence that the service granted with the lock, or "" if there is none or this node doesn't hold
+    // the lock.
     std::string occurrence(const std::string &key) const
     {
         const std::lock_guard<std::mutex> guard(mutex_);
@@ -234,7 +248,7 @@ class DistributedLock
         return name != nullptr ? name : "";
     }
 
-    // How long the job may still run; 0 when this node doesn't hold the lock.
+    // Returns how long the job may still run, or 0 if this node doesn't hold the lock.
     std::uint64_t leftMs(const std::string &key) const
     {
         const std::lock_guard<std::mutex> guard(mutex_);
@@ -251,7 +265,7 @@ class DistributedLock
     };
     using Client = std::unique_ptr<baton_client, Close>;
 
-    // A lock and the client that it came from, which is nobody else's meanwhile.
+    // A held lock and the client that acquired it. That client is used for nothing else until the lock is released.
     struct Held {
         const DistributedLock *owner;
         std::string key;
@@ -282,7 +296,7 @@ class DistributedLock
     {
         const auto *held = static_cast<const Held *>(context);
         const DistributedLock *owner = held->owner;
-        const std::string key = held->key; // the callback may release the lock
+        const std::string key = held->key; // a copy, because the callback may release the lock and free `held`
         owner->options_.watch(key, event);
     }
 
@@ -291,7 +305,8 @@ class DistributedLock
         return text.empty() ? nullptr : text.c_str();
     }
 
-    // `request` may then point to `constraints`.
+    // Applies the Options for rolling jobs and groups to `request`. `request` may point to `constraints` afterwards, so
+    // the caller must keep that alive.
     void constrain(baton_request &request, baton_constraints &constraints) const
     {
         constraints.parallel = options_.parallel;
@@ -323,7 +338,8 @@ class DistributedLock
         return Client(client);
     }
 
-    // A client that no other thread uses; null: none can be had.
+    // Takes an idle client from the pool, or opens a new one, for this thread's exclusive use. Returns null if that
+    // fails.
     Client borrow() const
     {
         {
@@ -370,7 +386,9 @@ class DistributedLock
 
     bool hold(const std::string &key, Client client, baton_lock *lock)
     {
-        (void)take(key); // one that has expired; its thread ends outside of the mutex, which callbacks may want
+        // Drop an expired lock of the same key. That joins its thread, so it must happen outside the mutex, which the
+        // thread's callback may need.
+        (void)take(key);
         baton_status status = BATON_OK;
         {
             const std::lock_guard<std::mutex> guard(mutex_);
@@ -388,7 +406,7 @@ class DistributedLock
     std::string endpoints_;
     std::string nodeId_;
     Options options_;
-    mutable std::mutex mutex_; // guards what follows; never held while the service is asked
+    mutable std::mutex mutex_; // guards the members below; never held during a request to the service
     mutable std::vector<Client> idle_;
     std::map<std::string, std::unique_ptr<Held>> held_;
 };
