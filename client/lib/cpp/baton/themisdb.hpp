@@ -1,4 +1,6 @@
-// baton as the distributed lock of ThemisDB's maintenance orchestrator. C++17, header only; links libbaton.
+// An adapter that makes baton the distributed lock of ThemisDB's maintenance orchestrator. C++17, header only; link
+// with libbaton. A "node" here is a ThemisDB node, and a "schedule" and a "job" are ThemisDB's: a job is one run of a
+// schedule.
 //
 //     #include <baton/themisdb.hpp>
 //     baton::themisdb::attach(orchestrator, "http://10.0.0.1:7420,http://10.0.0.2:7420,http://10.0.0.3:7420");
@@ -6,9 +8,10 @@
 // Each firing of a schedule then runs on one node, its result is recorded, and a job that loses its lock is cancelled.
 // With Options::eachHost it runs on every node in turn. docs/guides/themisdb.md has the details.
 //
-// The orchestrator's types are template parameters, so no header of ThemisDB is needed before this one. The adapter calls
-// getSchedule, listSchedules, listJobs, getJob, cancelJob and isRunning: inside its own methods, and from a renewal thread between
-// tryAcquire and the end of release. The orchestrator holds none of its mutexes when it calls those methods.
+// The orchestrator's types are template parameters, so this header needs no header of ThemisDB. The adapter calls the
+// orchestrator's getSchedule, listSchedules, listJobs, getJob, cancelJob and isRunning. It does so inside its own
+// methods, and from a renewal thread between tryAcquire and the end of release. It relies on the orchestrator holding
+// none of its mutexes while it calls the adapter's methods.
 #ifndef BATON_THEMISDB_HPP
 #define BATON_THEMISDB_HPP
 
@@ -32,41 +35,52 @@
 namespace baton::themisdb
 {
 
-// The schedule of which Options::estimateMs or Options::eachHost is asked.
+// Identifies a ThemisDB schedule to the callbacks Options::estimateMs and Options::eachHost.
 struct Schedule {
-    std::string id; // of this node's copy
+    std::string id; // the ID of this node's copy of the schedule
     std::string tenant;
     std::string name;
 };
 
-// How the nodes take turns at a schedule that runs on each of them.
+// The settings of a rolling schedule, which runs on every node in turn.
 struct EachHost {
-    std::uint64_t parallel = 1; // nodes at a time, or BATON_PARALLEL_ALL
-    std::uint64_t pauseMs = 0;  // for a node to settle before its slot goes to the next
-    std::string onError{};      // "stop" or "continue"; empty: "stop", except with BATON_PARALLEL_ALL
-    std::string group{};        // of schedules that share slots, pause and halt; Options::prefix goes before it
+    std::uint64_t parallel = 1; // how many nodes may run at a time, or BATON_PARALLEL_ALL
+    std::uint64_t pauseMs = 0;  // the pause after one node's run before the next starts, to let the node settle
+    // After a node has failed, "stop" halts the other nodes, and "continue" lets them run. Empty means "stop", except
+    // with BATON_PARALLEL_ALL.
+    std::string onError{};
+    // The schedules of one group share their slots, pause and halt. Options::prefix is prepended to the name. Empty: no
+    // group.
+    std::string group{};
 };
 
 struct Options {
-    std::string nodeId;               // unique among the nodes; empty: the host name
-    std::string tokenFile;            // empty: none
-    std::string caFile;               // empty: the system's CAs
-    std::string prefix = "themisdb:"; // of lock names; ThemisDB clusters that share a service need different ones
-    std::string timezone;             // IANA name of the process's local zone; empty: from TZ or /etc/localtime
-    std::uint64_t attempts = 1;       // starts per firing
-    std::uint64_t timeoutMs = 700;    // of each request, over all endpoints
-    std::uint64_t minTtlMs = 30000;   // shorter TTLs are raised, so that a lock survives a leader election
-    std::uint64_t lateMs = 86400000;  // how long after a firing's minute a job that isn't forced still belongs to it
-    std::uint64_t shutdownMs = 5000;  // how long the destructor, or exit, waits for results that are still unsent
-    // Gets warnings and errors, but no skips: the orchestrator logs those. Called on any thread, one at a time, until the
-    // orchestrator is destroyed, and must not throw. Default: standard error.
+    std::string nodeId;    // this node's name, which must differ on each node; empty: the host name
+    std::string tokenFile; // the file with the API token; empty: none
+    std::string caFile;    // a PEM file with the CAs to trust; empty: the system's CAs
+    // Prepended to all lock names. ThemisDB clusters that share a baton service need different prefixes.
+    std::string prefix = "themisdb:";
+    std::string timezone;           // the IANA name of the process's time zone; empty: from TZ or /etc/localtime
+    std::uint64_t attempts = 1;     // how often a firing may be started, if earlier attempts fail
+    std::uint64_t timeoutMs = 700;  // the time limit for each request, including all endpoints and retries
+    std::uint64_t minTtlMs = 30000; // a shorter TTL is raised to this, so that a lock survives a leader election
+    // A job that starts up to this long after the end of a firing's minute still counts as that firing, unless it was
+    // triggered with `force`.
+    std::uint64_t lateMs = 86400000;
+    std::uint64_t shutdownMs = 5000; // how long the destructor, or exit(), waits for results that are still unsent
+    // Receives warnings and errors, but not skips, which the orchestrator logs itself. It may be called on any thread
+    // until the orchestrator is destroyed, but never concurrently, and must not throw. Default: print to standard
+    // error.
     std::function<void(baton_level level, const char *line)> log;
-    // How long a job of the schedule takes; 0: unknown. The TTL is then at least 30 s longer, and replaces ThemisDB's default.
-    // Called before each request for a lock, on the job's thread, and must not throw.
+    // Returns how long a job of the schedule is expected to take, or 0 if that is unknown. With an estimate, the TTL is
+    // at least the estimate plus 30 s, and ThemisDB's default TTL is not used. Called on the job's thread before each
+    // acquire, and must not throw.
     std::function<std::uint64_t(const Schedule &schedule)> estimateMs = nullptr;
-    // A value runs the schedule on every node in turn, and std::nullopt on one. Called like estimateMs.
+    // Returns an EachHost to run the schedule on every node in turn, or std::nullopt to run it on one node. Called like
+    // estimateMs, and also by getHolderNodeId.
     std::function<std::optional<EachHost>(const Schedule &schedule)> eachHost = nullptr;
-    // How many jobs may wait for their turn at a time. Keep it below the scheduler's max_concurrent_tasks, which is 4 by default.
+    // How many jobs of this node may wait for their turn at a time. Each occupies a slot of ThemisDB's scheduler, so
+    // keep this below the scheduler's max_concurrent_tasks, which is 4 by default.
     std::uint64_t maxWaiting = 3;
 };
 
@@ -80,33 +94,37 @@ struct Ending {
     const char *reason = nullptr;
 };
 
-constexpr std::uint64_t marginMs = 30000;             // of a TTL beyond the estimate
-constexpr std::int64_t sendableMs = INT64_C(1) << 40; // longer than any TTL of the service
-constexpr std::int64_t rollingTtlMs = 60000; // replaces ThemisDB's default, with which a crash would block the round
+constexpr std::uint64_t marginMs = 30000; // how much longer than the estimate a TTL must be
+// The cap for TTLs and estimates. It exceeds any TTL that the service grants, but is still valid in a request.
+constexpr std::int64_t sendableMs = INT64_C(1) << 40;
+// The default TTL of a rolling schedule. With ThemisDB's much longer default, a crashed node would block the round.
+constexpr std::int64_t rollingTtlMs = 60000;
 
 // What to lock, and for which firing.
 struct Plan {
     std::string name;
-    std::string sharedName; // empty, or a second lock to take for the occurrence: see Lock::sharesFiring
-    std::string cron;       // in baton's dialect; empty: no timetable
+    std::string sharedName; // a second lock to take for the occurrence, or empty; see Lock::sharesFiring
+    std::string cron;       // the expression in baton's dialect; empty: declare no timetable
     std::string occurrence; // empty: a plain lock
     bool isLate = false;    // the job started after its firing's minute, so it may come from triggerNow
     std::int64_t ttlMs = 0;
     std::uint64_t estimateMs = 0;
-    std::int64_t plannedMs = 0; // with an occurrence: the firing and the job's start, since 1970
+    // Set only with an occurrence: the firing's planned time and the job's start, in milliseconds since 1970.
+    std::int64_t plannedMs = 0;
     std::int64_t startedMs = 0;
     std::optional<EachHost> eachHost;
     std::function<bool()> wantsTurn;  // whether to keep waiting for this node's turn; empty: the job doesn't wait
-    std::function<bool()> isStopping; // with wantsTurn: whether the node shuts down
+    std::function<bool()> isStopping; // whether the node is shutting down; used only while the job waits
 };
 
-// Bounded, so that adding it to a time point cannot overflow.
+// Converts `ms` to a duration, capped so that adding it to a time point cannot overflow.
 inline std::chrono::milliseconds durationOf(std::uint64_t ms)
 {
     return std::chrono::milliseconds(std::min<std::uint64_t>(ms, UINT32_MAX));
 }
 
-// The scheduler retries a schedule throughout its minute, so equal lines are logged once a minute.
+// The adapter's log. It drops a line that it has written within the last minute, because the scheduler retries a
+// schedule throughout the firing's minute.
 class Log
 {
   public:
@@ -137,7 +155,8 @@ class Log
     std::map<std::string, std::chrono::steady_clock::time_point> recent_;
 };
 
-// The locks of one node. It knows nothing of the orchestrator, which is being destroyed while the last reports are sent.
+// Acquires and releases the locks of one node. This class doesn't refer to the orchestrator, because the last results
+// are sent while the orchestrator is being destroyed.
 class Locks
 {
   public:
@@ -148,8 +167,9 @@ class Locks
     {
     }
 
-    // Empty if the lock is held now; else its holder, or in parentheses why there is none. `cancel` is called when the job must
-    // stop, but not after report has begun. Clears the plan's shared name if the job may run without that lock.
+    // Acquires the plan's locks, and returns "" on success. Otherwise returns the holder of the lock, or "(none:
+    // REASON)". `cancel` is called when the job must stop, but not once `report` has begun. Clears `plan.sharedName` if
+    // that lock was refused and the job may run without it.
     std::string acquire(Plan &plan, const std::function<void()> &cancel)
     {
         if (!plan.sharedName.empty()) {
@@ -170,7 +190,8 @@ class Locks
         return result.status == BATON_OK ? "" : describe(result);
     }
 
-    // Waits for the responses for one timeout. After that the report continues in the background.
+    // Releases the named locks with the job's result. Blocks for at most Options::timeoutMs; after that, the report
+    // continues in the background.
     void report(const std::vector<std::string> &names, const Ending &ending)
     {
         for (const std::string &name : names) {
@@ -198,9 +219,10 @@ class Locks
 
     static constexpr std::uint64_t reportOvertimeMs = 600000;
     static constexpr std::uint64_t turnPollMs = 1000; // how soon a waiting job notices its cancellation
-    static constexpr std::uint64_t stopPollMs = 100;  // and a shutdown
+    static constexpr std::uint64_t stopPollMs = 100;  // how soon a waiting job notices a shutdown
 
-    // While this thread acquires, libbaton's lines wait here: a refused TTL is no error if the corrected one is accepted.
+    // While this thread acquires a lock, libbaton's log lines are collected here instead of being written. Only those
+    // of the last request are logged, since a refused TTL is no error if the corrected one is accepted.
     static std::optional<Lines> &deferred()
     {
         static thread_local std::optional<Lines> lines;
@@ -262,8 +284,9 @@ class Locks
         return obstacle == "halt" || obstacle == "host_down";
     }
 
-    // ThemisDB asks only during the firing's minute, and a round takes longer. So the job's thread waits here, also through an outage
-    // that begins meanwhile. Even the first request waits, or it would overtake the nodes before it.
+    // Waits on the job's thread for this node's turn in a rolling job, because ThemisDB tries only during the firing's
+    // minute, and a round takes longer. An outage that begins during the wait doesn't end it. Even the first request is
+    // sent with a wait, or it would overtake the nodes whose turn comes earlier.
     baton_result awaitTurn(const Plan &plan)
     {
         Waiters::Waiter waiter(waiters_);
@@ -274,7 +297,9 @@ class Locks
             if (!result) {
                 break;
             }
-            if (result->status == BATON_OK && !plan.wantsTurn()) { // a cancelled job would fail, and halt the others
+            // If the job was cancelled during the request, give the lock back: the job would fail, and halt the other
+            // nodes.
+            if (result->status == BATON_OK && !plan.wantsTurn()) {
                 lock_.release(plan.name, BATON_ABANDONED);
                 break;
             }
@@ -300,8 +325,9 @@ class Locks
         return refusal.value_or(withdrawn);
     }
 
-    // The scheduler joins this thread when it stops, and a request to a silent service lasts for its whole timeout. So a shutdown
-    // leaves the request to the background, where a late grant is given back.
+    // Like `ask`, but returns std::nullopt promptly if the node shuts down. The scheduler joins this thread when it
+    // stops, and a request to an unresponsive service lasts for its whole timeout. So at a shutdown the request
+    // continues in the background, where a late grant is released.
     std::optional<baton_result> askUnlessStopping(const Plan &plan, std::uint64_t waitMs)
     {
         const auto response =
@@ -321,8 +347,9 @@ class Locks
         return std::nullopt;
     }
 
-    // Whether a refusal of the shared lock is no reason to skip: a namesake is running, or the firing may have another attempt,
-    // which that lock has no timetable to allow.
+    // Whether the job may go on although the shared lock was refused. It may if that lock is held for another
+    // occurrence, by a schedule of the same name. It also may if the lock's single attempt is used up but
+    // Options::attempts allows more: the shared lock has no timetable that could say so.
     bool leavesFiringOpen(const baton_result &result) const
     {
         return result.status == BATON_HELD ? (result.facts & BATON_SAME_OCCURRENCE) == 0
@@ -366,7 +393,7 @@ class Locks
             request.ttl_ms = result.minimum_ms;
             isHeld = askOnce(plan, request);
         }
-        if (!isHeld && result.maximum_ms != 0) { // the service grants no more, so renewals have to cover the rest
+        if (!isHeld && result.maximum_ms != 0) { // the TTL is too long: take the maximum, and rely on renewals
             request.ttl_ms = result.maximum_ms;
             request.estimated_duration_ms = 0;
             isHeld = askOnce(plan, request);
@@ -435,13 +462,17 @@ class Locks
     const Options options_;
     const std::string zone_;
     Waiters waiters_;
-    std::mutex mutex_;                                     // guards cancels_, and is held while one of them runs
-    std::map<std::string, std::function<void()>> cancels_; // by lock name, from the acquire to the end of the report
-    DistributedLock lock_;                                 // its threads use the members above
-    Reports reports_;                                      // and these threads use all of them
+    std::mutex mutex_; // guards cancels_, and is held while a cancel function runs
+    // The cancel function for each lock name. An entry lasts from the acquire to the end of the report.
+    std::map<std::string, std::function<void()>> cancels_;
+    // The order of the members matters for their destruction: the threads of lock_ use the members above it, and the
+    // threads of reports_ use all other members.
+    DistributedLock lock_;
+    Reports reports_;
 };
 
-// The planned instant of the newest firing by `startedMs`, if its minute ended less than `lateMs` before.
+// Returns the planned time of the latest firing at or before `startedMs`, provided that its minute ended less than
+// `lateMs` before `startedMs`.
 inline std::optional<std::time_t> firingOf(const Cron &cron, std::int64_t startedMs, std::uint64_t lateMs)
 {
     const std::int64_t earliestMs = startedMs - 60000 - durationOf(lateMs).count();
@@ -453,7 +484,8 @@ inline std::optional<std::time_t> firingOf(const Cron &cron, std::int64_t starte
     return std::nullopt;
 }
 
-// The TTL of a schedule without lock_ttl_ms, for which ThemisDB asks for `windowMs`.
+// Returns the TTL for a schedule without lock_ttl_ms. `windowMs` is ThemisDB's default TTL, which covers the
+// maintenance window.
 inline std::int64_t defaultTtlMs(const Plan &plan, std::int64_t windowMs)
 {
     if (plan.estimateMs != 0) {
@@ -462,7 +494,8 @@ inline std::int64_t defaultTtlMs(const Plan &plan, std::int64_t windowMs)
     return plan.eachHost ? rollingTtlMs : windowMs;
 }
 
-// Whether a lock that is never released would cover the whole minute of a later firing. Looks a day ahead at most.
+// Whether a lock that is never released would cover the whole minute of a later firing, so that no node could run that
+// firing. Looks at most a day ahead.
 inline bool blocksNextFiring(const Cron &cron, const Plan &plan)
 {
     const std::int64_t expiryMs = plan.plannedMs + std::min<std::int64_t>(plan.ttlMs, 86460000);
@@ -474,7 +507,8 @@ inline bool blocksNextFiring(const Cron &cron, const Plan &plan)
     return false;
 }
 
-// When a node stops waiting for its turn: just before the next firing, or when a job would no longer belong to this one.
+// Returns when a node stops waiting for its turn: just before the next firing, or when `lateMs` has passed since the
+// end of this firing's minute, whichever comes first.
 inline std::int64_t windowEndMs(const Cron &cron, const Plan &plan, std::uint64_t lateMs)
 {
     const std::int64_t latestMs = plan.plannedMs + 60000 + durationOf(lateMs).count();
@@ -486,8 +520,9 @@ inline std::int64_t windowEndMs(const Cron &cron, const Plan &plan, std::uint64_
     return latestMs;
 }
 
-// When a node asks again for a firing on which it failed at `failedMs`. The scheduler tries on each tick of the firing's minute,
-// so without a pause a broken node could use all attempts. The pause leaves a lone node time for each that remains.
+// Returns when this node may request a firing again, after its job failed at `failedMs`; 0 means that there is no
+// pause. The scheduler retries on each tick of the firing's minute, so without a pause a broken node could use up all
+// attempts. The pause is short enough for a node that is alone to make all remaining attempts within that minute.
 inline std::int64_t retryAtMs(const Plan &plan, std::int64_t failedMs, std::uint64_t attemptsLeft)
 {
     const std::int64_t pauseMs = std::max<std::int64_t>(2000, plan.plannedMs + 15000 - failedMs);
@@ -502,7 +537,7 @@ inline std::string occurrenceOf(std::time_t firing)
     return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&firing, &utc))};
 }
 
-// Declared only, to name the interface that setDistributedLock takes.
+// Never defined. It only serves to deduce the interface type that setDistributedLock takes.
 template <class Result, class Class, class Pointer>
 typename std::decay_t<Pointer>::element_type *interfaceOf(Result (Class::*)(Pointer));
 
@@ -511,7 +546,8 @@ using Interface = std::remove_pointer_t<decltype(interfaceOf(&Orchestrator::setD
 
 } // namespace detail
 
-// Implements themis::maintenance::IDistributedLock. Each `key` is the ID of this node's copy of a schedule. Thread-safe.
+// Implements themis::maintenance::IDistributedLock. Each `key` is the ID of this node's copy of a schedule.
+// Thread-safe.
 template <class Orchestrator> class Lock final : public detail::Interface<Orchestrator>
 {
   public:
@@ -525,7 +561,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
 
     bool tryAcquire(const std::string &borrowedKey, std::int64_t ttl_ms) override
     {
-        // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): ThemisDB frees the original if it stops during the wait.
+        // Copy the key: ThemisDB frees the original if it stops while this call waits.
+        // NOLINTNEXTLINE(performance-unnecessary-copy-initialization)
         const std::string key = borrowedKey;
         const auto schedule = orchestrator_.getSchedule(key);
         if (!schedule) {
@@ -601,7 +638,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         }
     }
 
-    // After a refusal this needs no request: it returns the holder, or "(none: REASON)" such as "(none: frozen)".
+    // Returns the holder of the schedule's lock. The first call after a refused tryAcquire sends no request: it returns
+    // the holder from that refusal, or "(none: REASON)", such as "(none: frozen)".
     std::string getHolderNodeId(const std::string &key) const override
     {
         std::unique_lock<std::mutex> guard(mutex_);
@@ -631,7 +669,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return run != runs_.end() ? locks_->lock().token(run->second.plan.name) : 0;
     }
 
-    // Ends all waits for a turn, and skips later rolling firings. For a shutdown that stops the scheduler before the orchestrator.
+    // Ends all waits for a turn, and skips later firings of rolling schedules. Call it first in a shutdown that stops
+    // the scheduler before the orchestrator, because the scheduler waits for its jobs.
     void stopWaiting()
     {
         hasStoppedWaiting_ = true;
@@ -640,11 +679,12 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
   private:
     struct Run {
         detail::Plan plan;
-        std::vector<std::string> jobs; // active at the acquire; the orchestrator skips all but one
-        std::string previousJob;       // the schedule's last_job_id then
+        // The IDs of the jobs that were active at the acquire; ThemisDB skips all but one.
+        std::vector<std::string> jobs;
+        std::string previousJob; // the schedule's last_job_id at the acquire
         std::chrono::steady_clock::time_point began;
         std::uint64_t attemptsLeft;
-        int exceptions; // that were unwinding the stack at the acquire
+        int exceptions; // std::uncaught_exceptions() at the acquire
     };
 
     struct Request {
@@ -673,8 +713,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return !isRunning || hasStoppedWaiting_;
     }
 
-    // A firing waits for its turn until its window ends, the node shuts down, its job is cancelled, or its schedule is disabled or
-    // deleted.
+    // Returns the function for Plan::wantsTurn, or null unless the job is a firing of a rolling schedule. Such a job
+    // waits for its turn until its window ends, the node shuts down, the job is cancelled, or its schedule is disabled
+    // or deleted.
     template <class Jobs>
     std::function<bool()> turnConditionOf(const detail::Entry &entry, const detail::Plan &plan, const Jobs &jobs) const
     {
@@ -694,7 +735,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         };
     }
 
-    // ThemisDB's default TTL is the maintenance window. Without an estimate it is kept, because a task cannot be stopped.
+    // Warns if the default TTL would let a crashed node block the next firing. ThemisDB's default TTL covers the
+    // maintenance window. The adapter doesn't shorten it without an estimate, because a running task cannot be stopped.
     void checkDefaultTtl(const detail::Entry &entry, const detail::Plan &plan)
     {
         const auto cron = detail::Cron::parse(entry.cron);
@@ -723,7 +765,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
                plan.startedMs < pause->second.untilMs;
     }
 
-    // Oldest first.
+    // Returns the schedule's active jobs, oldest first.
     static auto activeJobs(Orchestrator &orchestrator, const std::string &key)
     {
         auto jobs = orchestrator.listJobs(true);
@@ -734,7 +776,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return jobs;
     }
 
-    // The job that asks for the lock is among these.
+    // Returns the schedule's active jobs, without those in leftRunning_. The job that is requesting the lock is one of
+    // them.
     auto startingJobs(const std::string &key) const
     {
         auto jobs = activeJobs(orchestrator_, key);
@@ -744,7 +787,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return jobs;
     }
 
-    // After a task's exception, the orchestrator lists the job as running for good.
+    // Remembers the jobs of `run` that are still listed as active at the release. After a task has thrown an exception,
+    // the orchestrator lists its job as running forever.
     void noteLeftRunning(const std::string &key, const Run &run)
     {
         for (const auto &job : activeJobs(orchestrator_, key)) {
@@ -764,9 +808,13 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return entries;
     }
 
-    // Whether a schedule with a lock of its own takes the firing under the name that it shares, too. That excludes the nodes
-    // that use only this name: those with release 0.4.0, and those that lack the namesake. The name has one firing a minute. It
-    // goes to the schedule that asked for it while it had the name alone, or else to the first that fires in that minute.
+    // Schedules with the same name (namesakes) each get a lock name of their own. But some nodes lock only the plain
+    // name: those with release 0.4.0 of the adapter, and those that have just one of the schedules. To keep such nodes
+    // from running the same firing, a schedule takes it under the plain name too, and this function returns whether to
+    // do so.
+    //
+    // The plain name has only one occurrence per minute, so only one namesake can take it. That is the schedule that
+    // requested this occurrence while it had no namesakes, or else the first namesake that fires in this minute.
     bool sharesFiring(const detail::Entry &entry, const std::vector<detail::Entry> &namesakes, const detail::Plan &plan)
     {
         if (plan.occurrence.empty()) {
@@ -788,8 +836,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return first != namesakes.end() && first->id == entry.id;
     }
 
-    // Nothing tells a delayed job of the scheduler from one of triggerNow, so both belong to the last firing. A job that is
-    // forced, or whose schedule is disabled, can only be manual and gets a plain lock.
+    // Determines which firing the job belongs to. A delayed job of the scheduler can't be told from one of triggerNow,
+    // so both count as the latest firing. A job that is forced, or whose schedule is disabled, can only be manual, and
+    // gets a plain lock without an occurrence.
     template <class Jobs> detail::Plan planOf(const detail::Entry &entry, const std::string &name, const Jobs &jobs)
     {
         detail::Plan plan;
@@ -811,8 +860,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return plan;
     }
 
-    // The job's own state comes first. last_run_state is stale after most cancellations, says "success" after one in the last
-    // task, and "skipped" after an overlapping trigger; and it is gone if the schedule was deleted.
+    // Determines how the job ended. The job's own state is preferred, because the schedule's last_run_state is
+    // unreliable: it is stale after most cancellations, says "success" after a cancellation during the last task, says
+    // "skipped" after an overlapping trigger, and is gone if the schedule was deleted.
     detail::Ending endingOf(const std::string &key, const Run &run) const
     {
         const auto schedule = orchestrator_.getSchedule(key);
@@ -870,17 +920,22 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     const decltype(Options::eachHost) eachHost_;
     const std::unique_ptr<detail::Locks, detail::DeleteUnlessForked> locks_;
     std::atomic<bool> hasStoppedWaiting_{false};
-    mutable std::atomic<bool> wasRunning_{
-        false};                // an orchestrator that was never started still runs jobs of triggerNow
-    mutable std::mutex mutex_; // guards what follows; never held during a request or a call of the orchestrator
+    // Whether the orchestrator was ever seen running. One that was never started is not shutting down: it still runs
+    // the jobs of triggerNow.
+    mutable std::atomic<bool> wasRunning_{false};
+    mutable std::mutex mutex_; // guards the members below; never held during a request or an orchestrator call
     std::map<std::string, Run> runs_;
-    std::map<std::string, Pause> pauses_;                 // after this node's last failure
-    std::map<std::string, Request> soleRequests_;         // by name: the last one while no other schedule had that name
-    std::set<std::string> leftRunning_;                   // IDs of jobs
-    mutable std::map<std::string, std::string> refusals_; // until getHolderNodeId has returned them
+    // By key: the pause after this node's last failure, during which it lets other nodes go first.
+    std::map<std::string, Pause> pauses_;
+    // By plain lock name: the last request that a schedule made while it had no namesakes.
+    std::map<std::string, Request> soleRequests_;
+    std::set<std::string> leftRunning_; // IDs of ended jobs that are still listed as running
+    // By key: the last refusal, until getHolderNodeId returns it.
+    mutable std::map<std::string, std::string> refusals_;
 };
 
-// Makes a Lock the orchestrator's distributed lock. The orchestrator owns it; the result is needed only for token and stopWaiting.
+// Creates a Lock, and installs it as the orchestrator's distributed lock. The orchestrator keeps it alive, so the
+// caller needs the returned pointer only for Lock::token and Lock::stopWaiting.
 template <class Orchestrator>
 std::shared_ptr<Lock<Orchestrator>> attach(Orchestrator &orchestrator, std::string endpoints,
                                            const Options &options = {})
@@ -890,7 +945,8 @@ std::shared_ptr<Lock<Orchestrator>> attach(Orchestrator &orchestrator, std::stri
     return lock;
 }
 
-// As orchestrator.registerTaskHandler, and a job that `handler` ends with an exception is recorded with its message.
+// Use this in place of orchestrator.registerTaskHandler. If `handler` throws, the exception's message is then recorded
+// with the failed run.
 template <class Orchestrator, class TaskType>
 void registerTaskHandler(Orchestrator &orchestrator, TaskType type,
                          std::shared_ptr<detail::HandlerInterface<Orchestrator>> handler)

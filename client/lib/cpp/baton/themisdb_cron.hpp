@@ -1,7 +1,8 @@
 // Part of baton/themisdb.hpp, not an interface of its own: cron expressions as ThemisDB evaluates them.
 //
-// Its dialect differs from baton's. Times are local, a sixth field is the year, and a day field counts as restricted whenever it
-// excludes a day, even if it begins with an asterisk. A step may be longer than its field.
+// ThemisDB's dialect differs from baton's. Times are local, and a sixth field is the year. A day field counts as
+// restricted whenever it excludes a day, even if it begins with an asterisk; if both day fields are restricted, a date
+// needs to match only one. A step may be larger than its field's range.
 #ifndef BATON_THEMISDB_CRON_HPP
 #define BATON_THEMISDB_CRON_HPP
 
@@ -24,7 +25,7 @@ namespace baton::themisdb::detail
 class Cron
 {
   public:
-    // Empty for what has no planned instants (@reboot), or cannot be parsed.
+    // Returns std::nullopt if the expression cannot be parsed, or has no planned times (@reboot).
     static std::optional<Cron> parse(const std::string &expression)
     {
         Cron cron;
@@ -46,7 +47,7 @@ class Cron
         return cron;
     }
 
-    // Whether the local minute of `at` is a firing.
+    // Whether the expression fires in the minute of `at`, in local time.
     bool matches(std::time_t at) const
     {
         std::tm local{};
@@ -58,8 +59,9 @@ class Cron
                (values_[year].empty() || has(year, local.tm_year + 1900));
     }
 
-    // The same firings in baton's dialect, which has no year. A field keeps its text if baton reads it alike: nodes that
-    // declare different texts are in conflict, and those of earlier releases declare that one.
+    // Returns an expression with the same firings in baton's dialect, except that the year is dropped. A field keeps
+    // its text if baton reads that the same way. Earlier releases of the adapter declare the original text, and nodes
+    // that declare different texts are in conflict.
     std::string translated() const
     {
         std::string kept;
@@ -73,7 +75,7 @@ class Cron
     }
 
   private:
-    static constexpr std::size_t longestExpression = 512; // that the service accepts
+    static constexpr std::size_t longestExpression = 512; // the longest expression that the service accepts
     static constexpr std::size_t minute = 0, hour = 1, day = 2, month = 3, weekday = 4, year = 5;
     static constexpr std::array<int, 6> lowest{0, 0, 1, 1, 0, 1970};
     static constexpr std::array<int, 6> highest{59, 23, 31, 12, 6, 2199};
@@ -87,7 +89,7 @@ class Cron
         return found != macros.end() ? found->second : expression;
     }
 
-    // -1 if it is neither a number nor the name of a month or weekday.
+    // Parses a number, or the name of a month or weekday. Returns -1 for anything else.
     static int valueOf(std::size_t field, std::string text)
     {
         int value = -1;
@@ -105,7 +107,8 @@ class Cron
         return at != std::string::npos ? lowest[field] + static_cast<int>(at / 4) : -1;
     }
 
-    // One item of a list: *, N or N-M, with an optional /STEP.
+    // Adds the values of one list item to the field: *, N or N-M, with an optional /STEP. Returns false if the item is
+    // invalid.
     bool add(std::size_t field, const std::string &item)
     {
         const std::size_t slash = item.find('/');

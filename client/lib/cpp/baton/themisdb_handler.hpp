@@ -1,7 +1,7 @@
-// Part of baton/themisdb.hpp, not an interface of its own: the message of a task's exception.
+// Part of baton/themisdb.hpp, not an interface of its own: captures the message of an exception that a task throws.
 //
-// ThemisDB doesn't catch the exception before it releases the lock, which it does in a destructor. C++ gives no access to an
-// exception while it unwinds the stack, so the message has to be noted where the task is called.
+// ThemisDB releases the lock in a destructor, before anything catches the exception. C++ gives no access to an
+// exception during stack unwinding, so the message has to be saved where the task is called.
 #ifndef BATON_THEMISDB_HANDLER_HPP
 #define BATON_THEMISDB_HANDLER_HPP
 
@@ -15,14 +15,15 @@
 namespace baton::themisdb::detail
 {
 
-// What a task of this thread's job has thrown. One thread acquires the lock, runs the tasks and releases it.
+// The message of the exception that a task of this thread's job has thrown, if any. It can be thread-local because the
+// same thread acquires the lock, runs the tasks and releases the lock.
 inline std::optional<std::string> &thrownMessage()
 {
     static thread_local std::optional<std::string> message;
     return message;
 }
 
-// Only for use in a catch block.
+// Returns the message of the current exception, and rethrows one of an unknown type. Call it only in a catch block.
 inline std::string describeException()
 {
     try {
@@ -36,7 +37,8 @@ inline std::string describeException()
     }
 }
 
-// Implements themis::maintenance::IMaintenanceTaskHandler by calling another handler. Exceptions pass through unchanged.
+// Implements themis::maintenance::IMaintenanceTaskHandler by calling another handler. It saves the message of an
+// exception in thrownMessage, and rethrows the exception unchanged.
 template <class Interface, class TaskType> class Handler final : public Interface
 {
   public:
@@ -51,7 +53,7 @@ template <class Interface, class TaskType> class Handler final : public Interfac
         try {
             return inner_->execute(jobId, type);
         } catch (...) {
-            thrownMessage() = "a task threw an exception of an unknown type"; // stays if the next line throws it on
+            thrownMessage() = "a task threw an exception of an unknown type"; // kept if describeException rethrows
             thrownMessage() = describeException();
             throw;
         }
@@ -66,7 +68,7 @@ template <class Interface, class TaskType> class Handler final : public Interfac
     const std::shared_ptr<Interface> inner_;
 };
 
-// Declared only, to name the interface that registerTaskHandler takes.
+// Never defined. It only serves to deduce the interface type that registerTaskHandler takes.
 template <class Result, class Class, class TaskType, class Pointer>
 typename std::decay_t<Pointer>::element_type *handlerInterfaceOf(Result (Class::*)(TaskType, Pointer));
 

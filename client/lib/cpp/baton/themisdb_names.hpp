@@ -1,6 +1,7 @@
 // Part of baton/themisdb.hpp, not an interface of its own: the names of locks.
 //
-// A name has to be the same on every node and in every release, so it depends only on what the application has defined.
+// A schedule's lock name has to be the same on every node and in every release, so it depends only on what the
+// application has defined.
 #ifndef BATON_THEMISDB_NAMES_HPP
 #define BATON_THEMISDB_NAMES_HPP
 
@@ -21,9 +22,9 @@ namespace baton::themisdb::detail
 // What the adapter needs to know of a schedule to name its lock.
 struct Entry {
     std::string id;
-    std::string name; // PREFIX TENANT:NAME
+    std::string name; // Options::prefix followed by "TENANT:NAME"
     std::string cron;
-    std::string work; // the cron expression, the tasks and the window
+    std::string work; // the cron expression, the tasks and the window; tells schedules with the same name apart
     std::string description;
     std::int64_t createdMs = 0;
     bool isEnabled = false;
@@ -41,7 +42,7 @@ inline std::string digestOf(const std::string &text)
     return digits;
 }
 
-// ThemisDB's names have no limit. The end of one that is too long for the service is replaced by a digest.
+// ThemisDB's names have no length limit. If `name` is too long for a schedule id, this replaces its end with a digest.
 inline std::string shortened(std::string name)
 {
     if (scheduleOf(name).size() <= BATON_NAME_MAX) {
@@ -55,8 +56,9 @@ inline std::string shortened(std::string name)
     return name + suffix;
 }
 
-// Calls `use` if `object` has the member that its return type names. Applications test with orchestrators of their own, which
-// need only the members that release 0.4.0 of the adapter used.
+// Calls `use(object)` only if that compiles. The caller names a member of `object` in the return type of `use`, so the
+// call is skipped if the member doesn't exist. Applications test with mock orchestrators, which need to have only the
+// members that release 0.4.0 of the adapter used.
 template <class Object, class Use> void ifPresent(Object &object, const Use &use)
 {
     if constexpr (std::is_invocable_v<const Use &, Object &>) {
@@ -64,7 +66,8 @@ template <class Object, class Use> void ifPresent(Object &object, const Use &use
     }
 }
 
-// A colon in the tenant is encoded, so that no two pairs of tenant and name have the same lock.
+// Builds the Entry of a ThemisDB schedule. A colon in the tenant is percent-encoded, so that two different pairs of
+// tenant and name never get the same lock.
 template <class Schedule> Entry entryOf(const std::string &prefix, const Schedule &schedule)
 {
     Entry entry{schedule.id, prefix, schedule.cron_expression, schedule.cron_expression, "", 0, schedule.enabled};
@@ -95,7 +98,7 @@ auto schedulesOf(Orchestrator &orchestrator, int /* preferred */) -> decltype(or
     return orchestrator.listSchedules();
 }
 
-// Without listSchedules, those that have had a job.
+// The fallback for an orchestrator without listSchedules: returns the schedules that have had a job.
 template <class Orchestrator> auto schedulesOf(Orchestrator &orchestrator, long)
 {
     std::set<std::string> ids;
@@ -109,8 +112,8 @@ template <class Orchestrator> auto schedulesOf(Orchestrator &orchestrator, long)
     return schedules;
 }
 
-// The enabled schedules that have the name of `entry`, with it. Their order is the same on every node, except among identical
-// copies, which are interchangeable.
+// Returns `entry` and, if it is enabled, the other enabled schedules that have the same name. Their order is the same
+// on every node, except among identical copies, which are interchangeable.
 inline std::vector<Entry> namesakesOf(const Entry &entry, const std::vector<Entry> &all)
 {
     std::vector<Entry> namesakes{entry};
@@ -125,7 +128,8 @@ inline std::vector<Entry> namesakesOf(const Entry &entry, const std::vector<Entr
     return namesakes;
 }
 
-// The schedule's name if no other has it; else NAME@DIGEST, and NAME@DIGEST-2 for a second one that does the same work.
+// Returns the schedule's lock name. That is its plain name if no other schedule has it, and otherwise NAME@DIGEST, with
+// a digest of Entry::work. A second namesake with the same work gets NAME@DIGEST-2, and so on.
 inline std::string lockNameOf(const Entry &entry, const std::vector<Entry> &namesakes)
 {
     if (namesakes.size() == 1) {

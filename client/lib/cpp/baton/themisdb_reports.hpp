@@ -1,6 +1,6 @@
-// Part of baton/themisdb.hpp, not an interface of its own: the threads that send results.
+// Part of baton/themisdb.hpp, not an interface of its own: the threads that send the results of jobs.
 //
-// None of them outlives its owner, or runs while exit tears down the libraries that it uses.
+// No such thread outlives its Reports object, or runs while exit() tears down the libraries that the thread uses.
 #ifndef BATON_THEMISDB_REPORTS_HPP
 #define BATON_THEMISDB_REPORTS_HPP
 
@@ -23,10 +23,10 @@ class Reports
 {
   public:
     using Clock = std::chrono::steady_clock;
-    // Has to return soon after `isOver` has become true.
+    // Sends one report. It must return soon after `isOver` has become true.
     using Send = std::function<void(const std::atomic<bool> &isOver)>;
 
-    // The destructor and exit wait for `shutdown` at most before they end the reports.
+    // The destructor and exit() wait at most `shutdown` for unfinished reports, and then tell them to give up.
     explicit Reports(std::chrono::milliseconds shutdown) : shutdown_(shutdown)
     {
         const std::lock_guard<std::mutex> guard(registry().mutex);
@@ -43,10 +43,12 @@ class Reports
     Reports(const Reports &) = delete;
     Reports &operator=(const Reports &) = delete;
 
-    // Waits for `patience` at most. After that, `send` continues in the background.
+    // Runs `send` on a new thread, and waits for it for at most `patience`; after that it continues in the background.
+    // If `start` fails, calls `send` directly, with `isOver` already true.
     void run(const Send &send, std::chrono::milliseconds patience)
     {
-        // Registered late, so that it runs before the destructors of the globals that the log function uses.
+        // The exit handler is registered as late as this, so that it runs before the destructors of the globals that
+        // the log function uses.
         [[maybe_unused]] static const int registered = std::atexit(finishAll);
         if (const auto report = start(send); report.valid()) {
             (void)report.wait_for(patience);
@@ -61,7 +63,7 @@ class Reports
         std::set<Reports *> all;
     };
 
-    // Never destroyed: a static orchestrator may be destroyed at any point of exit.
+    // The registry is never destroyed, because a static orchestrator's destructor may need it at any point of exit().
     static Registry &registry()
     {
         static auto *const registry = new Registry;
@@ -78,7 +80,7 @@ class Reports
         }
     }
 
-    // Not valid if there is no thread to be had, or the shutdown has begun.
+    // Starts a thread for `send`. Returns an invalid future if that fails, or if the shutdown has begun.
     std::shared_future<void> start(const Send &send)
     {
         const std::lock_guard<std::mutex> guard(mutex_);
@@ -111,12 +113,13 @@ class Reports
     const std::chrono::milliseconds shutdown_;
     const pid_t process_ = getpid();
     std::atomic<bool> isOver_{false};
-    std::mutex mutex_; // guards what follows
+    std::mutex mutex_; // guards the members below
     bool isClosed_ = false;
     std::list<std::shared_future<void>> running_;
 };
 
-// Deletes an object that has threads, except in a forked child. The child has none of them, and would wait for them forever.
+// A deleter for an object that has threads. It does nothing in a forked child, which has none of the threads and would
+// wait for them forever.
 struct DeleteUnlessForked {
     pid_t process = getpid();
 

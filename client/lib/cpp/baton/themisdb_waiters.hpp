@@ -1,7 +1,8 @@
 // Part of baton/themisdb.hpp, not an interface of its own: which of a node's jobs may wait for their turn.
 //
-// A waiting job occupies one of the few slots of ThemisDB's scheduler, which all its tasks share. So only some jobs may wait, the
-// oldest first. A halted round can last for days, so its jobs give way to those of rounds that advance.
+// A waiting job occupies one of the few slots of ThemisDB's scheduler, which all its tasks share. So only a limited
+// number of jobs may wait, the oldest first. A halted round can last for days, so a job whose round is halted gives up
+// its place to one whose round advances.
 #ifndef BATON_THEMISDB_WAITERS_HPP
 #define BATON_THEMISDB_WAITERS_HPP
 
@@ -19,7 +20,8 @@ class Waiters
     {
     }
 
-    // One job, for as long as it asks for its turn. It displaces nobody until it knows that its round advances.
+    // One job, for as long as it waits for its turn. It doesn't displace an older job until a response shows that its
+    // own round advances.
     class Waiter
     {
       public:

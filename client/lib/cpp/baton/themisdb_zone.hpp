@@ -1,7 +1,7 @@
 // Part of baton/themisdb.hpp, not an interface of its own: the IANA name of the process's time zone.
 //
-// A name counts only if its rules are the ones in use. In a container, /etc/localtime often links to one zone and holds another:
-// cp and bind mounts follow the link, and replace the zone that it names.
+// A candidate name is accepted only if its rules are the ones in use. In a container, /etc/localtime often links to one
+// zone but contains another, because cp and bind mounts follow the link and replace the file that it points to.
 #ifndef BATON_THEMISDB_ZONE_HPP
 #define BATON_THEMISDB_ZONE_HPP
 
@@ -29,7 +29,8 @@ inline bool isLocalTimeUtc()
     return true;
 }
 
-// A zone file's current rule, which is its last line (RFC 8536). Unlike the rest, it is the same in most releases of tzdata.
+// Returns a zone file's current rule, which is its last line (RFC 8536). Unlike the rest of the file, that line is the
+// same in most releases of tzdata.
 inline std::string ruleOf(const std::filesystem::path &path)
 {
     std::ifstream file(path, std::ios::binary);
@@ -40,14 +41,16 @@ inline std::string ruleOf(const std::filesystem::path &path)
     return rule;
 }
 
-// Whether a zone's file no longer has the rules of its name, given that local time isn't UTC.
+// Whether a zone's file was replaced by another zone's: it is a mount point, or it is named UTC or GMT. Call this only
+// if local time isn't UTC, and the file has the local rules.
 inline bool isReplaced(const std::filesystem::path &path)
 {
     std::error_code error;
     const std::filesystem::path real = std::filesystem::canonical(path, error);
     std::ifstream mounts("/proc/self/mountinfo");
     for (std::string line; std::getline(mounts, line);) {
-        if (line.find(' ' + real.string() + ' ', line.find(" /") + 1) != std::string::npos) { // as the second path
+        // The mount point is the second path in the line.
+        if (line.find(' ' + real.string() + ' ', line.find(" /") + 1) != std::string::npos) {
             return true;
         }
     }
@@ -61,7 +64,7 @@ inline std::string zoneNameIn(const std::filesystem::path &path)
     return at != std::string::npos ? text.substr(at + sizeof "zoneinfo") : "";
 }
 
-// The name of the zone that localtime uses; empty if it has none.
+// Returns the IANA name of the zone that localtime uses, or "" if no name can be found.
 inline std::string localZone()
 {
     if (isLocalTimeUtc()) {
