@@ -1,7 +1,8 @@
-/* action: the record of what admins did, and their acknowledgements of problems. Since rules 6.
+/* action: the history of admins' commands, and admins' acknowledgements of problems. Since feature version 6.
  *
- * A command that has an origin is recorded if it succeeds and is no repeat. Operations and changes of settings are bounded
- * apart, so that a tool that rewrites all policies every hour cannot push out who paused a job. */
+ * A command that names its sender (`struct origin`) is recorded as an action if it succeeds and is not a repeat. The
+ * history has one size limit for changes of settings and another for all other actions, so that a tool that rewrites
+ * all policies every hour cannot evict the record of who paused a job. */
 #ifndef BATON_CORE_MODEL_ACTION_H
 #define BATON_CORE_MODEL_ACTION_H
 
@@ -14,7 +15,7 @@
 struct origin {
     struct slice actor;      /* absent: the command has no origin */
     struct slice reason;     /* absent: none was given */
-    struct slice token_name; /* absent: tokens are off */
+    struct slice token_name; /* the name of the API token; absent: API tokens are disabled */
 };
 
 /* Snapshots store these numbers. */
@@ -64,21 +65,25 @@ static inline bool action_is_on_group(enum action_kind kind)
 
 #define ACK_CAUSE_BYTES 8u
 
-/* A recorded action, or the acknowledgement that is in force for a job. The latter has no number, and only it has causes. */
+/* A recorded action, or a job's current acknowledgement. An acknowledgement has `number` 0, and only an acknowledgement
+ * has `causes`. */
 struct action_image {
     uint64_t number; /* ascends from 1 */
     enum action_kind kind;
     struct slice subject; /* a schedule id, a scope, a host, a group or a member; empty for a transfer to any member */
-    struct slice host;    /* END_HALT: only this one's; absent: all */
+    struct slice host;    /* ACTION_END_HALT: the host whose halt was ended; absent: all hosts */
     struct origin origin;
     uint64_t at_ms; /* cluster time */
     int64_t wall_ms;
-    uint64_t ttl_ms;     /* of a pause, a drain or an acknowledgement; 0: none was given */
-    struct slice causes; /* 1 … LIMIT_ACK_CAUSES hashes of ACK_CAUSE_BYTES, which core/status makes and compares */
-    int64_t start_s;     /* of the pause that was planned or cancelled; 0: none. Since rules 7 */
+    uint64_t ttl_ms; /* the duration of a pause, a drain or an acknowledgement; 0: none was given */
+    /* The causes of the problem that an acknowledgement covers: 1 … LIMIT_ACK_CAUSES hashes of ACK_CAUSE_BYTES each.
+     * core/status computes and compares them. */
+    struct slice causes;
+    /* The start of the pause that the action planned or cancelled; 0: it did neither. Since feature version 7. */
+    int64_t start_s;
 };
 
-/* Replaces the job's acknowledgement. It needs an origin with a reason. */
+/* Acknowledges a job's problem, replacing any earlier acknowledgement. The command needs an origin with a reason. */
 struct put_ack_command {
     struct slice schedule_id;
     struct slice causes;

@@ -1,14 +1,16 @@
-/* The happy path is short: down from the root to a leaf, by halves within each page, and there the value goes in or out.
+/* Every operation descends from the root to a leaf, with a binary search in each page. Values are inserted and removed
+ * only in leaves.
  *
  *   inner  values    │ 3        │ 21       │      the first value below each child
  *          children  │ ●        │ ●        │
  *                      ▼          ▼
  *   leaf             │ 3 8 14   │ 21 30 │    ──next──►
  *
- * On the way down each child is made ready for what may come up from below: before an insertion it has room for one more
- * entry, before a removal it can spare one. A full child gives to the one beside it, and is split in two when that one is
- * nearly full as well; a poor child takes from the one beside it, or the two become one. So nothing ever goes back up but
- * a new first value, and a set that is filled in ascending order has full pages. */
+ * Pages are rebalanced on the way down: an insertion first makes room for one more entry in each child that it enters,
+ * and a removal first makes sure that the child can lose one. A full child moves entries to a sibling, or is split if
+ * its siblings are nearly full too. A child of the minimum size takes entries from a sibling, or is merged with it. So
+ * no split or merge propagates upward; only the totals and a leaf's new first value do. A set that is filled in
+ * ascending order has nearly full pages. */
 #include "core/model/btree.h"
 
 #include <assert.h>
@@ -18,16 +20,17 @@
 #include "base/check.h"
 
 #define PAGE_LEN_MAX    60u
-#define PAGE_LEN_MIN    20u /* but for the root */
-#define PAGE_LEN_GIVEN  52u /* at most, of a page that is given entries by a full one, which so gets room for some */
-#define PAGE_LEN_MERGED 45u /* at most, of two pages that become one */
-#define HEIGHT_MAX      15u /* PAGE_LEN_MIN to this power is more than there are numbers */
+#define PAGE_LEN_MIN    20u /* the root may have fewer entries */
+/* A full page moves entries only to a sibling that has at most this many, so that it gains room for several. */
+#define PAGE_LEN_GIVEN  52u
+#define PAGE_LEN_MERGED 45u /* two pages are merged only if they have at most this many entries together */
+#define HEIGHT_MAX      15u /* PAGE_LEN_MIN to this power exceeds the number of 64-bit values */
 
 struct ordered_page {
-    struct ordered_page *next; /* the one behind it on its level */
+    struct ordered_page *next; /* the next page on the same level */
     size_t len;
-    uint64_t total;                /* values in the leaves at or below it */
-    uint64_t values[PAGE_LEN_MAX]; /* of an inner page: the first value below each child */
+    uint64_t total;                /* the number of values in this subtree's leaves */
+    uint64_t values[PAGE_LEN_MAX]; /* in an inner page: the smallest value below each child */
     struct ordered_page *children[];
 };
 
@@ -35,13 +38,13 @@ struct ordered_page {
 #define INNER_BYTES (LEAF_BYTES + PAGE_LEN_MAX * sizeof(struct ordered_page *))
 static_assert(INNER_BYTES < 1000, "1024 bytes are a large request to glibc");
 
-/* What is looked for: a probe, or (NULL) a value. */
+/* The key of a search: `probe`, or `value` if `probe` is NULL. */
 struct target {
     const void *probe;
     uint64_t value;
 };
 
-/* The way from the root down to a leaf: inner pages, and which child was taken. */
+/* The path from the root to a leaf: each inner page, and the position of the child that the path follows. */
 struct path {
     struct ordered_page *pages[HEIGHT_MAX];
     size_t positions[HEIGHT_MAX];
@@ -77,7 +80,7 @@ void ordered_close_and_free(struct ordered *set)
     ordered_close(set);
 }
 
-/* ---- looking ---- */
+/* ---- searching ---- */
 
 static int compare(const struct ordered *set, const struct target *target, uint64_t value)
 {
@@ -85,7 +88,8 @@ static int compare(const struct ordered *set, const struct target *target, uint6
                                  : set->order->compare(set->argument, target->value, value);
 }
 
-/* The position of the first value, from `begin` on, that doesn't go before the target, and whether it equals it. */
+/* Returns the position of the first value, from `begin` on, that is not less than the target. `*is_equal` is set to
+ * whether that value equals the target. */
 static size_t position_of(const struct ordered *set, const struct ordered_page *page, const struct target *target,
                           size_t begin, bool *is_equal)
 {
@@ -107,7 +111,8 @@ static size_t position_of(const struct ordered *set, const struct ordered_page *
     return begin;
 }
 
-/* The child below which the target is or belongs. What goes before everything belongs below the first. */
+/* Returns the position of the child whose subtree contains the target, or would contain it. A target that is less than
+ * all values belongs to the first child. */
 static size_t child_of(const struct ordered *set, const struct ordered_page *page, const struct target *target)
 {
     bool is_equal;
@@ -209,7 +214,7 @@ struct entries {
     size_t begin;
 };
 
-/* Both ranges may lie in one page. The lengths are the caller's to set. */
+/* Moves `count` entries. The two ranges may overlap. The caller updates the pages' `len`. */
 static void move_entries(struct entries to, struct entries from, size_t count, bool is_inner)
 {
     memmove(to.page->values + to.begin, from.page->values + from.begin, count * sizeof(uint64_t));
@@ -234,7 +239,7 @@ static void close_gap(struct ordered_page *page, size_t position, size_t count, 
                  is_inner);
 }
 
-/* The child at `position` and the one behind it get equally many entries. */
+/* Distributes the entries of the children at `position` and `position + 1` evenly between the two. */
 static void children_even_out(struct ordered_page *parent, size_t position, bool are_inner)
 {
     struct ordered_page *left = parent->children[position];
@@ -255,7 +260,7 @@ static void children_even_out(struct ordered_page *parent, size_t position, bool
     parent->values[position + 1] = right->values[0];
 }
 
-/* All entries of the child behind `position` go to the one there. */
+/* Merges the child at `position + 1` into the child at `position`. */
 static void children_merge(struct ordered_page *parent, size_t position, bool are_inner)
 {
     struct ordered_page *left = parent->children[position];
@@ -279,7 +284,8 @@ static void child_split(struct ordered_page *parent, size_t position, bool is_in
     children_even_out(parent, position, is_inner);
 }
 
-/* Room in the full child at `position`; its parent has some. */
+/* Makes room in the full child at `position`, by moving entries to a sibling or by splitting the child. `parent` must
+ * not be full. */
 static void child_make_room(struct ordered_page *parent, size_t position, bool is_inner)
 {
     if (position > 0 && parent->children[position - 1]->len <= PAGE_LEN_GIVEN) {
@@ -291,7 +297,8 @@ static void child_make_room(struct ordered_page *parent, size_t position, bool i
     }
 }
 
-/* More entries for the child at `position`, which has as few as it may; its parent can spare one. */
+/* The child at `position` has the minimum number of entries. Merges it with a sibling, or moves entries to it from that
+ * sibling. `parent` must be able to lose one entry. */
 static void child_enrich(struct ordered_page *parent, size_t position, bool is_inner)
 {
     position -= position > 0 ? 1 : 0;
@@ -302,7 +309,7 @@ static void child_enrich(struct ordered_page *parent, size_t position, bool is_i
     }
 }
 
-/* ---- changing ---- */
+/* ---- insertion and removal ---- */
 
 static void path_append(struct path *path, struct ordered_page *page, size_t position)
 {
@@ -311,7 +318,7 @@ static void path_append(struct path *path, struct ordered_page *page, size_t pos
     path->positions[path->len++] = position;
 }
 
-/* The leaf where the path ends begins with another value now. */
+/* Updates the inner pages on the path after the first value of its leaf has changed to `value`. */
 static void path_set_first(const struct path *path, uint64_t value)
 {
     for (size_t i = path->len; i-- > 0;) {
@@ -322,7 +329,7 @@ static void path_set_first(const struct path *path, uint64_t value)
     }
 }
 
-/* `leaf`, where the path ends, has gained (1) or lost (-1) a value. */
+/* Updates the totals along the path after its leaf has gained a value (`change` is 1) or lost one (-1). */
 static void path_count(const struct path *path, struct ordered_page *leaf, int change)
 {
     leaf->total = leaf->len;
@@ -360,8 +367,9 @@ static void shrink_root(struct ordered *set)
     }
 }
 
-/* True when the value goes behind all others, and the last leaf had room. Most do in some sets (deadlines,
- * a table that is loaded), and this spares them the search. */
+/* A fast path for insertion that needs no search: appends the value to the last leaf, if the value is greater than all
+ * others and that leaf has room. Returns whether it did. That is the usual case in a set that is ordered by deadline,
+ * and while a table is loaded from a snapshot. */
 static bool append(struct ordered *set, uint64_t value)
 {
     struct ordered_page *last = set->root;
@@ -445,7 +453,7 @@ bool ordered_remove(struct ordered *set, uint64_t value)
     return is_equal;
 }
 
-/* ---- checking ---- */
+/* ---- invariants ---- */
 
 static void check_page(const struct ordered *set, const struct ordered_page *page, size_t height)
 {

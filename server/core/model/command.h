@@ -4,9 +4,9 @@
  * codec encodes it into an entry, and every node passes it to lock_table_apply. The leader also proposes commands of
  * its own, such as ticks.
  *
- * A command is a plain value that owns no memory: each string is a slice into the request or the decoded entry. Fields
- * named `token` are fencing tokens. Names in capitals, such as NOT_FOUND, are codes of outcome.h. "Since rules N" means
- * from feature version N on (feature_version.h). */
+ * A command is a plain value that owns no memory: each string is a slice into the request or the decoded entry, and is
+ * *absent* if its `base` is NULL. Fields named `token` are fencing tokens. Names in capitals, such as NOT_FOUND, are
+ * codes of outcome.h. Feature versions are described in feature_version.h. */
 #ifndef BATON_CORE_MODEL_COMMAND_H
 #define BATON_CORE_MODEL_COMMAND_H
 
@@ -27,10 +27,11 @@ enum run_outcome {
     RUN_ABANDONED,
     RUN_EXPIRED,
     RUN_REVOKED,
-    /* It ran, with an unknown result. That closes its occurrence, but is not a success. Since rules 4. */
+    /* The job ran, but its result is unknown. Its occurrence cannot run again, yet the run is not a success, unless it
+     * ended by a planned expiry (run_result.h). Since feature version 4. */
     RUN_ENDED,
 };
-#define RUN_OUTCOME_NONE (-1) /* in `late_outcome`: nothing was reported after the end */
+#define RUN_OUTCOME_NONE (-1) /* in `late_outcome`: nothing was reported after the run had ended */
 
 enum command_kind {
     COMMAND_NOOP = 1, /* only advances the state time; also serves as a barrier */
@@ -40,9 +41,9 @@ enum command_kind {
     COMMAND_RELEASE,
     COMMAND_RULES, /* raises the feature version, once every member supports it */
     COMMAND_PUT_SCHEDULE,
-    COMMAND_DELETE_SCHEDULE, /* its policy only */
+    COMMAND_DELETE_SCHEDULE, /* deletes only the schedule's policy */
     COMMAND_REVOKE,
-    /* Since rules 2. */
+    /* Since feature version 2. */
     COMMAND_RENEW_BATCH,
     COMMAND_PUT_GROUP,
     COMMAND_DELETE_GROUP,
@@ -51,15 +52,15 @@ enum command_kind {
     COMMAND_ADD_MEMBER,
     COMMAND_REMOVE_MEMBER,
     COMMAND_END_CHANGE, /* the leader reports that the pending membership change is complete */
-    COMMAND_TRANSFER,   /* leadership is to go to another member; changes nothing in the table */
-    /* Since rules 4. */
+    COMMAND_TRANSFER,   /* moves leadership to another member; changes nothing in the table */
+    /* Since feature version 4. */
     COMMAND_PUT_TIMETABLE,
     COMMAND_DELETE_TIMETABLE,
     COMMAND_TICK, /* opens and closes firings of one schedule: only a leader proposes it */
     COMMAND_TRIGGER,
     COMMAND_CLEAR_OCCURRENCES,
     COMMAND_PURGE_SCHEDULE,
-    /* Since rules 5. */
+    /* Since feature version 5. */
     COMMAND_HEARTBEAT,
     COMMAND_AGENT_TIMEOUT,
     COMMAND_FORGET_HOST,
@@ -67,10 +68,10 @@ enum command_kind {
     COMMAND_DELETE_DRAIN,
     COMMAND_PUT_NOTIFIER,
     COMMAND_RESUME,
-    /* Since rules 6. */
+    /* Since feature version 6. */
     COMMAND_PUT_ACK,
-    COMMAND_DELETE_ACK, /* NOT_FOUND unless the job has one that has not expired */
-    /* Since rules 7. */
+    COMMAND_DELETE_ACK, /* NOT_FOUND unless the job has an unexpired acknowledgement */
+    /* Since feature version 7. */
     COMMAND_PUT_NODE,
 };
 
@@ -83,7 +84,9 @@ struct leader_command {
     uint64_t member_id_floor; /* the highest id in the Raft configuration + 1; raises next_member_id */
 };
 
-/* How long a participant's acquire has been in the leader's wait queue. See ledger/stages.h. */
+/* How long the acquire of a rolling job's participant has been waiting in the leader's queue. The table may refuse an
+ * acquire in order to keep a slot free for participants that should go first, but it never does so with WAIT_LONG. See
+ * ledger/stages.h. */
 enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
 
 struct acquire_command {
@@ -98,21 +101,22 @@ struct acquire_command {
     uint64_t estimate_ms; /* 0 … LIMIT_NUMBER_MAX */
     /* The grant has no deadline, and lasts until it is released or revoked. The command then has no TTL, estimate or
      * occurrence. A holder that already has such a grant gets the same one again, whatever the idempotency key. Since
-     * rules 3. */
+     * feature version 3. */
     bool is_endless;
-    bool needs_policy; /* FORBIDDEN for a schedule without one; since rules 3 */
+    bool needs_policy; /* refuse as FORBIDDEN if the schedule has no policy; since feature version 3 */
     /* Not 0: the node expanded @minute, @hour or @day to `occurrence`, and this is the period in seconds. A retry with
-     * the same idempotency key then counts as the same request even if it arrives in a later period. Since rules 4. */
+     * the same idempotency key then counts as the same request even if it arrives in a later period. Since feature
+     * version 4. */
     uint32_t occurrence_period_s;
     /* The quota of the client's API token: a new schedule is refused as CAPACITY if max_schedules already exist under
-     * the prefixes. The prefixes don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since rules
-     * 4. */
+     * the prefixes. The prefixes don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since
+     * feature version 4. */
     struct slice quota_prefixes;
     uint64_t max_schedules;
 
-    /* The fields below need rules 4 or later. Of the first five, only wants_firing is part of the fingerprint, the hash
-     * that detects an idempotency key that is reused for a different request. The first four cannot be combined
-     * with is_endless. */
+    /* The fields below need feature version 4 or later. Of the fields up to `facts`, only `wants_firing` is part of the
+     * fingerprint, the hash that detects an idempotency key that is reused for a different request. `wants_firing`,
+     * `is_provisional`, `is_standby` and `declaration` cannot be combined with `is_endless`. */
 
     /* The client sent "@firing": `occurrence` is absent, and the table chooses the current firing. Under an enforced
      * timetable it does so for every acquire that has a deadline and no occurrence. This step follows the TTL check,
@@ -125,56 +129,59 @@ struct acquire_command {
      * Where the result would be OUTSIDE_WINDOW, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED, the table tries the oldest open,
      * unclaimed trigger whose window has not ended, if there is one.
      *
-     * Since rules 5, an enforced timetable also refuses an `occurrence` that is more than LIMIT_AHEAD_MS in the future:
-     * with OUTSIDE_WINDOW, or with NOT_READY if the wall clock is not agreed. */
+     * Since feature version 5, an enforced timetable also refuses an `occurrence` that is more than LIMIT_AHEAD_MS in
+     * the future: with OUTSIDE_WINDOW, or with NOT_READY if the wall clock is not agreed. */
     bool wants_firing;
     /* Unless a renewal confirms it, the grant ends as abandoned after LIMIT_PROVISIONAL_MS, or after its TTL if that is
      * shorter. A provisional acquire with the idempotency key of such a lapsed grant counts as a new request. */
     bool is_provisional;
-    bool is_standby;                       /* for the leader's wait queue; the table ignores it */
+    /* The client waits to take over the firing in case the running host fails. Only the leader's wait queue uses this
+     * flag; the table ignores it. */
+    bool is_standby;
     const struct declaration *declaration; /* the timetable that `holder` declares; NULL: none */
     struct firing_facts facts;
 
-    /* Since rules 5, and no part of the fingerprint. */
-    bool has_constraints; /* false: the stored ones stay */
+    /* The fields from here to `parents` need feature version 5, and are not part of the fingerprint. */
+    bool has_constraints; /* false: the schedule keeps its stored constraints */
     bool knows_reruns;
-    bool may_overlap; /* may run beside other such grants, even the holder's own; see acquire_count_own_slots */
+    bool may_overlap; /* allows overlap with other such grants, even the holder's own (acquire_count_own_slots) */
     enum firing_reason decline;   /* not NONE: the holder declines the firing, and gets no lock */
     struct slice decline_message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     struct constraints constraints;
     struct parent_facts parents;
 
-    /* Since rules 6, and no part of the fingerprint. */
-    bool has_stage; /* the report of a participant with STAGING_REPORTED */
+    /* The next three fields need feature version 6, and are not part of the fingerprint. */
+    bool has_stage; /* a participant with STAGING_REPORTED reports its `stage` */
     uint32_t stage; /* 0 … LIMIT_STAGE */
     enum wait_age wait_age;
 
-    /* Since rules 7, and no part of the fingerprint. */
-    bool has_stage_failed; /* with FIRING_REASON_DECLINED: the stage command is the cause */
+    /* The next two fields need feature version 7, and are not part of the fingerprint. */
+    bool has_stage_failed; /* the host declines (FIRING_REASON_DECLINED) because its stage command failed */
     /* The firing may start from FIRING_EARLY_MS before its instant until this long after it. 0: at any time. */
     uint64_t start_within_ms;
 
-    /* Since rules 8, and part of the fingerprint: the holder will not release the lock ("release": false). The expiry then ends
-     * the run as RUN_ENDED, and counts as a success until the holder reports something else. */
+    /* The holder will not release the lock ("release": false). The expiry then ends the run as RUN_ENDED, and counts as
+     * a success until the holder reports something else. Since feature version 8, and part of the fingerprint. */
     bool lets_expire;
-    /* Since rules 8, and no part of the fingerprint: if other runs hold the lock, a planned firing is skipped rather than missed. */
+    /* If other runs hold the lock, a planned firing is recorded as skipped rather than missed. Since feature version 8,
+     * and not part of the fingerprint. */
     bool skips_overlap;
 };
 
-/* What the holder of a grant is doing after its job's command has succeeded. Since rules 6. Only the table sets
- * PHASE_WAITING_TO_REBOOT, since rules 7. */
+/* What the holder of a grant is doing after its job's command has succeeded. Since feature version 6. Only the table
+ * sets PHASE_WAITING_TO_REBOOT, since feature version 7. */
 enum grant_phase { PHASE_NONE, PHASE_VERIFYING, PHASE_REBOOTING, PHASE_WAITING_TO_REBOOT };
 const char *grant_phase_name(enum grant_phase phase); /* "verifying", …; NULL for NONE */
 
 /* In this and the following commands, `bound_holder` is the holder to which the client's API token is bound. A command
- * on another holder's run is FORBIDDEN. Absent: any holder is allowed. Since rules 2. */
+ * on another holder's run is FORBIDDEN. Absent: any holder is allowed. Since feature version 2. */
 struct renew_command {
     struct slice schedule_id;
     uint64_t token;
     bool has_ttl;
     uint64_t ttl_ms;
-    struct slice bound_holder; /* absent in a batch, which has its own */
-    enum grant_phase phase;    /* NONE: unchanged, as always in a batch. See commands/phase.c */
+    struct slice bound_holder; /* absent within a batch, where the batch's `bound_holder` applies */
+    enum grant_phase phase;    /* PHASE_NONE, as always in a batch, keeps the phase; see commands/phase.c */
     struct reboot_request reboot;
 };
 
@@ -182,12 +189,12 @@ struct release_command {
     struct slice schedule_id;
     uint64_t token;
     bool has_outcome;
-    enum run_outcome outcome; /* succeeded, failed or abandoned; since rules 4 also ended */
+    enum run_outcome outcome; /* succeeded, failed or abandoned; since feature version 4 also ended */
     struct slice bound_holder;
-    /* Releases the grant without a deadline that `bound_holder` has, if any. `token` is 0. Since rules 3. */
+    /* Releases the grant without a deadline that `bound_holder` has, if any. `token` is 0. Since feature version 3. */
     bool is_endless;
-    /* Since rules 4. The report is stored with the run. Its message is kept only if there is room, and for at most
-     * LIMIT_RUNS_PER_SCHEDULE runs.
+    /* Since feature version 4. The report is stored with the run. Its message is kept only if there is room, and for at
+     * most LIMIT_RUNS_PER_SCHEDULE runs.
      *
      * A release can arrive after its run has expired, been revoked or lapsed unconfirmed. It is refused as LOCK_LOST,
      * but its outcome is stored as the run's *late outcome*; a lapsed run accepts only succeeded and ended. Only these
@@ -200,22 +207,23 @@ struct release_command {
 /* Several renewals in one command. Each is decided separately, so a refusal of one does not affect the others. */
 struct renew_batch_command {
     const struct renew_command *renewals;
-    size_t n_renewals; /* 1 … LIMIT_RENEWALS, no pair of schedule and token twice */
+    size_t n_renewals; /* 1 … LIMIT_RENEWALS; no two may have the same schedule and token */
     struct slice bound_holder;
 };
 
 /* The rules for new grants of a schedule. An existing grant keeps the terms under which it was granted. */
 struct policy {
-    uint64_t estimate_ms;     /* 0 … max_ttl_ms − margin_ms */
-    uint64_t margin_ms;       /* 0 … max_ttl_ms */
+    uint64_t estimate_ms;     /* the job's expected duration; 0 … max_ttl_ms − margin_ms */
+    uint64_t margin_ms;       /* a TTL must exceed the estimate by at least this; 0 … max_ttl_ms */
     uint64_t max_ttl_ms;      /* 1 … LIMIT_TTL_MS */
-    uint64_t min_hold_ms;     /* 0 … LIMIT_NUMBER_MAX: least time between two grants */
-    uint32_t slots;           /* 1 … LIMIT_SLOTS */
+    uint64_t min_hold_ms;     /* 0 … LIMIT_NUMBER_MAX: the minimum time between two grants */
+    uint32_t slots;           /* how many grants may be live at once; 1 … LIMIT_SLOTS */
     uint32_t max_attempts;    /* 1 … LIMIT_ATTEMPTS */
     struct slice description; /* absent: none; UTF-8 */
-    /* Since rules 2. */
-    struct slice group;         /* each grant also takes a slot of this group; absent: none */
-    uint64_t expected_every_ms; /* 0: never overdue; else 1 … LIMIT_NUMBER_MAX */
+    /* Since feature version 2. */
+    struct slice group; /* each grant also takes a slot of this group; absent: none */
+    /* The schedule is overdue after this long without a success; 1 … LIMIT_NUMBER_MAX. 0: it is never overdue. */
+    uint64_t expected_every_ms;
 };
 
 struct put_schedule_command {
@@ -223,23 +231,24 @@ struct put_schedule_command {
     struct policy policy; /* complete: defaults have replaced the fields that the client omitted */
 };
 
-/* Also the body of CLEAR_OCCURRENCES, which forgets the floor and every occurrence without a live grant, and of
- * PURGE_SCHEDULE, which deletes everything (LOCK_HELD if a grant is live). Both are NOT_FOUND for an unknown
- * schedule. */
+/* The body of COMMAND_DELETE_SCHEDULE, which deletes a policy, of COMMAND_DELETE_ACK, and of two commands that are
+ * NOT_FOUND for an unknown schedule:
+ * - COMMAND_CLEAR_OCCURRENCES forgets the floor and every occurrence without a live grant.
+ * - COMMAND_PURGE_SCHEDULE deletes the whole schedule. It is refused as LOCK_HELD if a grant is live. */
 struct delete_schedule_command {
     struct slice schedule_id;
 };
 
 struct revoke_command {
     struct slice schedule_id;
-    struct slice actor;  /* who; 1 to LIMIT_NAME_BYTES */
-    struct slice reason; /* why; 1 to LIMIT_REASON_BYTES of UTF-8 */
+    struct slice actor;  /* who revokes; 1 … LIMIT_NAME_BYTES */
+    struct slice reason; /* 1 … LIMIT_REASON_BYTES of UTF-8 */
     uint64_t token;      /* 0: every live grant of the schedule */
     bool force;          /* free the slot now: the caller states that the job is dead */
-    bool is_stop;        /* see commands/stop.c; token and force are ignored. Since rules 5 */
+    bool is_stop; /* stops the whole job (commands/stop.c), ignoring `token` and `force`; since feature version 5 */
 };
 
-/* At most `slots` grants at once over all schedules whose policies name the group. */
+/* Creates or changes a group. All schedules in the group together may have at most `slots` grants at once. */
 struct put_group_command {
     struct slice name;
     uint32_t slots; /* 0 … LIMIT_GROUP_SLOTS */
@@ -249,18 +258,20 @@ struct delete_group_command {
     struct slice name;
 };
 
-/* No lock in scope is granted until the freeze ends. A second one with the same scope replaces the first. */
+/* Sets a freeze: no lock in its scope is granted until it ends. It replaces an earlier freeze with the same scope. */
 struct put_freeze_command {
     struct slice scope; /* "*", a schedule id, or a prefix followed by '*' */
     struct slice actor;
     struct slice reason;
     uint64_t ttl_ms; /* 1 … LIMIT_FREEZE_MS */
-    int64_t start_s; /* not 0: plans a pause (store/planned_pauses.h). Since rules 7 */
+    /* If not 0, the freeze is planned to begin at this Unix time (store/planned_pauses.h). Since feature version 7. */
+    int64_t start_s;
 };
 
 struct delete_freeze_command {
     struct slice scope;
-    int64_t start_s; /* not 0: cancels a planned pause that has not begun. Since rules 7 */
+    /* If not 0, cancels the planned pause with this start, which must not have begun. Since feature version 7. */
+    int64_t start_s;
 };
 
 /* Why the leader objects to a membership change or a leadership transfer. */
@@ -268,7 +279,7 @@ enum member_objection {
     OBJECTION_NONE,
     OBJECTION_UNKNOWN,     /* no member has this name */
     OBJECTION_NAME_IN_USE, /* a reachable member has this name */
-    OBJECTION_FULL,        /* there are LIMIT_MEMBERS */
+    OBJECTION_FULL,        /* the cluster already has LIMIT_MEMBERS members */
     OBJECTION_LAST_VOTER,
     OBJECTION_QUORUM, /* too few voters, or too few reachable ones, would remain */
 };
@@ -276,7 +287,7 @@ enum member_objection {
 /* The table does not know the Raft configuration, so the leader fills in these facts before it proposes the command. It
  * overwrites any values that a client or another member sent. */
 struct member_facts {
-    uint64_t id;  /* of the member with this name; 0: none */
+    uint64_t id;  /* the id of the member that has the command's name; 0: none */
     bool is_same; /* that member also has the command's incarnation */
     enum member_objection objection;
 };
@@ -305,78 +316,89 @@ struct end_change_command {
     bool removes;
 };
 
-/* See ledger/declare.h. Its statuses INVALID, CAPACITY and ENFORCED become the outcomes INVALID_FIELD, CAPACITY and
- * FORBIDDEN. Only an admin may set `is_enforced`: for other clients it is FORBIDDEN, unless the timetable in force is
- * the same. */
+/* Declares a schedule's timetable; see ledger/declare.h. The declaration statuses INVALID, CAPACITY and ENFORCED become
+ * the outcomes INVALID_FIELD, CAPACITY and FORBIDDEN. Only an admin may set `is_enforced`: for other clients it is
+ * FORBIDDEN, unless they repeat the enforced timetable that is in force. */
 struct put_timetable_command {
     struct slice schedule_id;
     struct slice holder; /* the declarer; absent: anonymous */
     struct declaration declaration;
-    struct firing_facts facts; /* only declared_hash and declared_next_s */
-    bool needs_policy;         /* these three as in an acquire */
+    struct firing_facts facts; /* only `declared_hash` and `declared_next_s` are set */
+    bool needs_policy;         /* this field and the next two are as in `struct acquire_command` */
     struct slice quota_prefixes;
     uint64_t max_schedules;
-    bool has_constraints; /* as in an acquire; since rules 5 */
+    bool has_constraints; /* as in `struct acquire_command`; since feature version 5 */
     struct constraints constraints;
 };
 
-/* NOT_FOUND without a timetable. */
+/* Deletes a timetable, or withdraws one host's declaration of it. NOT_FOUND if the schedule has no timetable. */
 struct delete_timetable_command {
     struct slice schedule_id;
-    struct slice holder; /* withdraws this declarer; absent: deletes the timetable */
+    struct slice holder; /* the declarer that withdraws; absent: the timetable is deleted */
     bool is_admin;       /* only an admin may delete an enforced timetable */
-    struct slice agent;  /* the holder's agent that withdraws; absent: the whole host does. Since rules 5 */
+    /* The holder's agent that withdraws the declaration; absent: the whole host withdraws. Since feature version 5. */
+    struct slice agent;
 };
 
-/* Opens and closes the firings of one schedule; see commands/tick.c. The gap, the instants and next_s must be in
- * ascending order, and no instant may precede expected_next_s; otherwise the tick does nothing. A window without
- * window_ms ends at the tick's next instant, or at next_s. A tick with neither a gap nor instants only closes records
- * and moves the cursor. The outcome is always DONE, with `repeated` if nothing changed. */
+/* Opens and closes the firings of one schedule, and moves its cursor, the first instant that no tick has opened. See
+ * commands/tick.c.
+ *
+ * The gap, the instants and `next_s` must be in ascending order, and no instant may precede `expected_next_s`;
+ * otherwise the tick does nothing. If the timetable has no `window_ms`, a firing's window ends at the tick's next
+ * instant, or at `next_s`. A tick with neither a gap nor instants only closes records and moves the cursor. The outcome
+ * is always DONE, with `repeated` if nothing changed. */
 struct tick_command {
     struct slice schedule_id;
-    uint64_t hash;           /* timetable_plan.hash */
-    int64_t expected_next_s; /* timetable_plan.next_s */
+    uint64_t hash;           /* `timetable_plan.hash` as the leader saw it */
+    int64_t expected_next_s; /* the cursor as the leader saw it; if either has changed, the tick does nothing */
     int64_t next_s;          /* the new cursor */
-    uint64_t gap_count;      /* instants from gap_first_s to gap_last_s whose windows are over; 0: none */
+    uint64_t gap_count;      /* the number of instants in the gap, whose windows are already over; 0: no gap */
     int64_t gap_first_s;
     int64_t gap_last_s;
     const int64_t *instants_s;
-    const int64_t *locals_s; /* the local time of each instant; NULL: none has one. Since rules 5 */
+    const int64_t *locals_s; /* the local time of each instant, or NULL; since feature version 5 */
     size_t n_instants;       /* 0 … LIMIT_TICK_INSTANTS */
-    int64_t outage_from_ms;  /* wall clock: when the service was last down; both 0: never */
+    int64_t outage_from_ms;  /* the service's last outage, by the wall clock; both 0: there was none */
     int64_t outage_to_ms;
 };
 
-/* Opens a firing outside the timetable. It is a repeat while a record of the ledger has the idempotency key. Refusals:
- * NO_TIMETABLE; NOT_READY without an agreed wall clock; CAPACITY, with `field` "triggers" if LIMIT_TRIGGERS are open or
- * running. */
+/* Opens an extra firing outside the timetable. The command is a repeat if a record in the ledger still has its
+ * idempotency key. Refusals: NO_TIMETABLE; NOT_READY without an agreed wall clock; CAPACITY with `field` "triggers" if
+ * LIMIT_TRIGGERS triggers are already open or running. */
 struct trigger_command {
     struct slice schedule_id;
     struct slice idempotency_key; /* always present */
-    struct slice actor;           /* for the event; both may be absent */
+    struct slice actor;           /* `actor` and `reason` are for the event, and may be absent */
     struct slice reason;
-    int64_t rerun_of_s; /* 0: none. Both since rules 5 */
+    /* The instant of the firing to run again; 0: none. This field and `is_forced` need feature version 5. */
+    int64_t rerun_of_s;
     bool is_forced;
-    bool is_for_remaining; /* only the participants that have not succeeded since the newest round; since rules 6 */
+    /* Triggers only those participants of a rolling job that have not succeeded since its newest round began. Since
+     * feature version 6. */
+    bool is_for_remaining;
 };
 
 struct resume_command {
     struct slice schedule_id;
-    struct slice host; /* only its halt, also one that a live grant would cause; absent: all halts. Since rules 6 */
+    /* Ends only this host's halt, including one that its live grant would cause later; absent: ends all halts of the
+     * job. Since feature version 6. */
+    struct slice host;
 };
 
-/* With `token` 0, registers the schedule as a notifier's lock, which no freeze or drain blocks (schedule_is_notifier)
+/* Registers a notifier's lock, or stores the notifier's state. A *notifier* is a `baton notify` process.
+ *
+ * With `token` 0, registers the schedule as a notifier's lock, which no freeze or drain blocks (schedule_is_notifier)
  * and whose default margin is 0. The outcome is `repeated` if it is registered already, and NAME_IN_USE if it has a
- * timetable, runs or a ledger, or since rules 6 a policy or a rolling job.
+ * timetable, runs or a ledger, or since feature version 6 a policy or a rolling job.
  *
  * With a fencing token, stores the notifier's state. The outcome is LOCK_LOST unless the schedule is a notifier's and
  * that grant is live, and FORBIDDEN if the grant is not `bound_holder`'s. */
 struct put_notifier_command {
     struct slice schedule_id;
     uint64_t token;
-    struct slice state; /* up to LIMIT_NOTIFIER_BYTES of UTF-8; present exactly with a token */
+    struct slice state; /* up to LIMIT_NOTIFIER_BYTES of UTF-8; present exactly if `token` is not 0 */
     struct slice bound_holder;
-    bool needs_policy; /* these three as in an acquire */
+    bool needs_policy; /* this field and the next two are as in `struct acquire_command` */
     struct slice quota_prefixes;
     uint64_t max_schedules;
 };
@@ -418,10 +440,10 @@ struct command {
         struct put_ack_command put_ack;
         struct delete_schedule_command delete_ack;
     };
-    struct origin origin; /* since rules 6 */
+    struct origin origin; /* since feature version 6 */
 };
 
-/* The start of the pause that the command plans or cancels; 0: it does neither. */
+/* Returns the start of the pause that the command plans or cancels, or 0 if it does neither. */
 static inline int64_t command_pause_start_s(const struct command *command)
 {
     if (command->kind == COMMAND_PUT_FREEZE) {
@@ -432,22 +454,24 @@ static inline int64_t command_pause_start_s(const struct command *command)
 
 /* The values that all commands of one entry share. Except for the index, the leader wrote them into the entry. */
 struct apply_context {
-    uint64_t index;  /* of the entry */
+    uint64_t index;  /* the entry's index in the Raft log */
     uint64_t now_ms; /* the leader's cluster time; the state time moves up to it, never back */
     int64_t wall_ms; /* the leader's wall clock; it expires no lock */
     bool no_growth;  /* the leader lacks its disk reserve, so growth is refused as CAPACITY */
-    /* A majority of voters agrees on wall_ms, and now_ms was read at the same moment. So it is false for an entry whose
-     * now_ms is held back (lock_table_portion_ms). Since rules 4. */
+    /* Whether a majority of voters agrees on `wall_ms`, and `now_ms` was read at the same moment. So it is false if the
+     * leader has put an earlier `now_ms` into the entry in order to spread many expiries over several entries
+     * (lock_table_portion_ms). Since feature version 4. */
     bool wall_is_agreed;
 };
 
-/* 60, 3600 and 86400 for "@minute", "@hour" and "@day"; 0 for any other occurrence. */
+/* Returns 60, 3600 or 86400 for "@minute", "@hour" or "@day", and 0 for any other occurrence. */
 uint32_t occurrence_period_s(struct slice occurrence);
 
-/* Finds the first renewal that repeats the schedule and token of an earlier one. */
+/* Looks for two renewals with the same schedule and fencing token. Returns true if it finds any, with the positions
+ * of the first pair in `*first` and `*second`. */
 bool renew_batch_find_repeat(const struct renew_batch_command *batch, size_t *first, size_t *second);
 
-/* The API name of the first field that is out of range; NULL: all are valid. */
+/* Returns the API name of the first field that is out of range, or NULL if all are valid. */
 const char *policy_field_out_of_range(const struct policy *policy);
 
 #endif

@@ -1,9 +1,10 @@
-/* constraints: the keys of a rolling job, a group and parents, and the state that enforces them. Since rules 5.
+/* constraints: a job's settings for rolling over its hosts, for sharing a group's slots and for running after other
+ * jobs (its parents), and the state that enforces them. Since feature version 5.
  *
- * Each host of a rolling job has a schedule JOB@HOST whose constraints name JOB. That schedule is a participant of the job
- * until its timetable is deleted or its host is forgotten, and a former participant afterwards. The job of any other
- * schedule is its own id, so the schedule JOB itself ("plain JOB"), the participants and the former participants all belong to
- * one job.
+ * Each host of a rolling job has a schedule JOB@HOST whose constraints name JOB. That schedule is a participant of the
+ * job until its timetable is deleted or its host is forgotten, and a former participant afterwards. The job of any
+ * other schedule is its own id, so the schedule JOB itself ("plain JOB"), the participants and the former participants
+ * all belong to one job.
  *
  * docs/internals/rolling.md says which file enforces which rule. */
 #ifndef BATON_CORE_MODEL_CONSTRAINTS_H
@@ -12,7 +13,8 @@
 #include "core/model/firing.h"
 
 #define PARALLEL_ALL UINT32_MAX
-#define STAGE_LAST   (LIMIT_STAGE + 1) /* of a participant that has none */
+/* Participants run in ascending order of their *stages*. One without a stage gets this value, and so runs last. */
+#define STAGE_LAST   (LIMIT_STAGE + 1)
 
 enum staging {
     STAGING_NONE,
@@ -20,20 +22,20 @@ enum staging {
     STAGING_REPORTED, /* the host reports it with its acquires */
 };
 
-/* All zero: empty. All but `group` and `after` need a job, and have their defaults filled in. A percentage is of the undrained
- * participants. */
+/* A schedule without constraints has all fields zero. All fields except `group` and `after` require `job`, and have
+ * their defaults filled in. A percentage refers to the number of participants whose hosts are not drained. */
 struct constraints {
-    struct slice job;   /* absent: the schedule runs on one host */
+    struct slice job;   /* the rolling job; absent: each firing runs on one host */
     struct slice group; /* absent: none */
-    struct slice after; /* 1 … LIMIT_PARENTS job ids, each followed by '\n'; absent: none */
-    uint64_t pause_ms;  /* 0 … LIMIT_TTL_MS */
-    uint32_t parallel;  /* 1 … LIMIT_JOB_HOSTS, or PARALLEL_ALL */
-    bool halts;         /* on_error: stop */
-    /* Since rules 6. */
+    struct slice after; /* the parents: 1 … LIMIT_PARENTS job ids, each followed by '\n'; absent: none */
+    uint64_t pause_ms;  /* the *turn pause*, between two turns; 0 … LIMIT_TTL_MS */
+    uint32_t parallel;  /* how many hosts may run at once; 1 … LIMIT_JOB_HOSTS, or PARALLEL_ALL */
+    bool halts;         /* `on_error: stop`: a failure halts the other hosts */
+    /* Since feature version 6. */
     bool parallel_is_percent;
     bool max_failures_is_percent;
-    bool reboots;          /* the job may ask for a reboot, so a cluster that cannot grant one must refuse it */
-    uint32_t max_failures; /* 0 … LIMIT_JOB_HOSTS; needs `halts` */
+    bool reboots;          /* the job may reboot its host; a cluster that cannot coordinate reboots must refuse it */
+    uint32_t max_failures; /* the failed hosts to tolerate; 0 … LIMIT_JOB_HOSTS; requires `halts` */
     uint32_t stage;        /* 0 … LIMIT_STAGE with STAGING_FIXED; else 0 */
     enum staging staging;
 };
@@ -50,36 +52,39 @@ static inline bool constraints_are_empty(const struct constraints *constraints)
            !slice_is_present(constraints->after);
 }
 
-/* The first field, by its name in the contract, that is out of its range; NULL: none is. With a job, the id must be JOB@HOLDER. */
+/* Returns the API name of the first field that is out of range, or NULL if all are valid. If the constraints name a
+ * job, `schedule_id` must be JOB@HOLDER. */
 const char *constraints_field_out_of_range(const struct constraints *constraints, struct slice schedule_id,
                                            struct slice holder);
 bool constraints_equal(const struct constraints *a, const struct constraints *b);
-/* Of group and parents. 0 if they have neither, or have a job. */
+/* Hashes `group` and `after`. Returns 0 if the constraints have neither, or if they name a rolling job. */
 uint32_t constraints_hash(const struct constraints *constraints);
-/* HOST of JOB@HOST; absent if the id has another form, or `job` is absent. */
+/* Returns the HOST part of the id JOB@HOST. The result is absent if the id has another form, or if `job` is absent. */
 struct slice participant_host(struct slice schedule_id, struct slice job);
 
-/* What the leader resolved for an acquire with parents. It overwrites all of it; zero means nothing is known. */
+/* For an acquire of a job with parents: which firing of each parent it depends on. That is the parent's last planned
+ * instant at or before `at_s`, which is the instant of the acquire's own firing, or else the current time. The leader
+ * computes these facts, and overwrites whatever the command contained. All zero: unknown. */
 struct parent_facts {
-    uint64_t hash; /* parent_query.hash */
+    uint64_t hash; /* `parent_query.hash`, by which apply detects that a parent's timetable has changed */
     int64_t at_s;
-    int64_t instants_s[LIMIT_PARENTS]; /* in the order of `after`; 0: none */
+    int64_t instants_s[LIMIT_PARENTS]; /* one per parent, in the order of `after`; 0: the parent has had no firing */
 };
 
-/* ---- in a snapshot ---- */
+/* ---- stored state ---- */
 
 struct halt_image {
     struct slice holder;
-    struct slice group;        /* absent: none */
-    uint64_t token;            /* of the newest run that failed; 0: there is no halt, and the rest is zero */
-    int64_t since_wall_ms;     /* of the first */
-    enum firing_reason reason; /* of the newest; a reason of failure */
+    struct slice group;        /* the group of the failed run's grant; absent: none */
+    uint64_t token;            /* the newest failed run's fencing token; 0: no halt, and all fields are zero */
+    int64_t since_wall_ms;     /* the time of the first failure */
+    enum firing_reason reason; /* why the newest run failed */
 };
 
 /* The last stage that a participant with STAGING_REPORTED has reported; all zero: none. See ledger/stages.h. */
 struct stage_report {
     uint64_t epoch;
-    int64_t until_s; /* it counts for the rounds that are planned up to then; 0: a new one is due */
+    int64_t until_s; /* the report is valid for rounds planned up to this time; 0: a new report is due */
     uint32_t stage;
 };
 
@@ -89,32 +94,35 @@ enum participation {
     PARTICIPATION_PLACEHOLDER, /* the job's last participant, whose host was forgotten */
 };
 
-/* On the wall clock, with both ends. */
+/* An interval of wall-clock time that includes both ends. */
 struct wall_span {
     int64_t from_ms;
     int64_t to_ms;
 };
 
-/* What a schedule stores for its constraints; all zero for most. Its halt and its pause do not count against the size
- * of the state, so a full state cannot prevent them. */
+/* A schedule's constraints, and the state that enforces them; all zero for most schedules. The halt and the turn pause
+ * do not count toward the size limit of the state, so they can be stored even when the state is full. */
 struct rolling_image {
     struct constraints constraints;
     enum participation participation;
     struct halt_image halt;
-    uint64_t pause_end_ms;    /* of the pause after its last run, in state time; 0: none. The next grant clears it */
-    struct slice pause_group; /* whose slot the pause also occupies; absent: none */
-    /* Since rules 6. */
+    /* The state time at which the turn pause after the schedule's last run ends; 0: none. The next grant clears it. */
+    uint64_t pause_end_ms;
+    struct slice pause_group; /* the group in which the turn pause also occupies a slot; absent: none */
+    /* Since feature version 6. */
     struct stage_report report;
-    uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
-    /* Since rules 7. */
-    int64_t joined_wall_ms;       /* when it last became a participant; 0: unknown */
-    int64_t skipped_round_s;      /* its newest firing that a pause of the whole job has skipped; 0: none */
-    struct wall_span last_reboot; /* of its host, in its turn. Zero: none. Ignore its end while it lasts */
-    int64_t rebooted_wall_ms;     /* of the last one that took place (ledger/reboot_history.h); 0: none */
-    bool has_vanished;            /* it left its job only because its agent was gone for too long */
+    uint64_t waived_token; /* a resume has waived the failures of all runs up to this fencing token */
+    /* Since feature version 7. */
+    int64_t joined_wall_ms;  /* when the schedule last became a participant; 0: unknown */
+    int64_t skipped_round_s; /* the newest firing that was skipped because the whole job was paused; 0: none */
+    /* The last interval during which the host counted as rebooting in its turn of this job; zero: none. While that
+     * reboot lasts, `to_ms` is meaningless. */
+    struct wall_span last_reboot;
+    int64_t rebooted_wall_ms; /* when the host last really rebooted (ledger/reboot_history.h); 0: never */
+    bool has_vanished;        /* the participant left its job only because its agent was gone for too long */
 };
 
-/* An initializer with the addresses of all its slices. */
+/* An array initializer with the addresses of all slices in a `struct rolling_image`. */
 #define ROLLING_TEXTS(rolling)                                                                                         \
     {                                                                                                                  \
         &(rolling)->constraints.job, &(rolling)->constraints.group, &(rolling)->constraints.after,                     \
@@ -122,7 +130,7 @@ struct rolling_image {
     }
 size_t rolling_text_bytes(const struct rolling_image *rolling);
 
-/* STAGE_LAST: it declares none, or has never reported one. */
+/* Returns the participant's fixed or reported stage, or STAGE_LAST if it declares none or has never reported one. */
 uint32_t rolling_stage(const struct rolling_image *rolling);
 
 static inline bool rolling_needs_rounds(const struct rolling_image *rolling)

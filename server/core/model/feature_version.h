@@ -25,75 +25,93 @@
 #define RULES_VERSION_MONOTONIC_DEADLINE 4u
 /* An acquire may carry a quota of schedules. */
 #define RULES_VERSION_QUOTAS             4u
-/* Every ISO 8601 time with an offset counts as an instant, not only RFC 3339. An occurrence may name its period. */
+/* Every ISO 8601 time with an offset counts as an instant, not only RFC 3339. An acquire may state that its occurrence
+ * was expanded from @minute, @hour or @day (`occurrence_period_s`). */
 #define RULES_VERSION_ISO_8601           4u
 /* Timetables, ledgers of firings, provisional grants, the agreed wall clock, downtime, and late outcomes other than
  * success. */
 #define RULES_VERSION_FIRINGS            4u
 /* A cron expression may have the DST marker (TIMETABLE_DST_MARKER). */
 #define RULES_VERSION_DST_MARKER         5u
-/* The reason why a firing was missed survives an abandoned grant or a late refusal. */
+/* A firing keeps the reason why it was missed when a grant of it is abandoned, or an acquire is refused after its
+ * window. */
 #define RULES_VERSION_KEPT_REASONS       5u
-/* An enforced timetable refuses an instant that is far in the future, and a trigger never gets a name that a client has
- * used. */
+/* An enforced timetable refuses an instant that is far in the future. A trigger never gets a name that a client has
+ * already used as an occurrence. */
 #define RULES_VERSION_GUARDED_FUTURE     5u
-/* A firing is identified by its local time, even across different rules of its zone. A zone's name is
- * case-insensitive. */
+/* A firing is identified by its local time, so it stays the same firing when an update of the time zone's rules moves
+ * its instant. A zone's name is case-insensitive. */
 #define RULES_VERSION_LOCAL_TIMES        5u
-/* Agents, drains and notifiers. A timetable's declarers follow the presence of their agents. */
+/* Agents, drains and notifiers. A host that declared a timetable through an agent counts as an active declarer only
+ * while one of its agents is up and lists the schedule. */
 #define RULES_VERSION_FLEET              5u
 /* Rolling jobs and their constraints, parents, declines, stops, reruns, and timetables that don't repeat. */
 #define RULES_VERSION_ROLLING            5u
 /* A schedule without a policy may have several grants at once, if each was acquired with `may_overlap`. */
 #define RULES_VERSION_OVERLAP            5u
-/* Without an agreed wall clock, an instant is compared with the last agreed time plus the cluster time since, or with
- * the entry's wall clock if that is later (table_estimated_wall_ms). */
+/* To decide without an agreed wall clock whether an instant is in the future, the table estimates the time: the last
+ * agreed time plus the cluster time since then, or the entry's wall clock if that is later
+ * (table_estimated_wall_ms). */
 #define RULES_VERSION_ESTIMATED_WALL     5u
-/* A range of misses that began under an earlier timetable keeps its ends when one of its firings runs. */
+/* When a firing within a range of misses runs late, the range keeps its first and last instant if it began under an
+ * earlier timetable. */
 #define RULES_VERSION_KEPT_RANGES        5u
-/* A grant can be returned without changing the reason of its firing. */
+/* A holder can return an unused grant (FIRING_REASON_RETURNED), which leaves the reason in the firing's record
+ * unchanged. */
 #define RULES_VERSION_RETURNED_GRANTS    6u
-/* Rounds have stages, an order, reboots and tolerated failures, and a stopped participant halts like one that is down. */
+/* Rolling jobs have stages, an order of turns, reboots and tolerated failures. A participant whose agent has stopped
+ * halts the job like one whose agent is down. */
 #define RULES_VERSION_ROUNDS             6u
-/* A parent is judged by its locks and triggers too, and only agents decide the constraints of a job that they list. */
+/* Whether a job may run after its parent also depends on the parent's live locks and triggers (verdict.h). While an
+ * agent that is up lists a schedule, its stored constraints are changed only by a COMMAND_PUT_TIMETABLE from such an
+ * agent's host or from an admin, or when it joins a rolling job (ledger/participants.h). */
 #define RULES_VERSION_PARENTS            6u
-/* Agents report their process, a rejected file and their jobs' definitions, and a timetable may expect successes. */
+/* An agent reports an id of its process, a configuration file that it has rejected, and hashes of its jobs'
+ * definitions. A timetable may state how often a success is expected. */
 #define RULES_VERSION_REPORTS            6u
-/* A notifier's lock has a short TTL, its reports count, and a policy or a rolling job keeps a name from becoming one. */
+/* A notifier's lock has a short maximum TTL, and status evaluates the delivery report in the notifier's state. A
+ * schedule with a policy, or of a rolling job, cannot be registered as a notifier's lock. */
 #define RULES_VERSION_NOTIFIER_WORK      6u
 /* Admin actions are recorded, and problems can be acknowledged. */
 #define RULES_VERSION_ACTIONS            6u
-/* A heartbeat may carry quotas of a host's agents and of listed jobs. */
+/* A heartbeat may carry quotas for the number of agents per host and for the number of jobs that agents list. */
 #define RULES_VERSION_FLEET_QUOTAS       6u
-/* One command forgets one agent of a host, and a limited number of its participants. */
+/* A host is forgotten in portions: one command forgets at most one of its agents, and a limited number of its
+ * participants. */
 #define RULES_VERSION_HOST_PORTIONS      6u
-/* The halting host, a failed stage command, the time of a refusal and the kind of an agent's rejection are stored as fields. */
+/* These facts are stored in fields of their own, so that status need not parse messages: which host has caused a halt,
+ * that a stage command has failed, and why an agent has rejected its configuration. The time of a refused acquire is
+ * stored too. */
 #define RULES_VERSION_CAUSES             7u
-/* An acquire can be bound to its window by the agreed clock, and an agent can report that its own clock is wrong. */
+/* An acquire can be limited to its firing's window by the agreed wall clock (`start_within_ms`), and an agent can
+ * report that its own clock is wrong. */
 #define RULES_VERSION_START_WINDOW       7u
 /* Agents report warnings and their boot id, by which nodes are matched to hosts. */
 #define RULES_VERSION_HOST_FACTS         7u
 /* A tick closes a participant's firing that a pause or drain has skipped. */
 #define RULES_VERSION_SKIPPED_TURNS      7u
-/* A participant has the times of its last reboot, which explain and excuse missed firings. */
+/* A participant stores when its last reboot began and ended. That time explains, and may excuse, missed firings. */
 #define RULES_VERSION_REBOOT_DELAYS      7u
 /* A purge of a rolling job includes its present and former participants. */
 #define RULES_VERSION_JOB_PURGE          7u
-/* A turn is held back only by its own round and its own group. */
+/* A trigger for the remaining hosts of a rolling job waits only for participants that have no success in the round that
+ * it continues. The failure of a drained participant holds up no later round, unless it has caused a halt
+ * (ledger/stages.h). A group keeps no slot free for a participant of another group (commands/acquire_turn.c). */
 #define RULES_VERSION_OWN_ROUND          7u
-/* A participant has the time at which it joined, and a new job with stages waits briefly for its other hosts. */
+/* A participant stores when it joined its job, and a new job with stages waits briefly for its other hosts to join. */
 #define RULES_VERSION_ROLLOUT            7u
-/* A reboot waits for the majority, a pause, earlier jobs and inhibitors, and has its own deadline. */
+/* A reboot waits while it would cost the cluster its majority, while the job is paused, while jobs that started earlier
+ * still run on the host, and while an inhibitor blocks the shutdown. A reboot also has its own deadline. */
 #define RULES_VERSION_REBOOT_WAIT        7u
-/* An expression may have a weekday with an offset, or a period with a start. */
+/* A cron expression may have a weekday with an offset ("tue#2+2"), or a period with a start ("@every 2w from …"). */
 #define RULES_VERSION_CALENDAR           7u
-/* A job that its last agent withdraws is remembered. */
+/* When the last agent of a job withdraws it, the table records that the job was removed. */
 #define RULES_VERSION_REMOVALS           7u
-/* An agent that fails to start changes only its rejection. */
+/* The heartbeat of a known agent that fails to start updates only its stored rejection, and not its state. */
 #define RULES_VERSION_FAILED_START       7u
 /* A participant and its firings record the reboots that took place. */
 #define RULES_VERSION_REBOOT_HISTORY     7u
-/* A former participant records that its agent timed out. */
+/* A former participant records whether it left its job because its agent timed out. */
 #define RULES_VERSION_VANISHED_HOSTS     7u
 /* A freeze can be planned for a later time. */
 #define RULES_VERSION_PLANNED_PAUSES     7u
@@ -101,19 +119,22 @@
 #define RULES_VERSION_CONTINUE           7u
 /* A holder can announce that it will let its lock expire, and that expiry is no failure. */
 #define RULES_VERSION_PLANNED_EXPIRY     8u
-/* A run records whether its client would take a trigger, which decides the advice for a job without an agent. */
+/* A run records whether its client let the service name the firing, and so would run a trigger. Status bases its advice
+ * for a job without an agent on that. */
 #define RULES_VERSION_SCRIPT_ADVICE      8u
 /* A pause, a drain and an acknowledgement also end when the agreed wall clock reaches their end. */
 #define RULES_VERSION_WALL_END           8u
-/* Lifting the freeze of a restore leaves a planned pause of all jobs in force. */
+/* Deleting the freeze that a restore has set leaves a planned pause of all jobs in force. */
 #define RULES_VERSION_KEPT_PLANS         8u
 /* An acquire can ask that its firing counts as skipped if an earlier run holds the lock. */
 #define RULES_VERSION_SKIP_OVERLAP       8u
-/* An agent's rejected file has prefixes, under which its problem is shown although the agent lists no job there. */
+/* An agent that has rejected its configuration file reports the prefixes of that file's jobs. Its problem is shown
+ * under these prefixes even if the agent lists no job there. */
 #define RULES_VERSION_REJECTION_PREFIXES 8u
-/* A reboot's check of the majority counts a node on every host that has its boot id. */
+/* When the table checks whether a reboot keeps the majority, it counts a node as running on every host that has the
+ * node's boot id. */
 #define RULES_VERSION_SHARED_BOOT_IDS    8u
-/* A reboot does not excuse a miss that a failed or absent host explains. */
+/* A reboot does not excuse a missed firing if a failed or absent host also explains the miss. */
 #define RULES_VERSION_FAULTS_FIRST       8u
 /* A tick records that a firing came due during a pause, whether or not a host asks for the firing. */
 #define RULES_VERSION_PAUSED_FIRINGS     9u

@@ -1,11 +1,12 @@
-/* firing: one record of a schedule's ledger. Since rules 4.
+/* firing: one record of a schedule's ledger, the history of what became of each firing. Since feature version 4.
  *
- * A record stands for a planned instant in whole seconds, a range of missed instants, or a trigger. Its window ends
- * window_ms after the planned instant, or else at the next instant. "Wall" is the wall clock of the log entry.
+ * A record stands for a planned instant in whole seconds, a range of missed instants, or a trigger. A planned firing's
+ * window ends `window_ms` after its instant, or at the next instant if the timetable has no `window_ms`. Wall-clock
+ * times are taken from log entries.
  *
  * Ticks (commands/tick.c), acquires (ledger/settle.c) and triggers (commands/trigger.c) create records, and only while
- * the schedule has a timetable. ledger/settle.c derives a record's state from its runs, and ledger/precedence.c decides
- * between its reasons. */
+ * the schedule has a timetable. ledger/settle.c derives a record's state from its runs. If several reasons explain a
+ * miss, ledger/precedence.c chooses one. */
 #ifndef BATON_CORE_MODEL_FIRING_H
 #define BATON_CORE_MODEL_FIRING_H
 
@@ -16,12 +17,14 @@
 #include "base/limits.h"
 #include "base/slice.h"
 
-#define FIRING_NEVER_S           253402300800 /* the year 10000; records are of instants from 0 up to before this */
+#define FIRING_NEVER_S           253402300800 /* the year 10000; a record's instant is at least 0 and less than this */
 #define FIRING_GRACE_MS          2000
-#define FIRING_CHANGE_MS         60000   /* an instant this long before a change of expression or zone is still due */
-#define FIRING_EARLY_MS          60000   /* hosts whose clocks are right may ask for a firing this early */
-#define FIRING_TRIGGER_WINDOW_MS 3600000 /* without window_ms */
-#define FIRING_NAME_BYTES        32u     /* "2027-03-01T03:00:00Z" or "trigger-N", with a zero byte */
+/* When a timetable's expression or zone changes, an instant of the new timetable is still due if it lies at most this
+ * long before the change. */
+#define FIRING_CHANGE_MS         60000
+#define FIRING_EARLY_MS          60000   /* a host with a correct clock may request a firing this early */
+#define FIRING_TRIGGER_WINDOW_MS 3600000 /* a trigger's window if the timetable has no `window_ms` */
+#define FIRING_NAME_BYTES        32u     /* "2027-03-01T03:00:00Z" or "trigger-N", and the terminating NUL */
 #define FIRING_TRIGGER_PREFIX    "trigger-"
 #define FIRINGS_MAX              (LIMIT_FIRINGS + LIMIT_AHEAD_FIRINGS)
 
@@ -34,14 +37,14 @@ enum firing_state {
 };
 
 enum firing_reason {
-    FIRING_REASON_NONE, /* running, succeeded */
-    /* Failed; or open after an attempt. */
+    FIRING_REASON_NONE, /* the firing is running or has succeeded */
+    /* Reasons for a failure. A firing that is open again after an attempt also has one of these. */
     FIRING_REASON_EXIT_CODE,
     FIRING_REASON_HOLDER_LOST,
     FIRING_REASON_REVOKED,
     FIRING_REASON_INTERRUPTED,
     FIRING_REASON_MAX_RUNTIME,
-    /* Missed; or open without an attempt. */
+    /* Reasons for a miss. An open firing without an attempt also has one of these. */
     FIRING_REASON_NOBODY_ASKED,
     FIRING_REASON_PREVIOUS_RUNNING,
     FIRING_REASON_FROZEN,
@@ -49,17 +52,17 @@ enum firing_reason {
     FIRING_REASON_COOLING_DOWN,
     FIRING_REASON_COULD_NOT_START,
     FIRING_REASON_SERVICE_DOWN,
-    FIRING_REASON_DRAINED, /* from here on since rules 5 */
+    FIRING_REASON_DRAINED, /* this and the following reasons need feature version 5 */
     FIRING_REASON_HALTED,
     FIRING_REASON_DECLINED,
     FIRING_REASON_SKIPPED,
     FIRING_REASON_HOSTS_BUSY,
     FIRING_REASON_DEPENDENCY,
     FIRING_REASON_CANCELLED,
-    /* Failed. */
+    /* Further reasons for a failure. */
     FIRING_REASON_STOPPED,
-    FIRING_REASON_UNVERIFIED, /* from here on since rules 6 */
-    /* Missed. */
+    FIRING_REASON_UNVERIFIED, /* this and the following reasons need feature version 6 */
+    /* Further reasons for a miss. */
     FIRING_REASON_STAGE,
     FIRING_REASON_REBOOTING,
 };
@@ -81,28 +84,31 @@ static inline bool firing_reason_is_miss(enum firing_reason reason)
            reason == FIRING_REASON_STAGE || reason == FIRING_REASON_REBOOTING;
 }
 
-/* A host may give it for not running a firing. */
+/* Whether a host may give this reason when it declines to run a firing. */
 static inline bool firing_reason_is_decline(enum firing_reason reason)
 {
     return reason >= FIRING_REASON_DECLINED && reason <= FIRING_REASON_HOSTS_BUSY;
 }
 
-/* In a release, `reason=returned`: the holder withdraws its request, and leaves the firing as if it had not asked. */
+/* The value of `reason=returned` in a release: the holder gives back an unused grant, and the firing stays as if the
+ * holder had never requested it. */
 #define FIRING_REASON_RETURNED FIRING_REASON_NOBODY_ASKED
 
-/* In a release: the holder chose not to start the job, so the abandoned grant is no failed start. */
+/* Whether this reason in a release means that the holder chose not to start the job. The abandoned grant then does not
+ * count as a failed start. */
 static inline bool firing_reason_is_voluntary(enum firing_reason reason)
 {
     return firing_reason_is_decline(reason) || reason == FIRING_REASON_RETURNED;
 }
 
-/* What a release says besides its outcome. All zero: nothing. */
+/* The details that a release reports besides its outcome. All zero: none. */
 struct run_report {
     struct slice message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     int32_t exit_code;    /* 0 unless has_exit_code */
     bool has_exit_code;
-    /* NONE. With the outcome `failed` also a reason of failure other than REVOKED and STOPPED; with `abandoned`, a decline
-     * (since rules 5) or RETURNED (since rules 6). */
+    /* FIRING_REASON_NONE is always allowed. With the outcome `failed`, it may also be a reason for a failure other than
+     * REVOKED and STOPPED. With `abandoned`, it may be a decline (since feature version 5) or FIRING_REASON_RETURNED
+     * (since feature version 6). */
     enum firing_reason failure;
 };
 
@@ -111,47 +117,60 @@ static inline bool run_report_is_empty(const struct run_report *report)
     return !slice_is_present(report->message) && !report->has_exit_code && report->failure == FIRING_REASON_NONE;
 }
 
-/* The first field, by its name in the contract, that is out of its range; NULL: none is. That a voluntary reason comes with
- * `abandoned` is left to apply. */
+/* Returns the API name of the first field that is out of range, or NULL if all are valid. `has_failed` says whether the
+ * release has the outcome `failed`. That a voluntary reason requires the outcome `abandoned` is not checked here, but
+ * in apply. */
 const char *run_report_field_out_of_range(const struct run_report *report, bool has_failed);
 
 /* One record, as it is stored. A range stands for `count` missed firings from first_s to planned_s. */
 struct firing_image {
     int64_t planned_s;
-    int64_t first_s;       /* planned_s unless it is a range */
-    uint64_t count;        /* 1 unless it is a range */
+    int64_t first_s;       /* equal to `planned_s` unless the record is a range */
+    uint64_t count;        /* 1 unless the record is a range */
     int64_t window_end_ms; /* wall clock */
-    int64_t local_s;       /* see ledger/local_time.h; since rules 5; 0: none */
-    uint64_t trigger;      /* its number; 0: it is about an instant */
-    uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; else 0 */
-    int64_t rerun_of_s;    /* of a trigger, since rules 5; 0: none */
-    int64_t continues_s;   /* of a trigger for the remaining hosts, since rules 6: the instant of their round; else 0 */
+    int64_t local_s;       /* the firing's local time (ledger/local_time.h); 0: none. Since feature version 5 */
+    uint64_t trigger;      /* the trigger's number; 0: the record is not a trigger */
+    uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; otherwise 0 */
+    int64_t rerun_of_s;    /* the instant that a trigger runs again; 0: none. Since feature version 5 */
+    /* For a trigger for the remaining hosts of a rolling job: the instant of the round that it continues; otherwise 0.
+     * Since feature version 6. */
+    int64_t continues_s;
     enum firing_state state;
-    enum firing_reason reason; /* while it is open or running: the pending one */
-    uint32_t attempts;         /* without an unconfirmed grant */
-    bool is_ahead;     /* it was granted more than LIMIT_AHEAD_MS before its instant, or the wall clock went back */
-    bool is_unplanned; /* its instant is no firing of the timetable, unless a tick opens it later */
-    bool is_claimed;   /* an unconfirmed grant is live: the state stays, and no tick closes the record */
-    bool is_forced;    /* of a trigger, since rules 5: it passes freezes */
-    bool is_solo;      /* of a trigger, since rules 6: it was for this participant alone */
-    bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
-    /* Of an open record, since rules 6: its participant, which has a stage, has skipped it during a pause or drain and not asked since. */
+    enum firing_reason reason; /* while the record is open or running: the reason to use if it is closed */
+    uint32_t attempts;         /* does not include an unconfirmed grant */
+    /* The firing was granted more than LIMIT_AHEAD_MS before its instant, or lies that far in the future because the
+     * wall clock went back. */
+    bool is_ahead;
+    bool is_unplanned; /* the timetable does not plan this instant; cleared if a tick opens it later */
+    bool is_claimed;   /* a live grant is unconfirmed; meanwhile the state stays, and no tick closes the record */
+    bool is_forced;    /* a trigger that runs despite freezes; since feature version 5 */
+    bool is_solo;      /* a trigger for this participant alone, not for its whole job; since feature version 6 */
+    /* The firing was missed, then a late grant changed its state, and it has not succeeded since. This keeps the miss
+     * from being reported twice. Since feature version 5. */
+    bool was_missed;
+    /* Only in an open record of a participant that has a stage: the host has skipped the firing during a pause or
+     * drain, and has not requested it since. Later stages don't wait for it. Since feature version 6. */
     bool is_given_up;
-    bool is_excused;    /* of a miss, since rules 7: a reboot held it back until the next firing, so it is no problem */
-    bool has_rebooted;  /* since rules 7: one of its attempts included a reboot (ledger/reboot_history.h) */
-    bool is_unreported; /* of a success, since rules 8: it is only presumed, see run_is_unreported */
-    /* Of an open record, since rules 7: a tick closes it then, if its pause or drain still holds (ledger/skips.h); 0: none does. */
+    /* Only for a miss: a reboot delayed the firing until the next one was due, so the miss is not reported as a
+     * problem. Since feature version 7. */
+    bool is_excused;
+    bool has_rebooted;  /* an attempt included a reboot (ledger/reboot_history.h); since feature version 7 */
+    bool is_unreported; /* the success is only presumed (run_is_unreported); since feature version 8 */
+    /* Only in an open record of a participant: the time at which a tick closes it, if the pause or drain that blocks it
+     * is still in force (ledger/skips.h); 0: none blocks it. Since feature version 7. */
     int64_t skip_s;
-    /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
+    /* The remaining fields describe the run that determined the record's state. If there is none, `holder` is absent
+     * and the others are 0. */
     bool has_exit_code;
     int32_t exit_code;
     uint64_t token;
     struct slice holder;
     int64_t started_wall_ms;
-    int64_t ended_wall_ms; /* 0 while it runs */
+    int64_t ended_wall_ms; /* 0 while the run lasts */
 };
 
-/* Identifies the record's round among the participants of a job. Triggers sort after planned firings. */
+/* Returns a number that identifies the record's round, and is the same for all participants of a rolling job. Triggers
+ * sort after planned firings. */
 static inline uint64_t firing_round(const struct firing_image *record)
 {
     return record->trigger != 0 ? (uint64_t)FIRING_NEVER_S + record->trigger : (uint64_t)record->planned_s;
@@ -162,10 +181,12 @@ static inline bool firing_has_been_missed(const struct firing_image *record)
     return record->state == FIRING_MISSED || record->was_missed;
 }
 
-/* What status needs to know about a refusal, beyond its reason. */
+/* The details of a refused acquire that status needs in addition to the firing's reason. */
 struct refusal_cause {
-    struct slice halting_host; /* HALTED. Empty: it belongs to another job, and is not disclosed */
-    bool has_stage_failed;     /* DECLINED: the participant's stage command has failed */
+    /* For FIRING_REASON_HALTED: the host that caused the halt. It is empty if that host belongs to another job, which
+     * may be another team's, and so is not disclosed. */
+    struct slice halting_host;
+    bool has_stage_failed; /* for FIRING_REASON_DECLINED: the participant's stage command has failed */
 };
 
 static inline bool refusal_cause_is_stated(const struct refusal_cause *cause)
@@ -176,12 +197,12 @@ static inline bool refusal_cause_is_stated(const struct refusal_cause *cause)
 struct firing_view {
     struct slice schedule_id;
     struct firing_image record;
-    struct slice message;       /* of the run, while that is kept, or of the newest refusal; absent: none */
-    struct refusal_cause cause; /* of that refusal. Valid only in a read: events and outcomes do not keep it */
-    bool awaits_reboot;         /* see ledger/reboots.h. Set only in a read of the ledger */
+    struct slice message;       /* the run's message if the run is still kept, or the newest refusal's; absent: none */
+    struct refusal_cause cause; /* that refusal's cause; valid only in reads, not in events or outcomes */
+    bool awaits_reboot;         /* see firing_awaits_reboot; set only when the ledger is read */
 };
 
-/* The occurrence of a record, written into `name`. */
+/* Writes the record's occurrence, an instant or "trigger-N", into `name`, and returns it as a slice. */
 struct slice firing_name(const struct firing_image *record, char name[FIRING_NAME_BYTES]);
 
 #endif

@@ -1,7 +1,11 @@
-/* The packed form of a timetable, of constraints and of a ledger; see schedule_pack.c for the rest of a schedule.
+/* Packs and unpacks a schedule's timetable, constraints and ledger. schedule_pack.c does the rest of the schedule.
  *
- * A ledger is the number of its hot records, the sums of the cold ones, and then all records, newest first. No record refers to
- * another one, so the cold ones are copied as they are. Each ends with its length, so the oldest is found from the end. */
+ * A ledger's *hot* records are the newest ones, up to the last that is open, running or claimed by an unconfirmed
+ * grant. They are unpacked with the schedule. The older, *cold* records are unpacked only on demand.
+ *
+ * A packed ledger consists of the number of hot records, the totals of the cold ones (`struct cold_firings`), and then
+ * all records, newest first. No record refers to another, so cold records are copied as bytes. Each record ends with
+ * its length, so that the oldest can be found from the end. */
 #include "core/model/ledger.h"
 #include "core/model/packing.h"
 
@@ -106,7 +110,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     }
 }
 
-/* ---- constraints, halt and pause ---- */
+/* ---- constraints, halt and turn pause ---- */
 
 void pack_rolling(struct packing *out, struct rolling_image *rolling)
 {

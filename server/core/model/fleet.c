@@ -147,7 +147,8 @@ uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
     bytes_put_u64(bytes + 64, optional_text_hash(report->boot_id));
     bytes_put_u64(bytes + 72, optional_text_hash(report->warnings));
     bytes_put_u64(bytes + 80, optional_text_hash(report->rejection_prefixes));
-    /* A report that an older feature version can hold keeps the revision that it had there. */
+    /* Hash only the fields of the oldest feature version that can hold this report, so that an upgrade does not change
+     * the report's revision. */
     size_t len = 80;
     if (slice_is_present(report->rejection_prefixes)) {
         len = sizeof bytes;

@@ -4,7 +4,8 @@
 
 enum { LINE_HASH_DIGITS = 12, ERROR_HASH_DIGITS = 8 };
 
-/* Cuts "-DIGITS", in hexadecimal, off the end. Returns the number of digits; 0: it has no such end. */
+/* Removes a hyphen and the hexadecimal digits after it from the end of `*id`. Returns the number of digits, or 0 if the
+ * id does not end that way. */
 static size_t cut_number(struct slice *id)
 {
     size_t begin = id->len;

@@ -1,7 +1,9 @@
-/* generated_id: recognizes the ids that agents of all releases derive from a crontab line, and that change with each edit of it.
+/* generated_id: recognizes the schedule ids that agents of all releases generate from crontab lines. Such an id changes
+ * whenever its line is edited.
  *
- * After any prefix, they are cron.PROGRAM-HASH, cron.PROGRAM-HASH-N for a repeated line, and cron.error-HASH for an invalid one.
- * Apply depends on this, so another form needs a new feature version. */
+ * After an optional prefix, the forms are cron.PROGRAM-HASH, cron.PROGRAM-HASH-N for a repeated line, and
+ * cron.error-HASH for an invalid line. The state machine depends on the result, so recognizing another form needs a new
+ * feature version. */
 #ifndef BATON_CORE_MODEL_GENERATED_ID_H
 #define BATON_CORE_MODEL_GENERATED_ID_H
 

@@ -6,39 +6,46 @@
 #include "core/model/command.h"
 
 enum member_change_kind { MEMBER_CHANGE_NONE, MEMBER_CHANGE_ADD, MEMBER_CHANGE_REMOVE };
-/* Texts end with a zero byte. Of one that is to be removed only id and name are known here. */
+/* `struct member_change` is the membership change in progress. Its strings are NUL-terminated. For a removal, only the
+ * member's `id` and `name` are set. */
 #define MEMBER_ADDRESS_BYTES (LIMIT_NAME_BYTES + 16u)
 struct member_change {
-    enum member_change_kind kind; /* NONE: the rest is zero */
-    uint64_t id;                  /* of whom it is about */
-    uint64_t replaced_id;         /* ADD: who had the name before, and is removed at the end; 0: nobody */
+    enum member_change_kind kind; /* MEMBER_CHANGE_NONE: all other fields are zero */
+    uint64_t id;                  /* the member that is being added or removed */
+    /* For an addition: the member that had the same name, and is removed when the change completes; 0: none. */
+    uint64_t replaced_id;
     uint8_t incarnation[16];
     char name[LIMIT_NAME_BYTES + 1];
     char http[MEMBER_ADDRESS_BYTES];
     char raft[MEMBER_ADDRESS_BYTES];
 };
 
-/* Time that passed while cluster time stood still: what the agreed wall clock gained over state time between the last agreed entry
- * before a COMMAND_LEADER and the first agreed one from it on, if that is OUTAGE_MIN_MS or more. Cool-downs, retry delays and
- * `overdue` that began at or before `at_ms` count it. `at_ms` is the state time of the former entry; but 1 ms less if state
- * time has not moved between the two, so a new leader's clock should start at least 1 ms after the last entry.
+/* An *outage* is time that passed during a change of leader, while cluster time stood still. It is measured between two
+ * entries with an agreed wall clock: the last one before a COMMAND_LEADER, and the first one from that command on.
+ * `lost_ms` is how much further the wall clock advanced than the state time. Less than OUTAGE_MIN_MS is not recorded.
  *
- * When the list is full, the shortest outage but the oldest is first added to the one before it. */
+ * The lost time counts toward the cool-downs, retry delays and `overdue` periods that began at or before `at_ms`. That
+ * is the state time of the earlier entry, or 1 ms less if both entries have the same state time. To avoid the latter
+ * case, a new leader's clock should start at least 1 ms after the last entry.
+ *
+ * When the list of outages is full, the shortest outage other than the oldest is merged into its predecessor to make
+ * room. */
 #define OUTAGE_MIN_MS 100
 struct outage {
     uint64_t at_ms;
     uint64_t lost_ms;
 };
-struct downtime {    /* all zero before rules 4 */
-    bool has_anchor; /* the newest entry with an agreed wall clock before the current one … */
+struct downtime {    /* all zero before feature version 4 */
+    bool has_anchor; /* the anchor is the newest entry before the current one with an agreed wall clock */
     uint64_t anchor_ms;
     int64_t anchor_wall_ms;
-    bool has_new_leader; /* … and whether a COMMAND_LEADER came since, with no agreed entry yet */
+    bool has_new_leader; /* a COMMAND_LEADER has come since the anchor, but no entry with an agreed wall clock yet */
     size_t n_outages;
     struct outage outages[LIMIT_OUTAGES]; /* oldest first */
 };
 
-/* The state's numbers, apart from the schedules. `index` is that of the last entry applied. */
+/* The table's clocks, counters and other global state, which the code calls its `numbers`. `index` is the index of the
+ * last applied entry. */
 struct table_image {
     uint64_t now_ms;
     int64_t wall_ms;
@@ -46,40 +53,42 @@ struct table_image {
     uint64_t next_token;
     uint64_t next_member_id;
     uint32_t rules_version;
-    struct member_change change; /* since rules 2 */
-    bool wall_is_agreed;         /* of the last entry; since rules 4 */
+    struct member_change change; /* since feature version 2 */
+    bool wall_is_agreed;         /* whether a majority agreed on the last entry's `wall_ms`; since feature version 4 */
     struct downtime downtime;
 };
 
-/* The time by which an instant counts as future. Without an agreed wall clock, the entry has the leader's own, which may be far behind.
- * The result is then at least the last agreed time plus the state time that has passed since then, which excludes outages. */
+/* Returns the wall-clock time against which an instant counts as future. That is normally the current entry's. Without
+ * an agreed wall clock, however, the entry has the leader's own time, which may be far behind. From feature version 5
+ * on, the result is then at least the last agreed time plus the state time that has passed since, which excludes
+ * outages. */
 int64_t table_estimated_wall_ms(const struct table_image *numbers);
 
-/* One schedule, complete: everything that must survive a snapshot is in here, and nothing else. Durations and instants
- * are state time unless named wall. Slices are valid until the next lock_table_snapshot_next, or until the snapshot is
- * released. */
-struct grant_image { /* belongs to the run with the same token */
+/* The structs from here to `struct schedule_image` describe one schedule. They hold exactly what must survive a
+ * snapshot. Times are in state time unless their names contain `wall`. In an image that is read from a snapshot, the
+ * slices are valid until the next lock_table_snapshot_next, or until the snapshot is released. */
+struct grant_image { /* a live grant; the run with the same fencing token has its holder */
     uint64_t token;
     uint64_t granted_ms;
-    uint64_t deadline_ms;    /* UINT64_MAX: it has no end (since rules 3), and then both TTLs are 0 */
-    uint64_t ttl_ms;         /* of the grant or of its last renewal */
-    uint64_t granted_ttl_ms; /* of the grant itself: what a renewal without ttl_ms gets */
+    uint64_t deadline_ms;    /* UINT64_MAX: it never expires, and both TTLs are 0; since feature version 3 */
+    uint64_t ttl_ms;         /* the TTL of the acquire, or of the last renewal that set the deadline */
+    uint64_t granted_ttl_ms; /* the TTL of the acquire, which a renewal without a TTL uses */
     uint64_t estimate_ms;
     uint64_t margin_ms;
     uint64_t max_ttl_ms;
     struct slice metadata;
-    bool is_revoking;   /* its run's outcome is RUN_REVOKED already */
-    struct slice group; /* it takes a slot of this one, whatever the policy says since; absent: none */
-    /* Since rules 6. */
-    bool has_reboot; /* it has PHASE_REBOOTING, or verifies after that, so its host counts as rebooting */
+    bool is_revoking;   /* revoked, but the slot is still taken; the run's outcome is RUN_REVOKED */
+    struct slice group; /* the group whose slot it takes, even if the policy has changed since; absent: none */
+    /* Since feature version 6. */
+    bool has_reboot; /* its host counts as rebooting: it is in PHASE_REBOOTING, or verifies after that */
     enum grant_phase phase;
     int64_t phase_wall_ms;
-    struct reboot_image reboot; /* only with a phase */
+    struct reboot_image reboot; /* set only if `phase` is not PHASE_NONE */
 };
 struct run_image {
     uint64_t token;
     uint64_t granted_ms;
-    uint64_t ended_ms; /* 0 while it runs */
+    uint64_t ended_ms; /* 0 while the run lasts */
     int64_t acquired_wall_ms;
     int64_t ended_wall_ms;
     struct slice holder;
@@ -87,37 +96,45 @@ struct run_image {
     struct slice idempotency_key;
     struct slice actor;
     struct slice reason;
-    struct digest128 fingerprint; /* of what was sent, for idempotency_conflict */
+    struct digest128 fingerprint; /* a hash of the acquire, to detect a reused idempotency key */
     int outcome;
     int late_outcome;
     uint32_t attempt;
-    bool is_released; /* RUN_REVOKED: its holder released it while the slot was still taken (so a repeat is 200, too) */
-    /* Since rules 4. */
-    bool is_unconfirmed; /* granted provisionally, and never confirmed; its grant, if it has one, is provisional */
-    bool is_named;       /* an enforced timetable named its occurrence, so its release needs no outcome */
-    bool may_overlap;    /* as its acquire said; since rules 5 */
-    bool lets_expire; /* as its acquire said, until a release in time or an expiry that is a failure; since rules 8 */
-    bool takes_triggers; /* its acquire let the service name the firing; since rules 8 */
+    /* Only with RUN_REVOKED: the holder released the lock while its slot was still taken. A repeat of that release
+     * therefore also gets status 200. */
+    bool is_released;
+    /* Since feature version 4. */
+    bool is_unconfirmed; /* granted provisionally and not confirmed; its grant, if still live, is provisional */
+    bool is_named;       /* an enforced timetable chose its occurrence, so its release needs no outcome */
+    bool may_overlap;    /* copied from the acquire; since feature version 5 */
+    /* Copied from the acquire. It is cleared if the holder releases the lock in time, or if the expiry counts as a
+     * failure. Since feature version 8. */
+    bool lets_expire;
+    bool takes_triggers; /* its acquire let the service name the firing; since feature version 8 */
     struct run_report report;
 };
-/* Since rules 4, LIMIT_OCCURRENCES_PER_SCHEDULE bounds three kinds apart, by the wall clock of the entry that trims them: past
- * instants (the earliest goes, and raises the floor), future instants and other names (the oldest goes). A floor that lies after
- * the wall clock refuses nothing, and the next instant that is forgotten replaces it. */
+/* A schedule remembers a limited number of occurrences. Since feature version 4, LIMIT_OCCURRENCES_PER_SCHEDULE applies
+ * separately to past instants, future instants and other names. The wall clock of the entry that trims the list decides
+ * which instants are past.
+ *
+ * Of the past instants, the earliest is forgotten first. It becomes the *floor*: no instant up to the floor can run
+ * again. Of the other two kinds, the oldest record is forgotten first. A floor that lies in the future by the agreed
+ * wall clock refuses nothing, and the next past instant that is forgotten replaces it. */
 #define OCCURRENCES_MAX (3 * LIMIT_OCCURRENCES_PER_SCHEDULE + LIMIT_SLOTS)
 struct occurrence_image {
-    struct slice name; /* as first written */
+    struct slice name; /* as the first request spelled it */
     bool is_instant;
     int64_t instant_s; /* Unix seconds */
     uint32_t instant_ns;
-    uint32_t attempts; /* counted ones */
+    uint32_t attempts; /* the runs that count as attempts (run_counts) */
     bool succeeded;
-    bool is_stopped;    /* by an admin, so it gets no further attempt; since rules 5 */
-    uint64_t run_token; /* of the newest run for it, 0: none; it may be kept no longer */
-    uint64_t order;     /* age among the schedule's occurrences: smaller is older */
+    bool is_stopped;    /* an admin has stopped it, so it gets no further attempt; since feature version 5 */
+    uint64_t run_token; /* the fencing token of its newest run, which may have been dropped; 0: none */
+    uint64_t order;     /* the order in which the schedule's occurrences were added: smaller is older */
 };
 struct policy_image {
     struct policy policy;
-    uint64_t created_ms; /* state time of the first PUT since there was none */
+    uint64_t created_ms; /* the state time at which the policy was created; updates don't change it */
 };
 struct schedule_image {
     struct slice id;
@@ -132,31 +149,31 @@ struct schedule_image {
     uint32_t floor_ns;
     uint64_t next_order;
     uint64_t
-        forget_ms; /* state time at which it may be forgotten; 0 while it has a lock, a policy, a timetable or a halt */
+        forget_ms; /* state time from which it may be forgotten; 0 while it has a lock, policy, timetable or halt */
     const struct grant_image *grants;
     size_t n_grants;
     const struct run_image *runs; /* oldest first */
     size_t n_runs;
-    const struct occurrence_image *occurrences; /* by `order` */
+    const struct occurrence_image *occurrences; /* sorted by `order` */
     size_t n_occurrences;
-    /* Since rules 4. The ledger outlives the timetable. */
+    /* Since feature version 4. The ledger (`firings`) stays when the timetable is deleted. */
     bool has_timetable;
     struct timetable_image timetable;
     const struct firing_image *firings; /* newest first; FIRINGS_MAX at most */
     size_t n_firings;
-    /* Since rules 5. */
+    /* Since feature version 5. */
     bool is_notifier;
     struct slice notifier_state; /* absent: none was stored */
     struct rolling_image rolling;
 };
 
-/* It is or was a participant. */
+/* Whether the schedule is a present or former participant of a rolling job. */
 static inline bool schedule_has_job(const struct schedule_image *image)
 {
     return slice_is_present(image->rolling.constraints.job);
 }
 
-/* The job that its constraints name, or else its own id. */
+/* Returns the rolling job that the schedule's constraints name, or else the schedule's own id. */
 static inline struct slice schedule_job(const struct schedule_image *image)
 {
     return slice_is_present(image->rolling.constraints.job) ? image->rolling.constraints.job : image->id;
@@ -165,7 +182,9 @@ static inline struct slice schedule_job(const struct schedule_image *image)
 struct group_image {
     struct slice name;
     uint32_t slots;
-    bool is_implicit; /* created by constraints, and removed with its last use unless it is put; since rules 5 */
+    /* The group was created because constraints name it. It is removed when its last use ends, unless COMMAND_PUT_GROUP
+     * has set it meanwhile. Since feature version 5. */
+    bool is_implicit;
 };
 struct freeze_image {
     struct slice scope;
@@ -174,10 +193,10 @@ struct freeze_image {
     uint64_t ttl_ms;
     uint64_t deadline_ms; /* state time */
     int64_t created_wall_ms;
-    int64_t end_wall_ms; /* see wall_end.h; since rules 8 */
+    int64_t end_wall_ms; /* see wall_end.h; since feature version 8 */
 };
 
-/* The same instant, however it is written, or the same bytes. */
+/* Whether two occurrences denote the same instant, however it is written, or else have the same bytes. */
 bool occurrence_is_same(struct slice a, struct slice b);
 
 #endif

@@ -1,5 +1,5 @@
-/* One left-to-right reader for ISO 8601. It notes when it leaves the RFC 3339 subset, so the two grammars can't disagree
- * about a text that both accept. */
+/* One left-to-right parser reads both grammars. It parses ISO 8601, and records whether the text stays within the RFC
+ * 3339 subset. So the two grammars can't disagree about a text that both accept. */
 #include "core/model/instant.h"
 
 #include <stddef.h>
@@ -7,7 +7,7 @@
 
 enum { MINUTE_S = 60, HOUR_S = 3600, DAY_S = 86400, SECOND_NS = 1000000000, LAST_YEAR = 9999, RFC3339_DECIMALS = 9 };
 
-/* ---- the proleptic Gregorian calendar; a day is its number since 1970-01-01 ---- */
+/* ---- the proleptic Gregorian calendar, with days numbered from 1970-01-01 ---- */
 
 static int month_days(int year, int month)
 {
@@ -16,14 +16,15 @@ static int month_days(int year, int month)
     return days[month - 1] + (month == 2 && leap ? 1 : 0);
 }
 
-/* The year may be -1, when an offset reaches back over year 0. */
+/* Returns the day number of a date. `year` may be -1, because an offset can move an instant to before the year 0. */
 static int64_t days_of(int year, int month, int day)
 {
     int64_t days = 0;
     for (int m = 1; m < month; m++) {
         days += month_days(year, m);
     }
-    /* Leap days before this year, counted from a year (-400) that no offset reaches, so that division rounds down. */
+    /* Count the leap days before this year. The count starts at the year -400, so that the dividends are never negative
+     * and the divisions round down. */
     int64_t before = (int64_t)year + 400 - 1;
     int64_t leaps = before / 4 - before / 100 + before / 400;
     const int64_t epoch_before = 1970 + 400 - 1;
@@ -31,14 +32,16 @@ static int64_t days_of(int year, int month, int day)
     return ((int64_t)year - 1970) * 365 + (leaps - epoch_leaps) + days + day - 1;
 }
 
-/* The Monday of week 1, which is the week of 4 January. Day 4 was a Monday. */
+/* Returns the day number of the Monday of ISO week 1, which is the week that contains 4 January. Day number 4
+ * (1970-01-05) was a Monday. */
 static int64_t first_monday(int year)
 {
     int64_t fourth = days_of(year, 1, 4);
     return fourth - ((fourth - 4) % 7 + 7) % 7;
 }
 
-/* RFC 3339, 5.7: second 60 exists at the end of June and of December, UTC. */
+/* Whether a leap second may directly precede the Unix time `seconds`. RFC 3339, 5.7, allows second 60 at the end of
+ * June and of December, in UTC. */
 static bool follows_leap_second(int year, int64_t seconds)
 {
     for (int candidate = year - 1; candidate <= year + 1; candidate++) {
@@ -49,13 +52,13 @@ static bool follows_leap_second(int year, int64_t seconds)
     return false;
 }
 
-/* ---- bytes ---- */
+/* ---- the reader ---- */
 
 struct reader {
     const uint8_t *at;
     const uint8_t *end;
-    bool is_valid;   /* once false, the values read mean nothing */
-    bool is_rfc3339; /* so far */
+    bool is_valid;   /* once this is false, the parsed values are meaningless */
+    bool is_rfc3339; /* the text read so far is within the RFC 3339 subset */
 };
 
 static bool require(struct reader *reader, bool condition)
@@ -156,10 +159,10 @@ static int64_t read_day(struct reader *reader, int year)
 
 /* ---- the time and the offset ---- */
 
-/* Hours, and optionally minutes and then seconds. */
+/* A time of day or a UTC offset: hours, optionally followed by minutes and then by seconds. */
 struct clock_reading {
-    int seconds; /* all of them together */
-    int unit_s;  /* of the last one that is written */
+    int seconds; /* the whole value, converted to seconds */
+    int unit_s;  /* the unit of the last part in the text: 3600, 60 or 1 */
     bool is_extended;
     bool is_leap_second;
 };
@@ -178,7 +181,8 @@ static struct clock_reading read_clock(struct reader *reader)
     return clock;
 }
 
-/* Multiplies from the last digit to the first, which is exact for any number of digits. */
+/* Reads an optional decimal fraction of a unit of `unit_s` seconds, and returns it in nanoseconds. Working from the
+ * last digit to the first gives the exact truncated result for any number of digits. */
 static int64_t read_fraction_ns(struct reader *reader, int unit_s)
 {
     if (!skip_either(reader, '.', ',')) {
@@ -195,7 +199,7 @@ static int64_t read_fraction_ns(struct reader *reader, int unit_s)
     return ns;
 }
 
-/* Seconds east of UTC. */
+/* Reads the UTC offset, and returns it in seconds east of UTC. */
 static int read_offset(struct reader *reader)
 {
     if (skip_either(reader, 'Z', 'z')) {
@@ -209,8 +213,9 @@ static int read_offset(struct reader *reader)
     return is_west ? -offset.seconds : offset.seconds;
 }
 
-/* Time zones begin with a capital letter or a sign, or have a slash. Other text, such as "[2]" or "[shard=2]", tells firings
- * of one instant apart and must not be ignored. */
+/* Whether the text between a suffix's brackets names a time zone or a calendar, and so may be ignored. A time zone
+ * begins with a capital letter or a sign, contains a slash, or is "utc". Clients use other suffixes, such as "[2]" or
+ * "[shard=2]", to distinguish firings at the same instant, so those must not be ignored. */
 static bool is_zone_or_calendar(struct slice text)
 {
     if (slice_begins(text, slice_of("!"))) {
@@ -237,9 +242,10 @@ static void skip_suffixes(struct reader *reader)
     }
 }
 
-/* ---- the whole ---- */
+/* ---- whole instants ---- */
 
-/* "T03-15" is how file names spell 03:15. Read as 03:00 at the offset -15, it would be the same occurrence as "T18-00". */
+/* Whether the text ends in the form "T03-15", which is how file names spell 03:15. Such a text is not taken as an
+ * instant: read as 03:00 at the offset -15, it would be the same occurrence as "T18-00". */
 static bool is_hour_dash_minute(const struct reader *reader, struct clock_reading clock)
 {
     return clock.unit_s == HOUR_S && reader->end - reader->at == 3 && *reader->at == '-';

@@ -1,6 +1,6 @@
 /* instant: parses the instants in occurrences. Pure: no locale, no time zone database, no clock.
  *
- * Apply depends on both grammars, so neither may change once a release has it. */
+ * The state machine depends on exactly which texts the two parsers accept, so a released grammar must never change. */
 #ifndef BATON_CORE_MODEL_INSTANT_H
 #define BATON_CORE_MODEL_INSTANT_H
 
@@ -28,12 +28,13 @@ struct instant {
  * valid where RFC 3339 allows one and is the instant that follows it. */
 bool instant_parse(struct slice text, struct instant *instant);
 
-/* The same for the subset that is an RFC 3339 date-time with at most nine decimals. */
+/* Like instant_parse, but accepts only an RFC 3339 date-time with at most nine decimals. */
 bool instant_parse_rfc3339(struct slice text, struct instant *instant);
 
 int instant_compare(struct instant a, struct instant b);
 
-/* Writes an instant from 1970 to 9999 as 2027-03-01T03:00:00Z, with a zero byte. */
+/* instant_render writes an instant between the years 1970 and 9999 as a NUL-terminated string such as
+ * 2027-03-01T03:00:00Z. */
 #define INSTANT_TEXT_BYTES 21u
 void instant_render(int64_t seconds, char text[INSTANT_TEXT_BYTES]);
 

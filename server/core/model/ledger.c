@@ -37,7 +37,7 @@ size_t ledger_count_open(const struct schedule_image *image)
     return n;
 }
 
-/* ---- finding ---- */
+/* ---- searching ---- */
 
 static size_t find_covering(struct schedule_draft *draft, int64_t planned_s, bool is_range)
 {
@@ -60,7 +60,7 @@ size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s)
     return find_covering(draft, planned_s, true);
 }
 
-/* The N of "trigger-N" as firing_name writes it; 0: the name is another one. */
+/* Returns the N of "trigger-N", spelled exactly as firing_name writes it, or 0 for any other name. */
 static uint64_t trigger_number_of(struct slice name)
 {
     const struct slice prefix = slice_of(FIRING_TRIGGER_PREFIX);
@@ -92,9 +92,10 @@ size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *ke
     return LEDGER_NONE;
 }
 
-/* ---- changing ---- */
+/* ---- insertion, removal and ranges ---- */
 
-/* An instant's own record goes before a range that ends with it. */
+/* The sort order of the ledger: newest first. An instant's own record precedes a range that ends at the same
+ * instant. */
 static bool goes_before(const struct firing_image *a, const struct firing_image *b)
 {
     if (a->planned_s != b->planned_s) {
@@ -127,7 +128,9 @@ void ledger_remove(struct schedule_draft *draft, size_t position)
     remove_between(draft, position, position + 1);
 }
 
-/* From the cursor on, there may be firings without a record between two misses. Without a timetable the cursor is 0. */
+/* Whether the record at `position` may be merged with `miss` into a range. Only records before the timetable's cursor
+ * may: no tick has opened the later instants, so a firing without a record could lie between two misses there. Without
+ * a timetable the cursor is 0, and nothing is merged. */
 static bool can_merge(const struct schedule_draft *draft, size_t position, const struct firing_image *miss)
 {
     const struct firing_image *record = &draft->firings[position];
@@ -166,7 +169,9 @@ void ledger_split(struct schedule_draft *draft, size_t position, const struct fi
     if (--range.count == 0) {
         return;
     }
-    /* The neighbors in `facts` are those of the current timetable, and could skip misses of an earlier one. */
+    /* If the instant is at one end of the range, that end moves to the neighboring instant. But the neighbors in
+     * `facts` come from the current timetable. If the range began under an earlier one, moving an end could cut off
+     * other misses. */
     bool keeps_ends =
         rules >= RULES_VERSION_KEPT_RANGES && range.first_s * 1000 <= draft->image.timetable.changed_wall_ms;
     if (!keeps_ends && facts->instant_s == range.planned_s && facts->previous_s >= range.first_s) {
@@ -180,7 +185,7 @@ void ledger_split(struct schedule_draft *draft, size_t position, const struct fi
     }
 }
 
-/* ---- bounds ---- */
+/* ---- size limits ---- */
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft)
 {
@@ -200,7 +205,8 @@ static void drop_oldest(struct schedule_draft *draft)
     }
     size_t last = draft->image.n_firings - 1;
     for (size_t i = last + 1; i-- > 0;) {
-        /* One that is ahead may still lie in the future, and dropping it would make no room for the others. */
+        /* Skip a record with `is_ahead`, unless it is the oldest. Its instant may still be in the future, and it has a
+         * separate limit, so dropping it would make no room for the others. */
         if (firing_is_closed(&draft->firings[i]) && (i == last || !draft->firings[i].is_ahead)) {
             ledger_remove(draft, i);
             return;
@@ -209,7 +215,9 @@ static void drop_oldest(struct schedule_draft *draft)
     ledger_remove(draft, last);
 }
 
-/* A record that is only claimed has no token yet, and is the newest. */
+/* Drops the record with `is_ahead` that was granted first, which is the one with the lowest fencing token. A record
+ * whose only grant is unconfirmed still has the token 0. Subtracting 1 wraps that around, so it counts as the
+ * newest. */
 static void drop_first_granted_ahead(struct schedule_draft *draft)
 {
     size_t first = LEDGER_NONE;

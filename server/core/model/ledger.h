@@ -1,15 +1,17 @@
-/* ledger: the records of a draft as a sorted, bounded list. Private to core. The newest planned instant comes first,
- * and of equal ones the highest trigger number.
+/* ledger: keeps the firing records of an unpacked schedule (a draft) as a sorted list of limited length. Private to
+ * core. The newest planned instant comes first, and among equal instants the highest trigger number.
  *
- * Unpacking a schedule unpacks its records up to the last one that is open, running or claimed: mostly one or none. The others
- * stay packed in draft->cold and are unpacked on demand, from the newest, so that a command doesn't pay for a long ledger.
- * A position is an index into draft->firings, and holds until a record is inserted or removed. */
+ * Unpacking a schedule unpacks its records only up to the last one that is open, running or claimed by an unconfirmed
+ * grant. That is usually one record or none. The others, the *cold* records, stay packed in `draft->cold`. They are
+ * unpacked on demand, newest first, so that a long ledger does not slow down every command.
+ *
+ * A *position* is an index into `draft->firings`. It is valid until a record is inserted or removed. */
 #ifndef BATON_CORE_MODEL_LEDGER_H
 #define BATON_CORE_MODEL_LEDGER_H
 
 #include "core/model/schedule.h"
 
-#define LEDGER_NONE SIZE_MAX /* instead of a position */
+#define LEDGER_NONE SIZE_MAX /* returned instead of a position if no record is found */
 
 static inline bool firing_is_closed(const struct firing_image *record)
 {
@@ -21,19 +23,19 @@ static inline bool firing_is_range(const struct firing_image *record)
     return record->first_s != record->planned_s;
 }
 
-/* Open, and nothing keeps a tick from closing it. */
+/* Whether the firing is open and has no unconfirmed grant, which would keep a tick from closing it. */
 static inline bool firing_is_waiting(const struct firing_image *record)
 {
     return record->state == FIRING_OPEN && !record->is_claimed;
 }
 
-/* It is waiting, and its participant has not said that it leaves the firing out. */
+/* Whether the firing is waiting and is still expected to run: it has not been skipped or given up. */
 static inline bool firing_is_to_come(const struct firing_image *record)
 {
     return firing_is_waiting(record) && record->reason != FIRING_REASON_SKIPPED && !record->is_given_up;
 }
 
-/* It has been granted, and that was not taken back. */
+/* Whether the firing has a counted attempt or a live unconfirmed grant. Abandoned and lapsed grants don't count. */
 static inline bool firing_is_granted(const struct firing_image *record)
 {
     return record->attempts > 0 || record->is_claimed;
@@ -57,33 +59,40 @@ static inline bool ledger_exists(const struct schedule_draft *draft)
 
 /* ---- cold records (firing_pack.c) ---- */
 
-bool ledger_reach(struct schedule_draft *draft, size_t position); /* unpacks up to it; false: there are fewer */
+/* Unpacks cold records until the one at `position` is available. Returns false if the ledger is not that long. */
+bool ledger_reach(struct schedule_draft *draft, size_t position);
 void ledger_unpack_all(struct schedule_draft *draft);
-void ledger_drop_coldest(struct schedule_draft *draft); /* there is a cold one */
+void ledger_drop_coldest(struct schedule_draft *draft); /* drops the oldest record; there must be a cold one */
 
-/* ---- of an image whose open and running records are unpacked ---- */
+/* ---- queries that need only the open and running records ---- */
 
-int64_t ledger_due_s(const struct schedule_image *image);         /* it has a timetable; see struct timetable_plan */
-size_t ledger_count_triggers(const struct schedule_image *image); /* open or running */
-size_t ledger_count_open(const struct schedule_image *image);     /* those that LIMIT_OPEN_FIRINGS bounds */
+/* Returns when the schedule next needs a tick (`timetable_plan.due_s`). The schedule must have a timetable. */
+int64_t ledger_due_s(const struct schedule_image *image);
+size_t ledger_count_triggers(const struct schedule_image *image); /* counts the open or running triggers */
+/* Counts the open records to which LIMIT_OPEN_FIRINGS applies. */
+size_t ledger_count_open(const struct schedule_image *image);
 
-/* ---- the list ---- */
+/* ---- searching and changing the list ---- */
 
-size_t ledger_find_instant(struct schedule_draft *draft, int64_t planned_s);        /* its own record */
-size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s);          /* one that covers it */
-size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *key); /* of an instant or a trigger */
+size_t ledger_find_instant(struct schedule_draft *draft, int64_t planned_s); /* ignores ranges and triggers */
+size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s);   /* a range that covers the instant */
+/* Finds the record of an occurrence, which may be an instant or a trigger's name. Ignores ranges. */
+size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *key);
 size_t ledger_insert(struct schedule_draft *draft, const struct firing_image *record);
 void ledger_remove(struct schedule_draft *draft, size_t position);
 
-/* Merges the adjacent misses with the reason of this record into one range, if they stand for more than
- * LIMIT_SINGLE_MISSES firings. Misses from the cursor on are left alone. */
+/* If the record at `position` is a miss, merges it with the adjacent misses that have the same reason into one range,
+ * provided that together they stand for more than LIMIT_SINGLE_MISSES firings. Misses at or after the timetable's
+ * cursor are never merged. */
 void ledger_collapse(struct schedule_draft *draft, size_t position);
-/* Takes the instant of `facts` out of the range at `position`. */
+/* Removes the instant `facts->instant_s` from the range of misses at `position`. The range's count drops by one, and
+ * the range may shrink if the instant is at one of its ends. `rules` is the feature version. */
 void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts, uint32_t rules);
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft);
-/* Drops the oldest closed records beyond `most`, or the oldest of any state if none is closed. Records that are ahead
- * have their own limit, LIMIT_AHEAD_FIRINGS, beyond which the one that was granted first goes. */
+/* Drops records until the ledger is no larger than `most`: the oldest closed record first, or the oldest of any state
+ * if none is closed. Records with `is_ahead` have their own limit, LIMIT_AHEAD_FIRINGS. Beyond that, the one that was
+ * granted first is dropped. */
 void ledger_trim(struct schedule_draft *draft, struct ledger_size most);
 
 #endif

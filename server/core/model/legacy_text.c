@@ -4,7 +4,7 @@
 
 #include "base/names.h"
 
-/* Absent: the text has another beginning. */
+/* Returns the rest of `text` after `prefix`, or an absent slice if the text does not begin with the prefix. */
 static struct slice text_after(struct slice text, const char *prefix)
 {
     if (!slice_begins(text, slice_of(prefix))) {
@@ -23,7 +23,8 @@ static bool text_contains(struct slice text, const char *part)
     return false;
 }
 
-/* "halted by HOST" or "halted by HOST, which is down", but not "halted by another job of its group". */
+/* Returns the HOST in "halted by HOST" or "halted by HOST, which is down". The result is absent for any other message,
+ * including "halted by another job of its group". */
 static struct slice halting_host_in(struct slice message)
 {
     struct slice host = text_after(message, "halted by ");

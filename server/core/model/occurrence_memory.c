@@ -1,14 +1,16 @@
-/* The bounds of a schedule's occurrence memory: what is forgotten first, and the floor that stands for it. */
+/* Limits the number of occurrences that a schedule remembers. This file decides which are forgotten first, and
+ * maintains the floor: the newest past instant that was forgotten, up to which no instant can run again. */
 #include <string.h>
 
 #include "core/model/feature_version.h"
 #include "core/model/schedule.h"
 
-/* Each is bounded apart. Before rules 4 everything is of the first kind. */
+/* Each kind of occurrence has its own limit. Before feature version 4, all occurrences count as KIND_PAST. */
 enum kind { KIND_PAST, KIND_FUTURE, KIND_NAME, KINDS };
 
-/* An instant up to this far ahead counts as past. It is an ordinary firing of a host whose clock is a little fast, and once it is
- * forgotten, only the floor keeps slower hosts from running it again. */
+/* An instant up to this far in the future counts as past, so that forgetting it raises the floor. Such an instant is an
+ * ordinary firing of a host whose clock is a little fast. Once it is forgotten, only the floor keeps hosts with slower
+ * clocks from running it again. */
 #define CLOCK_TOLERANCE_MS 60000
 
 static bool is_future(struct instant instant, const struct table_image *numbers)
@@ -17,7 +19,8 @@ static bool is_future(struct instant instant, const struct table_image *numbers)
            table_estimated_wall_ms(numbers) + CLOCK_TOLERANCE_MS;
 }
 
-/* Only the agreed clock can put a floor into the future: a leader's own may be behind, and would grant again what has run. */
+/* Whether the schedule has a floor that is in effect. A floor in the future is ignored, but only if the wall clock is
+ * agreed. A leader's own clock may be behind, and ignoring the floor would then grant firings that have already run. */
 static bool floor_holds(const struct schedule_image *image, const struct table_image *numbers)
 {
     const struct instant floor = {image->floor_s, image->floor_ns};
@@ -46,7 +49,7 @@ static enum kind kind_of(const struct occurrence_image *record, const struct tab
 struct trimming {
     struct schedule_draft *draft;
     const struct table_image *numbers;
-    uint8_t kinds[DRAFT_OCCURRENCES]; /* of the draft's occurrences */
+    uint8_t kinds[DRAFT_OCCURRENCES]; /* the `enum kind` of each occurrence in the draft */
     size_t counts[KINDS];
 };
 
@@ -56,8 +59,9 @@ struct candidate {
     struct occurrence_key key;
 };
 
-/* True when `a` is to be forgotten before `b`. Of two records of one instant, the one that is stored as an instant goes
- * first: the floor then closes the other one too. */
+/* Whether `a` is to be forgotten before `b`. One instant can have two records, if an older feature version stored one
+ * of them as a plain string. The record that is stored as an instant is then forgotten first, since the resulting floor
+ * also blocks the other one. */
 static bool forgotten_before(const struct candidate *a, const struct candidate *b, enum kind kind)
 {
     if (a->key.is_instant != b->key.is_instant) {
@@ -90,8 +94,8 @@ static struct candidate first_to_forget(const struct trimming *trimming, enum ki
     return first;
 }
 
-/* Live ones that are remembered beyond the limit: those that aren't among the newest. Under the first rules that was all but
- * one of them. */
+/* Counts the running occurrences of this kind that are exempt from the limit: those that are not among the newest
+ * LIMIT_OCCURRENCES_PER_SCHEDULE. Under feature version 1, all running occurrences but one are exempt. */
 static size_t count_beyond(const struct trimming *trimming, enum kind kind)
 {
     const struct schedule_image *image = &trimming->draft->image;

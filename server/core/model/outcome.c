@@ -104,7 +104,7 @@ static bool results_answer(const struct outcome *outcome, const struct renew_bat
 bool outcome_answers(const struct outcome *outcome, const struct command *command)
 {
     if (outcome->code != OUTCOME_DONE) {
-        return true; /* a refusal needs nothing of the command */
+        return true; /* a refusal has no parts that must match the command */
     }
     const struct slice granted = outcome->has_grant ? outcome->grant.schedule_id : (struct slice){0};
     switch (command->kind) {

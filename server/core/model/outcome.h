@@ -3,7 +3,7 @@
  * lock_table_apply fills an outcome on every node. The leader hands its outcome to the waiting request, through a frame
  * if a follower forwarded the command, and api renders it as an HTTP response. An outcome is a plain value that owns no
  * memory and is never written to the log. Its parts are *views*, read-only descriptions of the state that reads and
- * events use too. "Since rules N" means from feature version N on (feature_version.h). */
+ * events use too. */
 #ifndef BATON_CORE_MODEL_OUTCOME_H
 #define BATON_CORE_MODEL_OUTCOME_H
 
@@ -42,21 +42,22 @@
     X(FIRING_OPEN, "firing_open")                                                                                      \
     X(NONE_REMAINING, "none_remaining")
 
-/* Refusals that have no code of their own in the API or between members. released_outcome.h says how each appears there. */
+/* Refusals that have no code of their own in the API or between members. released_outcome.h says how each appears
+ * there. */
 #define OUTCOME_CORE_TABLE(X)                                                                                          \
     X(DRAINED, "drained")                                                                                              \
-    X(HALTED, "halted")                 /* by a failed run */                                                          \
-    X(HOST_DOWN, "host_down")           /* halted by an absent participant */                                          \
-    X(HOST_REBOOTING, "host_rebooting") /* the holder's own host */                                                    \
+    X(HALTED, "halted")                 /* a failed run has halted the job */                                          \
+    X(HOST_DOWN, "host_down")           /* an absent participant has halted the job */                                 \
+    X(HOST_REBOOTING, "host_rebooting") /* the holder's own host is rebooting */                                       \
     X(PARENT_PENDING, "parent_pending")                                                                                \
     X(PARENT_SKIPPED, "parent_skipped")                                                                                \
     X(PARENT_FROZEN, "parent_frozen")                                                                                  \
     X(DECLINED, "declined")                                                                                            \
-    X(RERUN_UNSUPPORTED, "rerun_unsupported") /* by the client */                                                      \
+    X(RERUN_UNSUPPORTED, "rerun_unsupported") /* the client does not support reruns */                                 \
     X(STAGE_REPORT_DUE, "stage_report_due")                                                                            \
-    X(TURN_PAUSE, "turn_pause")                  /* the job's `pause` between turns, or its rollout */                 \
+    X(TURN_PAUSE, "turn_pause")                  /* the pause between turns, or a new job's initial wait */            \
     X(JOB_FULL, "job_full")                      /* `parallel` participants are running */                             \
-    X(PARTICIPANT_REBOOTING, "member_rebooting") /* another host of the job */                                         \
+    X(PARTICIPANT_REBOOTING, "member_rebooting") /* another host of the job is rebooting */                            \
     X(EARLIER_STAGE, "earlier_stage")                                                                                  \
     X(OUT_OF_ORDER, "out_of_order") /* participants with an older last start go first */
 
@@ -75,19 +76,21 @@ struct grant_view {
     struct slice occurrence; /* absent: none */
     struct slice metadata;   /* compact JSON; absent: none */
     uint64_t token;
-    uint64_t ttl_ms; /* of the grant or of the renewal that set its deadline; 0: it has no end */
-    /* Rounded down, and > 0 while the grant is live. Without a deadline it is GRANT_ENDLESS_MS, or a little less. */
+    uint64_t ttl_ms; /* the TTL of the acquire or renewal that set the deadline; 0: the grant never expires */
+    /* The time until the deadline, rounded down, and > 0 while the grant is live. Without a deadline it is
+     * GRANT_ENDLESS_MS, or a little less. */
     uint64_t remaining_ms;
     int64_t acquired_wall_ms;
-    int64_t expires_wall_ms; /* wall clock of the entry + remaining_ms; without an end 0 */
+    int64_t expires_wall_ms; /* the entry's wall clock + `remaining_ms`; 0 if the grant never expires */
     uint32_t attempt;        /* 1 …; 0 when the grant has no occurrence */
     bool is_revoking;        /* revoked, but its slot stays taken until its holder releases or its deadline passes */
-    bool is_provisional;     /* unconfirmed: ttl_ms applies after confirmation, remaining_ms now */
-    bool lets_expire;        /* its holder will not release it; since rules 8 */
+    bool is_provisional;     /* unconfirmed: it lapses after `remaining_ms`, and gets `ttl_ms` once confirmed */
+    bool lets_expire;        /* its holder will not release it; since feature version 8 */
     bool awaits_locks;       /* only in the outcome of a renewal to PHASE_REBOOTING: the host must not reboot yet */
     enum grant_phase phase;
-    int64_t phase_wall_ms;                  /* since when; 0 with PHASE_NONE */
-    struct reboot_obstacle reboot_obstacle; /* why, with awaits_locks; since rules 7 */
+    int64_t phase_wall_ms; /* when the phase began; 0 with PHASE_NONE */
+    /* What the reboot waits for, if `awaits_locks` is set. Since feature version 7. */
+    struct reboot_obstacle reboot_obstacle;
 };
 #define GRANT_ENDLESS_MS (UINT64_MAX / 2) /* longer than any TTL, and safe to add to a time */
 
@@ -101,9 +104,10 @@ struct policy_view {
     struct slice schedule_id;
     struct policy policy;
     bool has_success;             /* a run has succeeded, even if it was reported late */
-    int64_t last_success_wall_ms; /* the newest one's end */
-    /* The state time at which the schedule becomes overdue: expected_every_ms after its newest success or the policy's
-     * creation, whichever is later, less the downtime since. UINT64_MAX: never. It is not sent between members. */
+    int64_t last_success_wall_ms; /* when the newest successful run ended */
+    /* The state time at which the schedule becomes overdue: `expected_every_ms` after its newest success or the
+     * policy's creation, whichever is later, minus the cluster's downtime since then. UINT64_MAX: never. It is not sent
+     * between members. */
     uint64_t overdue_ms;
 };
 
@@ -113,7 +117,7 @@ struct run_view {
     struct slice holder;
     struct slice occurrence;
     struct slice actor;  /* who revoked it; absent if nobody did, or the state had no room for the text */
-    struct slice reason; /* why; absent with the actor */
+    struct slice reason; /* why it was revoked; absent if `actor` is */
     uint64_t token;
     uint64_t duration_ms; /* cluster time from grant to end */
     int64_t acquired_wall_ms;
@@ -124,17 +128,17 @@ struct run_view {
     /* In the outcome of a revoke, the next two fields say what this command did. They are false everywhere else, and in
      * a repeat. A plain revoke sets the first. A forced one sets the second, and the first too unless the grant was
      * revoked before. For a grant without a deadline, a plain revoke sets both. */
-    bool is_newly_revoked;    /* it ended the run */
-    bool is_newly_freed;      /* it freed its slot */
-    bool has_lapsed;          /* in the event of a provisional grant that has reached its deadline; else false */
-    bool is_unreported;       /* see run_is_unreported; since rules 8 */
-    struct run_report report; /* from its release, even a late one */
+    bool is_newly_revoked;    /* this command ended the run */
+    bool is_newly_freed;      /* this command freed the run's slot */
+    bool has_lapsed;          /* set only in the event for a provisional grant that was not confirmed in time */
+    bool is_unreported;       /* see run_is_unreported; since feature version 8 */
+    struct run_report report; /* the details that its release reported, even if that came late */
 };
 
 struct group_view {
     struct slice name;
     uint32_t slots;
-    uint64_t held;      /* live grants that take its slots; may be above `slots` after these were lowered */
+    uint64_t held;      /* live grants that take its slots; may exceed `slots` after that was lowered */
     uint64_t schedules; /* schedules whose policies or constraints name the group */
 };
 
@@ -142,11 +146,12 @@ struct freeze_view {
     struct slice scope;
     struct slice actor;
     struct slice reason;
-    uint64_t ttl_ms;       /* as it was asked for */
+    uint64_t ttl_ms;       /* the requested duration */
     uint64_t remaining_ms; /* rounded down */
     int64_t created_wall_ms;
     int64_t expires_wall_ms; /* wall clock of the last entry + remaining_ms */
-    /* A drain is shown as a freeze of "*". One without an end has LIMIT_FREEZE_MS left. */
+    /* This view also describes a drain, with the scope "*". A drain without an end has `is_endless`, and a
+     * `remaining_ms` of LIMIT_FREEZE_MS. */
     bool is_drain;
     bool is_endless;
 };
@@ -155,8 +160,8 @@ struct freeze_view {
 struct blocker_view {
     struct slice job;     /* the halting job, the parent, or else the schedule's own job */
     struct slice host;    /* the halting host, or else the holder */
-    struct slice message; /* for people */
-    int64_t wall_ms;      /* of the refusal */
+    struct slice message; /* a human-readable explanation */
+    int64_t wall_ms;      /* the time of the refusal */
 };
 
 struct ack_view {
@@ -181,28 +186,30 @@ struct member_view {
     enum member_step step;
 };
 
-/* What the response to an acquire says about its firing. All zero before rules 4. */
+/* What the response to an acquire says about its firing. All zero before feature version 4. */
 struct acquire_notes {
-    /* Set for DONE, LOCK_HELD and a delay, if there is an occurrence: the allowed attempts minus those used, including
-     * a running one. */
+    /* `attempts_left` is the number of allowed attempts minus those used, including a running one. It is set if the
+     * acquire has an occurrence, and the code is DONE, LOCK_HELD or a delay (outcome_is_delay). */
     bool has_attempts_left;
     uint32_t attempts_left;
     bool is_same_occurrence; /* LOCK_HELD: the requested occurrence itself is running */
-    bool is_retry_delay;     /* COOLING_DOWN: by retry_delay_ms, which lasts at least as long as min_hold_ms */
-    bool is_below_floor;     /* OCCURRENCE_DONE: by the floor alone */
+    bool is_retry_delay;     /* COOLING_DOWN: the retry delay is the cause; `min_hold_ms` ends no later */
+    bool is_below_floor;     /* OCCURRENCE_DONE: the instant is not remembered, but is at or below the floor */
     bool is_ahead;           /* the occurrence lies more than LIMIT_AHEAD_MS after table_estimated_wall_ms */
     bool is_unplanned;       /* the occurrence is an instant that the timetable does not plan */
-    bool is_surplus_standby; /* set by the leader, never by the table: it was not allowed to wait */
-    int64_t next_s;          /* OUTSIDE_WINDOW: the next firing; 0 or FIRING_NEVER_S: none */
-    enum declaration_status declaration; /* also of PUT_TIMETABLE */
-    const struct slice *conflicts;       /* with a declaration: declarers, LIMIT_DECLARERS at most */
+    /* The acquire had `is_standby`, but was not allowed to wait in the queue. The leader or the service sets this flag,
+     * never the table. */
+    bool is_surplus_standby;
+    int64_t next_s;                      /* OUTSIDE_WINDOW: the next firing; 0 or FIRING_NEVER_S: none */
+    enum declaration_status declaration; /* the result of declaring a timetable; also for PUT_TIMETABLE */
+    const struct slice *conflicts;       /* with a declaration: the declarers that disagree; at most LIMIT_DECLARERS */
     size_t n_conflicts;
-    /* Since rules 5. */
-    int64_t planned_s; /* DONE of a trigger: its rerun_of_s, or else its instant; otherwise 0 */
+    /* Since feature version 5. */
+    int64_t planned_s; /* if a trigger was granted: its `rerun_of_s`, or else its own time; otherwise 0 */
     bool is_rerun;
-    /* Since rules 7. */
-    int64_t refused_wall_ms; /* OUTSIDE_WINDOW by start_within_ms: the cluster's time; otherwise 0 */
-    uint64_t start_left_ms;  /* DONE: what is left of start_within_ms; 0: unknown */
+    /* Since feature version 7. */
+    int64_t refused_wall_ms; /* OUTSIDE_WINDOW because of `start_within_ms`: the cluster's wall clock; otherwise 0 */
+    uint64_t start_left_ms;  /* DONE: how much of `start_within_ms` is left; 0: unknown */
 };
 
 /* The code decides which other fields are set; the comment of each field names those codes. Slices and arrays point
@@ -210,10 +217,10 @@ struct acquire_notes {
  * frame's arena. */
 struct outcome {
     enum outcome_code code;
-    const char *field; /* a literal. INVALID_FIELD: the field's name; CAPACITY: the limit's, or NULL */
+    const char *field; /* a string literal: the invalid field for INVALID_FIELD; the limit, or NULL, for CAPACITY */
     bool repeated;     /* DONE: the command repeats an earlier one, and nothing changed */
 
-    bool has_policy; /* DONE of put and delete (the one that was deleted) */
+    bool has_policy; /* DONE of PUT_SCHEDULE, and of DELETE_SCHEDULE with the deleted policy */
     struct policy_view policy;
 
     bool has_grant; /* DONE of acquire and renew */
@@ -224,8 +231,8 @@ struct outcome {
     bool has_run;
     struct run_view run;
 
-    /* DONE of revoke: the runs of the grants that are revoked now, in the order of their tokens; maybe none. Of a
-     * stop, LIMIT_SLOTS at most, by schedule. */
+    /* DONE of a revoke: the runs of the affected grants, in the order of their fencing tokens; possibly none. For a
+     * stop, there are at most LIMIT_SLOTS, ordered by schedule. */
     const struct run_view *runs;
     size_t n_runs;
 
@@ -234,17 +241,21 @@ struct outcome {
     const struct grant_view *holders;
     size_t n_holders;
 
-    /* GROUP_FULL: the group and, in `holders`, at most LIMIT_GROUP_HOLDERS of its grants without their metadata, the oldest
-     * first. DONE of put and delete of a group; UNKNOWN_GROUP: only its name; GROUP_IN_USE.
-     * With outcome_awaits_turn: the same for the slots of the rolling job. */
+    /* Set for:
+     * - GROUP_FULL. `holders` then has at most LIMIT_GROUP_HOLDERS of the group's grants, oldest first and without
+     *   their metadata.
+     * - The codes of outcome_awaits_turn, in the same way. `group` then describes the slots of the rolling job.
+     * - DONE of PUT_GROUP and DELETE_GROUP, and GROUP_IN_USE.
+     * - UNKNOWN_GROUP, with only the name. */
     bool has_group;
     struct group_view group;
 
-    /* FROZEN: the freeze in scope that ends last. DRAINED: the drain. DONE of put and delete of either. */
+    /* FROZEN: of the freezes that cover the schedule, the one that ends last. DRAINED: the drain. Also set for DONE of
+     * a command that puts or deletes a freeze or a drain. */
     bool has_freeze;
     struct freeze_view freeze;
 
-    struct blocker_view blocker; /* with outcome_has_blocker */
+    struct blocker_view blocker; /* set for the codes of outcome_has_blocker */
 
     bool has_ack; /* DONE of PUT_ACK */
     struct ack_view ack;
@@ -254,23 +265,27 @@ struct outcome {
     bool has_member;
     struct member_view member;
 
-    /* DONE of a batch of renewals: one for each, in order: DONE with a grant (without metadata), or a refusal. */
+    /* DONE of a batch of renewals: one result per renewal, in order. Each is a refusal, or DONE with a grant that has
+     * no metadata. */
     const struct outcome *results;
     size_t n_results;
 
-    uint64_t remaining_ms; /* with outcome_is_delay */
-    /* DONE: the firings that a stop has ended, the halts that RESUME has ended, the schedules of a rolling job's trigger,
-     * the participants that a purge has removed. */
+    uint64_t remaining_ms; /* for the codes of outcome_is_delay: the time until the delay ends */
+    /* For DONE, the number of things that the command has affected:
+     * - A stop: the firings that it has ended.
+     * - A resume: the schedules whose halt or failure it has cleared.
+     * - A trigger of a rolling job: the schedules that got the trigger.
+     * - A purge: the participants that it has removed. */
     uint32_t n_affected;
 
     struct acquire_notes notes;
     struct fleet_notes fleet;
-    /* DONE of put and delete of a timetable; else NULL. `repeated`: nothing changed. */
+    /* Set for DONE of PUT_TIMETABLE and DELETE_TIMETABLE, also if nothing changed (`repeated`); otherwise NULL. */
     const struct timetable_view *timetable;
-    bool is_timetable_gone;           /* the delete removed it, and `timetable` is what it was */
+    bool is_timetable_gone;           /* DELETE_TIMETABLE removed the timetable; `timetable` shows its last state */
     const struct firing_view *firing; /* DONE of a trigger; else NULL */
 
-    /* TTL_TOO_SHORT, TTL_TOO_LONG */
+    /* The remaining fields are set for TTL_TOO_SHORT and TTL_TOO_LONG. */
     uint64_t minimum_ms;
     uint64_t maximum_ms;
     uint64_t estimate_ms;
@@ -282,7 +297,7 @@ bool outcome_is_of_parent(enum outcome_code code);
 bool outcome_has_blocker(enum outcome_code code);
 bool outcome_is_delay(enum outcome_code code);          /* the refusal ends at a known time */
 bool outcome_awaits_turn(enum outcome_code code);       /* other participants of the rolling job go first */
-bool outcome_may_be_waited_out(enum outcome_code code); /* an acquire with a wait is queued instead of refused */
+bool outcome_may_be_waited_out(enum outcome_code code); /* an acquire with `wait_ms` is queued instead of refused */
 const char *outcome_code_name(enum outcome_code code);  /* "lock_held", "halted", … */
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */
 const char *member_step_name(enum member_step step);    /* "joining", … */

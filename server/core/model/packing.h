@@ -1,4 +1,5 @@
-/* packing: numbers and strings in a packed schedule (see schedule_pack.c). Private to core/model. */
+/* packing: writes and reads the numbers and strings of a packed schedule (see schedule_pack.c). Private to
+ * core/model. */
 #ifndef BATON_CORE_MODEL_PACKING_H
 #define BATON_CORE_MODEL_PACKING_H
 
@@ -6,10 +7,10 @@
 
 #include "core/model/schedule.h"
 
-/* What is done with each field is inline: it runs some 200 times for each command, and calls take a sixth of the time that
- * an acquire with its release does. */
+/* The functions for single fields are inline because they run about 200 times per command. As real calls, they would
+ * take a sixth of the time of an acquire and its release. */
 
-/* Where the next byte goes; schedule_pack has made room for all of them. */
+/* The write position. Writes check no bounds, because schedule_pack has reserved room for the whole schedule. */
 struct packing {
     uint8_t *at;
 };
@@ -23,7 +24,7 @@ static inline void put_number(struct packing *out, uint64_t value)
     *out->at++ = (uint8_t)value;
 }
 
-/* 0, −1, 1, −2, … become 0, 1, 2, 3, … */
+/* Zigzag encoding: 0, −1, 1, −2, … are written as 0, 1, 2, 3, … */
 static inline void put_signed(struct packing *out, int64_t value)
 {
     put_number(out, (uint64_t)value << 1 ^ (value < 0 ? UINT64_MAX : 0));
@@ -37,7 +38,8 @@ static inline void put_bytes(struct packing *out, const void *bytes, size_t len)
     }
 }
 
-/* The slice moves along. */
+/* Writes the length + 1 (0 for an absent slice) and the bytes. Then points `slice` at the copy, so that it stays valid
+ * when the schedule's old block is freed. */
 static inline void put_slice(struct packing *out, struct slice *slice)
 {
     if (slice->base == NULL) {
@@ -50,7 +52,8 @@ static inline void put_slice(struct packing *out, struct slice *slice)
     slice->base = begin;
 }
 
-/* Any two numbers have one: what overflows in between comes back when they are read. */
+/* Writes `value - from` as a signed number. This works for any two values: if the subtraction wraps around, so does the
+ * addition in take_difference. */
 static inline void put_difference(struct packing *out, uint64_t value, uint64_t from)
 {
     put_signed(out, (int64_t)(value - from));
@@ -61,7 +64,8 @@ struct packed {
     const uint8_t *end;
 };
 
-/* Most numbers are one byte, whose bounds check would be a sixth of unpacking: schedule_unpack checks the end instead. */
+/* Reads a varint. Its first byte is read without a bounds check: most numbers have only one byte, and the check would
+ * take a sixth of the time of unpacking. schedule_unpack checks the final position instead. */
 static inline uint64_t take_number(struct packed *in)
 {
     uint64_t value = *in->at++;
@@ -109,14 +113,16 @@ static inline struct slice take_slice(struct packed *in)
     return slice;
 }
 
-/* firing_pack.c. Callers pass a copy of their cursor: one whose address leaves the file can't stay in a register, which makes
- * every schedule a third slower. */
+/* These functions are in firing_pack.c. Callers pass them a copy of their read or write position. If the address of the
+ * original escaped to another file, the compiler could not keep it in a register, and handling any schedule would be a
+ * third slower. */
 void pack_timetable(struct packing *out, struct schedule_draft *draft);
 void pack_ledger(struct packing *out, struct schedule_draft *draft);
 void pack_rolling(struct packing *out, struct rolling_image *rolling);
 void unpack_rolling(struct packed *in, struct rolling_image *rolling);
 void unpack_timetable(struct packed *in, struct schedule_draft *draft);
 void unpack_ledger(struct packed *in, struct schedule_draft *draft);
-void unpack_definition(struct packed *in, struct timetable_definition *definition, int64_t *next_s); /* its beginning */
+/* Unpacks only the beginning of a packed timetable: its definition and its cursor. */
+void unpack_definition(struct packed *in, struct timetable_definition *definition, int64_t *next_s);
 
 #endif

@@ -12,7 +12,7 @@ bool permit_role_parse(struct slice name, enum permit_role *role)
     return false;
 }
 
-/* ---- what is covered ---- */
+/* ---- prefixes ---- */
 
 bool permit_covers_all(const struct permit *permit)
 {
@@ -103,7 +103,8 @@ static const char *refuse_batch(const struct permit *permit, const struct renew_
     return refused;
 }
 
-/* The table compares the command's prefixes with the jobs that the agent had before. */
+/* Checks that the permit covers all prefixes and jobs in the heartbeat, and allows its host. The agent's previous jobs
+ * must be covered too, but only the table knows them, so apply checks them against `heartbeat->prefixes`. */
 static const char *refuse_heartbeat(const struct permit *permit, const struct heartbeat_command *heartbeat)
 {
     bool is_covered = permit_covers_all(permit) || slice_is_present(heartbeat->prefixes);

@@ -1,8 +1,9 @@
-/* permit: what the token of a client allows. (In this room a token is a fencing token, so the other kind has this name.)
+/* permit: the permissions of a client's API token. They are called a permit because in core a "token" is a fencing
+ * token.
  *
- * Pure values and rules: where tokens come from, and who sent one, is node's business. Whoever takes a request asks here, and
- * the leader asks again for what was passed on to it. No permit (NULL) stands for a node without tokens: everything is
- * allowed. */
+ * This module has only values and pure checks. Loading API tokens and authenticating a request happen outside core. The
+ * node that receives a request checks its permit, and the leader checks it again if the request was forwarded. A NULL
+ * permit means that API tokens are disabled, and allows everything. */
 #ifndef BATON_CORE_MODEL_PERMIT_H
 #define BATON_CORE_MODEL_PERMIT_H
 
@@ -12,34 +13,37 @@
 #include "core/model/command.h"
 #include "core/model/outcome.h"
 
-/* Each may do what those before it may. */
+/* Each role includes the rights of the roles before it. */
 enum permit_role { PERMIT_READ = 1, PERMIT_LOCK, PERMIT_ADMIN };
 
 struct permit {
-    struct slice name; /* of the token, for people */
+    struct slice name; /* the API token's name, for display */
     enum permit_role role;
-    /* What schedule ids and names of groups begin with that it covers, in the order of bytes, and none the beginning of
-     * another; at least one. An empty one covers everything. */
+    /* The permit *covers* the schedule ids and group names that begin with one of these prefixes. They are sorted
+     * bytewise, and none is a prefix of another. There is at least one, and an empty one covers everything. */
     const struct slice *prefixes;
     size_t n_prefixes;   /* 1 … LIMIT_TOKEN_PREFIXES */
-    struct slice holder; /* locks only as this one; absent: as any */
+    struct slice holder; /* the only holder name under which it may lock; absent: any */
 };
 
-/* From "read", "lock" or "admin". */
+/* Parses "read", "lock" or "admin". */
 bool permit_role_parse(struct slice name, enum permit_role *role) MUST_CHECK;
 
 bool permit_covers_all(const struct permit *permit);
 bool permit_covers(const struct permit *permit, struct slice name);
-/* Whether a freeze of this scope may keep a covered schedule from being locked. */
+/* Whether the scope of a freeze overlaps with the permit, so that the freeze could block a schedule that the permit
+ * covers. */
 bool permit_meets(const struct permit *permit, struct slice scope);
-/* Without the name of a job that the permit does not cover. */
+/* Returns the obstacle as this client may see it: without its name, if that is a job that the permit does not cover. */
 struct reboot_obstacle permit_view_obstacle(const struct permit *permit, struct reboot_obstacle obstacle);
 
-/* The message for a token whose role is below `needed`. */
+/* Returns the error message for an API token whose role is below `needed`. */
 const char *permit_role_refusal(enum permit_role needed);
 
-/* NULL: this command may be proposed. Else why not, as a sentence. Of the runs that it is about only the state knows the
- * holders: there the command's `bound_holder` is compared, which must be the permit's. */
+/* Returns NULL if the permit allows the command, and otherwise an error message.
+ *
+ * Only the lock table knows who holds the run that a renewal or a release refers to. So this function checks that the
+ * command's `bound_holder` is the permit's holder, and apply compares `bound_holder` with the run's holder. */
 const char *permit_refuse(const struct permit *permit, const struct command *command);
 
 #endif

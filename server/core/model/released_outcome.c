@@ -2,15 +2,17 @@
 
 #include "base/check.h"
 
-/* Clients that know only freezes may wait this long before they ask again. */
+/* A blocker is sent as a freeze of this duration. A client that knows only freezes may wait that long before it
+ * retries. */
 #define BLOCKER_SHOWN_MS 5000u
 
-/* By code, because every outcome is looked up several times. A released code has no row. */
+/* The released form of each code in OUTCOME_CORE_TABLE; the other codes have no row. The array is indexed by code,
+ * because every outcome is looked up several times. */
 static const struct released_form {
     enum outcome_code released;
     enum obstacle obstacle;
 } forms[] = {
-    [OUTCOME_DRAINED] = {OUTCOME_FROZEN, OBSTACLE_NONE}, /* its freeze has `is_drain` */
+    [OUTCOME_DRAINED] = {OUTCOME_FROZEN, OBSTACLE_NONE}, /* distinguished by `is_drain` in its freeze */
     [OUTCOME_HOST_REBOOTING] = {OUTCOME_FROZEN, OBSTACLE_REBOOT},
     [OUTCOME_HALTED] = {OUTCOME_FROZEN, OBSTACLE_HALT},
     [OUTCOME_HOST_DOWN] = {OUTCOME_FROZEN, OBSTACLE_HOST_DOWN},

@@ -8,7 +8,7 @@
 
 #include "core/model/outcome.h"
 
-/* `blocked_by`, with its numbers on the wire. */
+/* The values of the API's `blocked_by`. Their numbers are sent between members. */
 enum obstacle {
     OBSTACLE_NONE,
     OBSTACLE_PARALLEL,
@@ -27,16 +27,19 @@ enum obstacle {
 };
 #define OBSTACLES (OBSTACLE_ORDER + 1)
 
-enum outcome_code released_code(enum outcome_code code); /* one of OUTCOME_TABLE */
+enum outcome_code released_code(enum outcome_code code); /* always a code of OUTCOME_TABLE */
 const char *released_code_name(enum outcome_code code);
 enum obstacle released_obstacle(enum outcome_code code);
-const char *released_blocked_by(enum outcome_code code); /* "parallel", …; NULL: it has no obstacle */
-/* Replaces a released code by the one that it stands for with this obstacle. False: there is no such pair. */
+const char *released_blocked_by(enum outcome_code code); /* "parallel", …; NULL: the code has no obstacle */
+/* The reverse of released_code and released_obstacle: replaces `*code` with the internal code that is sent as this code
+ * and obstacle. With OBSTACLE_NONE, the code stays. Returns false if no code is sent as this pair. */
 bool released_code_resolve(enum outcome_code *code, enum obstacle obstacle);
 
-/* A blocker and an acknowledgement appear as a freeze. False: the outcome has none of the three, and `freeze` is zero. */
+/* Fills `freeze` with the outcome's freeze, blocker or acknowledgement, all of which are sent in the form of a freeze.
+ * Returns false, and zeroes `freeze`, if the outcome has none of the three. */
 bool released_freeze(const struct outcome *outcome, struct freeze_view *freeze);
-/* The reverse, for the outcome that another member sent. Only the command tells an acknowledgement from a freeze. */
+/* These two reverse released_freeze for an outcome that another member has sent. An acknowledgement looks just like a
+ * freeze there, so the caller must decide by the kind of command. */
 void released_freeze_to_blocker(struct outcome *outcome);
 void released_freeze_to_ack(struct outcome *outcome);
 

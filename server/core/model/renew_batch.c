@@ -1,4 +1,4 @@
-/* The rule of a batch of renewals that spans its items: no grant is listed twice. */
+/* Finds a grant that is listed twice in a batch of renewals, using a hash table with linear probing. */
 #include "base/check.h"
 #include "base/limits.h"
 #include "core/model/command.h"
@@ -11,10 +11,11 @@ static bool is_same(const struct renew_command *a, const struct renew_command *b
     return a->token == b->token && slice_equal(a->schedule_id, b->schedule_id);
 }
 
-/* The hash needs no secret seed: if all items collide, they cost half a million comparisons of integers. */
+/* The hash needs no secret seed: even if an attacker makes all items collide, that costs only half a million
+ * comparisons of integers. */
 bool renew_batch_find_repeat(const struct renew_batch_command *batch, size_t *first, size_t *second)
 {
-    uint16_t slots[SLOTS] = {0}; /* position + 1 */
+    uint16_t slots[SLOTS] = {0}; /* a renewal's position + 1; 0: empty */
     uint64_t hashes[LIMIT_RENEWALS];
     CHECK(batch->n_renewals <= LIMIT_RENEWALS);
     for (size_t i = 0; i < batch->n_renewals; i++) {

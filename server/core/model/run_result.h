@@ -1,40 +1,45 @@
-/* run_result: what the outcome and the late outcome of a run mean together. Private to core. */
+/* run_result: predicates that combine a run's outcome with its *late outcome*, which the holder reported after the run
+ * had already ended, for example by expiry. Private to core. */
 #ifndef BATON_CORE_MODEL_RUN_RESULT_H
 #define BATON_CORE_MODEL_RUN_RESULT_H
 
 #include "core/model/image.h"
 
-/* The lock expired as its holder had announced. The length of such a run says nothing about the job's duration. */
+/* Whether the lock expired as its holder had announced with "release": false. The length of such a run says nothing
+ * about the job's duration. */
 static inline bool run_expired_as_planned(const struct run_image *run)
 {
     return run->lets_expire && run->outcome == RUN_ENDED;
 }
 
-/* After a planned expiry the job is presumed to have succeeded, until its holder reports a result. */
+/* Whether the run ended by a planned expiry, and its holder has reported no result since. The job is then presumed to
+ * have succeeded. */
 static inline bool run_is_unreported(const struct run_image *run)
 {
     return run_expired_as_planned(run) && run->late_outcome == RUN_OUTCOME_NONE;
 }
 
-/* A reported success, be it late, or a presumed one. */
+/* Whether a success was reported, in time or late, or is presumed. */
 static inline bool run_is_success(const struct run_image *run)
 {
     return run->outcome == RUN_SUCCEEDED || run->late_outcome == RUN_SUCCEEDED || run_is_unreported(run);
 }
 
-/* A failure that was reported in time, or after a planned expiry. */
+/* Whether a failure was reported, either in time or after a planned expiry. */
 static inline bool run_has_failed(const struct run_image *run)
 {
     return run->outcome == RUN_FAILED || (run_expired_as_planned(run) && run->late_outcome == RUN_FAILED);
 }
 
-/* It succeeded or `ended`, be it late. After a planned expiry, a late outcome decides. */
+/* Whether the run completes its occurrence, so that no further attempt is granted: it is a success or has the outcome
+ * `ended`, even if that was reported late. After a planned expiry, a late outcome overrides the presumed success. */
 static inline bool run_closes_occurrence(const struct run_image *run)
 {
     return run_is_success(run) || (run->outcome == RUN_ENDED && !run->lets_expire) || run->late_outcome == RUN_ENDED;
 }
 
-/* It closes its occurrence, and its length is that of the job. */
+/* Whether the run completes its occurrence and did not end by a planned expiry, so that its length can be taken as the
+ * job's duration. */
 static inline bool run_is_timed_success(const struct run_image *run)
 {
     return run_closes_occurrence(run) && !run_expired_as_planned(run);

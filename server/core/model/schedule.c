@@ -22,7 +22,7 @@ void schedule_draft_init(struct schedule_draft *draft, struct slice id)
 
 static void draft_copy_array(void *to, const void *from, size_t bytes)
 {
-    if (bytes > 0) { /* or there may be no array at all */
+    if (bytes > 0) { /* an empty array may be NULL, which memcpy does not allow */
         memcpy(to, from, bytes);
     }
 }
@@ -95,7 +95,7 @@ struct occurrence_key occurrence_key_of_image(const struct occurrence_image *occ
     return key;
 }
 
-/* The position of the grant with `token`, or where it would stand. */
+/* Returns the position of the grant with `token`, or the position at which it would be inserted. */
 static size_t grant_position(const struct schedule_image *image, uint64_t token)
 {
     size_t first = 0;
@@ -299,7 +299,7 @@ struct schedule_due schedule_image_due(const struct schedule_image *image)
     struct schedule_due due = {.at_ms = SCHEDULE_NEVER_MS};
     for (size_t i = 0; i < image->n_grants; i++) {
         const struct grant_image *grant = &image->grants[i];
-        if (grant->deadline_ms < due.at_ms) { /* of equal ones the first, which has the smallest token */
+        if (grant->deadline_ms < due.at_ms) { /* on a tie the first wins, which has the lowest token */
             due = (struct schedule_due){.at_ms = grant->deadline_ms, .token = grant->token};
         }
     }
@@ -310,7 +310,7 @@ const char *policy_field_out_of_range(const struct policy *policy)
 {
     if (policy->max_ttl_ms < 1 || policy->max_ttl_ms > LIMIT_TTL_MS || policy->margin_ms > policy->max_ttl_ms ||
         policy->estimate_ms > policy->max_ttl_ms - policy->margin_ms) {
-        return "max_ttl_ms"; /* also when no TTL could ever satisfy the other two */
+        return "max_ttl_ms"; /* also if `estimate_ms` + `margin_ms` exceeds it, so that no TTL is valid */
     }
     if (policy->min_hold_ms > LIMIT_NUMBER_MAX) {
         return "min_hold_ms";

@@ -12,11 +12,11 @@
 #include "core/model/ledger.h"
 #include "core/model/packing.h"
 
-/* Which fields of a grant aren't what they mostly are. */
-#define GRANT_HAS_OTHER_DEADLINE 1u /* than its TTL after the grant: it was renewed */
-#define GRANT_HAS_OTHER_TTL      2u /* now than when it was granted */
+/* Flags for the fields of a grant that differ from their usual values. Only those fields are stored. */
+#define GRANT_HAS_OTHER_DEADLINE 1u /* the deadline is not the grant's time plus its TTL, as after a renewal */
+#define GRANT_HAS_OTHER_TTL      2u /* the current TTL differs from that of the acquire */
 #define GRANT_HAS_ESTIMATE       4u
-#define GRANT_HAS_OTHER_MARGIN   8u /* than without a policy; and so below */
+#define GRANT_HAS_OTHER_MARGIN   8u /* the margin differs from the default policy's; likewise the next flag */
 #define GRANT_HAS_OTHER_MAX_TTL  16u
 #define GRANT_HAS_METADATA       32u
 #define GRANT_HAS_PHASE          64u
@@ -32,7 +32,7 @@ static unsigned grant_flags(const struct grant_image *grant)
            (grant->phase != PHASE_NONE ? GRANT_HAS_PHASE : 0);
 }
 
-/* When it was granted its run says. */
+/* `granted_ms` is not stored, because the grant's run has the same value (see complete_grant). */
 static void pack_grant(struct packing *out, struct grant_image *grant)
 {
     unsigned flags = grant_flags(grant);
@@ -66,9 +66,11 @@ static void pack_grant(struct packing *out, struct grant_image *grant)
     }
 }
 
-/* ---- keys that a node made ----
- * Each command converts the keys of all runs, there and back. So a byte holds a digit of the first half and the same one of the
- * second, and all sixteen are done at once. Of a comparison of vectors, what is true has all bits set. */
+/* ---- generated idempotency keys ----
+ * A key that a node generated has 32 hexadecimal digits, and is packed into 16 bytes. Every command unpacks and packs
+ * the keys of all runs, so the conversion uses vector operations: byte i holds digit i in its high half and digit
+ * i + 16 in its low half, and all 16 bytes are converted at once. A vector comparison sets all bits of each element for
+ * which it is true. */
 
 #define KEY_HALF (DRAFT_KEY_BYTES / 2)
 typedef uint8_t key_half __attribute__((vector_size(KEY_HALF)));
@@ -95,7 +97,8 @@ static inline struct slice key_of_bytes(const uint8_t bytes[KEY_HALF], uint8_t t
     return (struct slice){.base = text, .len = DRAFT_KEY_BYTES};
 }
 
-/* False: it is another one, which wouldn't come back as it is, and stays text. */
+/* Converts an idempotency key of 32 lower-case hexadecimal digits to 16 bytes. Returns false for any other key, which
+ * could not be restored from the bytes, and so is stored as text. */
 static inline bool key_to_bytes(const struct schedule_draft *draft, struct slice key, uint8_t bytes[KEY_HALF])
 {
     uint8_t again[DRAFT_KEY_BYTES];
@@ -108,14 +111,14 @@ static inline bool key_to_bytes(const struct schedule_draft *draft, struct slice
     return was_unpacked || memcmp(key_of_bytes(bytes, again).base, key.base, DRAFT_KEY_BYTES) == 0;
 }
 
-/* What a run has besides its numbers and its holder, in the number that begins with its outcome. */
+/* The flags of a run. They share the run's first number with its outcome, which takes bits 4 to 6. */
 #define RUN_IS_RELEASED    1u
-#define RUN_HAS_OCCURRENCE 2u /* and which attempt at it this is */
+#define RUN_HAS_OCCURRENCE 2u /* the occurrence and the attempt's number are stored */
 #define RUN_HAS_REVOKER    4u
 #define RUN_HAS_MADE_KEY   8u
 #define RUN_OUTCOME_SHIFT  4u
 #define RUN_OUTCOME_MASK   7u
-/* Those of rules 4 take a second byte. */
+/* The flags of feature version 4 and later need a second byte of the varint. */
 #define RUN_IS_UNCONFIRMED 128u
 #define RUN_IS_NAMED       256u
 #define RUN_HAS_REPORT     512u
@@ -132,12 +135,13 @@ static unsigned run_flags(const struct run_image *run)
            (run->takes_triggers ? RUN_TAKES_TRIGGERS : 0);
 }
 
-/* What a run's numbers are near: those of the run before. For the first it is the token of the first grant, since mostly
- * there is one grant, of the only run or of the newest. */
+/* A run's numbers are stored as differences from these values, which come from the previous run. The first run's token
+ * is relative to the first grant's token, because most schedules have one grant, which belongs to their only or newest
+ * run. */
 struct near {
     uint64_t token;
     uint64_t granted_ms;
-    uint64_t wall_ahead_ms; /* of cluster time */
+    uint64_t wall_ahead_ms; /* the wall clock minus cluster time */
 };
 
 static inline struct near near_of(const struct schedule_draft *draft, size_t position)
@@ -174,7 +178,7 @@ static void pack_run(struct packing *out, struct schedule_draft *draft, size_t p
     put_bytes(out, run->fingerprint.bytes, sizeof run->fingerprint.bytes);
     put_slice(out, &run->holder);
     if ((flags & RUN_HAS_MADE_KEY) != 0) {
-        put_bytes(out, key, sizeof key); /* its text stays where it is, which is never the old block */
+        put_bytes(out, key, sizeof key); /* the slice stays valid, since it never points into the old block */
     } else {
         put_slice(out, &run->idempotency_key);
     }
@@ -210,8 +214,8 @@ static void pack_occurrence(struct packing *out, struct occurrence_image *occurr
 #define HEAD_HAS_LEDGER    4u
 #define HEAD_GRANTS_SHIFT  3u
 
-/* Goes before everything else but the id: what the indexes are made of. Most grants are of no group, which shall cost no
- * byte: a bit of the token says whether there is one. */
+/* Packs the head, which directly follows the id, and has the fields that the table's indexes need. Most grants have no
+ * group. So that this costs no byte, the lowest bit of the packed token says whether a group follows. */
 static void pack_head(struct packing *out, struct schedule_draft *draft)
 {
     struct schedule_image *image = &draft->image;
@@ -296,15 +300,17 @@ static void pack_rest(struct packing *out, struct schedule_draft *draft)
     }
 }
 
-/* More than the fields of one item of a schedule can take, but for its strings: at most thirteen numbers of at
- * most ten bytes, a fingerprint, and the lengths. */
+/* An upper bound of the packed size of one item, such as a run or a grant, without its strings. It allows for thirteen
+ * varints of ten bytes, a fingerprint, and the strings' lengths. */
 #define PACKED_ITEM_BYTES    160u
-#define UNCOUNTED_TEXT_BYTES ((size_t)(3 + LIMIT_SLOTS) * LIMIT_NAME_BYTES) /* of a halt, a pause and reboots */
+/* Room for the strings that `counted_bytes` leaves out: those of the halt, the turn pause and each grant's reboot
+ * obstacle. */
+#define UNCOUNTED_TEXT_BYTES ((size_t)(3 + LIMIT_SLOTS) * LIMIT_NAME_BYTES)
 
 struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch)
 {
     struct schedule_image *image = &draft->image;
-    uint32_t counted_bytes = draft_count_bytes(draft); /* all strings are in there */
+    uint32_t counted_bytes = draft_count_bytes(draft); /* includes all strings except UNCOUNTED_TEXT_BYTES */
     size_t items =
         7 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings + image->timetable.n_declarers;
     size_t room = counted_bytes + draft->cold.bytes.len + items * PACKED_ITEM_BYTES + UNCOUNTED_TEXT_BYTES;
@@ -331,7 +337,7 @@ static void unpack_grant(struct packed *in, struct grant_image *grant)
 {
     uint64_t flags = take_number(in);
     grant->ttl_ms = take_number(in);
-    grant->deadline_ms = grant->ttl_ms; /* with the next line: after the grant, see complete_grant */
+    grant->deadline_ms = grant->ttl_ms; /* relative to the grant's time, until complete_grant adds that */
     grant->deadline_ms += (flags & GRANT_HAS_OTHER_DEADLINE) != 0 ? take_difference(in, 0) : 0;
     grant->granted_ttl_ms = (flags & GRANT_HAS_OTHER_TTL) != 0 ? take_number(in) : grant->ttl_ms;
     grant->estimate_ms = (flags & GRANT_HAS_ESTIMATE) != 0 ? take_number(in) : 0;
@@ -419,7 +425,7 @@ static struct packed packed_of(const struct schedule *schedule)
     return in;
 }
 
-/* The tokens of the grants follow. */
+/* Unpacks the head up to the grants' tokens, which the caller then reads with unpack_token. */
 static inline struct schedule_head unpack_head(struct packed *in)
 {
     uint64_t flags = take_number(in);
@@ -473,7 +479,8 @@ static inline void unpack_policy(struct packed *in, struct policy_image *image)
     image->created_ms = take_number(in);
 }
 
-/* The timetable follows. */
+/* Unpacks the head and the policy, and skips the grants' tokens. Afterwards `in` is at the timetable, if there is
+ * one. */
 static struct schedule_head unpack_through_policy(struct packed *in, struct policy_image *policy)
 {
     const struct schedule_head head = unpack_head(in);
@@ -509,7 +516,7 @@ void schedule_plan(const struct schedule *schedule, struct timetable_plan *plan)
     plan->due_s = head.due_s;
 }
 
-/* All but the arrays. */
+/* Unpacks the fields between the timetable and the arrays of grants, runs and occurrences. */
 static void unpack_image(struct packed *in, struct schedule_image *image)
 {
     image->forget_ms = image->n_grants > 0 || image->has_policy || image->has_timetable ? 0 : take_number(in);
@@ -538,7 +545,8 @@ static void unpack_image(struct packed *in, struct schedule_image *image)
     image->n_occurrences = (size_t)take_number(in);
 }
 
-/* What its run says of a grant needs no bytes of its own: when it was granted, and whether it is being revoked. */
+/* If the run has a live grant, fills in the grant's fields that are not stored because they follow from the run: when
+ * it was granted, and whether it is being revoked. This also makes its deadline absolute. */
 static void complete_grant(struct schedule_draft *draft, const struct run_image *run)
 {
     bool may_live = run->outcome == RUN_RUNNING || run->outcome == RUN_REVOKED;

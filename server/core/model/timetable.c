@@ -64,7 +64,7 @@ struct timetable_definition timetable_without_marker(const struct timetable_defi
     return plain;
 }
 
-/* Unlike tolower, it depends on no locale. */
+/* Unlike tolower, this does not depend on the locale. */
 static uint8_t lower_case(uint8_t byte)
 {
     return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte - 'A' + 'a') : byte;
@@ -82,7 +82,7 @@ struct timetable_definition timetable_spelled_like(const struct timetable_defini
     return spelled;
 }
 
-/* Both hashes are stored and replicated, so the bytes that are hashed never change. */
+/* This hash and timetable_definition_hash are stored and replicated, so the bytes that they hash must never change. */
 uint64_t timetable_instants_hash(const struct timetable_definition *definition)
 {
     uint8_t bytes[24];
@@ -128,7 +128,9 @@ bool timetable_fires_once(const struct timetable_definition *definition)
 bool timetable_needs_calendar(const struct timetable_definition *definition)
 {
     const struct slice cron = definition->cron;
-    bool has_sign = false; /* later in the same element of the weekday field, which is the last one */
+    /* Scan the weekday field, which is the last one, backwards for a '#' or 'L' with an offset. `has_sign` says whether
+     * a '+' or '-' follows in the same list element. */
+    bool has_sign = false;
     for (size_t i = cron.len; i-- > 0 && cron.base[i] != ' ';) {
         uint8_t byte = lower_case(cron.base[i]);
         if (has_sign && (byte == '#' || byte == 'l')) {

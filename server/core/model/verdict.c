@@ -20,10 +20,10 @@ static enum parent_verdict verdict_of_record(const struct firing_image *record)
     }
 }
 
-/* What the ledger has from the instant on. */
+/* What the ledger's records from the queried instant on say about the parent's firing. */
 struct evidence {
-    const struct firing_image *record; /* that stands for the firing; NULL: none */
-    bool is_made_up;                   /* by a trigger that has succeeded */
+    const struct firing_image *record; /* the record that represents the firing; NULL: none */
+    bool is_made_up;                   /* a successful trigger has made up for the firing */
     bool has_later_success;
     bool has_older_record;
 };
@@ -69,7 +69,7 @@ static struct evidence collect_evidence(struct schedule_draft *draft, const stru
         }
         found.is_made_up |= trigger_stands_in(record, instant_s) && record->state == FIRING_SUCCEEDED;
         found.has_later_success |= record->trigger == 0 && record->state == FIRING_SUCCEEDED;
-        /* The instant's own record overrides a range, which may stand before or behind it. */
+        /* The instant's own record takes precedence over a range that covers it, whichever of the two comes first. */
         if (record->trigger == 0 && record->first_s <= instant_s &&
             (!firing_is_range(record) || found.record == NULL)) {
             found.record = record;
@@ -93,7 +93,8 @@ enum parent_verdict verdict_on_instant(struct schedule_draft *draft, const struc
     return verdict_of_evidence(&found, query->is_excused);
 }
 
-/* Whether a live grant is of the instant, of a rerun of it, or of this trigger (0: none). */
+/* Whether a live grant belongs to the firing at `instant_s`, to a rerun of it, or to the trigger with the number
+ * `trigger` (0: none). */
 static bool firing_holds_lock(struct schedule_draft *draft, int64_t instant_s, uint64_t trigger)
 {
     for (size_t i = 0; i < draft->image.n_grants; i++) {
@@ -113,7 +114,9 @@ static bool firing_holds_lock(struct schedule_draft *draft, int64_t instant_s, u
     return false;
 }
 
-/* For a firing without a record whose instant the cursor has passed. A ledger that short has dropped nothing. */
+/* Whether the schedule is a participant that got its timetable after `instant_s`. Called if the firing has no record
+ * although the cursor has passed it. If there is no older record either, the ledger's length decides: one below
+ * LIMIT_FIRINGS_ASSURED has never dropped a record, so the participant must be new. */
 static bool has_joined_since(const struct schedule_draft *draft, const struct evidence *found, int64_t instant_s)
 {
     const struct schedule_image *image = &draft->image;

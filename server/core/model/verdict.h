@@ -1,32 +1,39 @@
-/* verdict: what a schedule's ledger says about one planned firing, for the jobs that run after it. Private to core. */
+/* verdict: decides from a schedule's ledger whether one of its planned firings has succeeded, for the jobs that wait
+ * for it. The schedule is the *parent*, and a job that names it in `after` is a *child*. Private to core. */
 #ifndef BATON_CORE_MODEL_VERDICT_H
 #define BATON_CORE_MODEL_VERDICT_H
 
 #include "core/model/schedule.h"
 
-/* In order of precedence: a rolling job has the first verdict that any of its participants has. */
+/* The verdicts are in order of precedence: a rolling job as a whole gets the first one that any of its participants
+ * has. */
 enum parent_verdict { PARENT_PENDING, PARENT_FROZEN, PARENT_SUCCEEDED, PARENT_SKIPPED, PARENT_DRAINED };
 #define PARENT_VERDICTS (PARENT_DRAINED + 1)
 
 struct verdict_query {
-    int64_t instant_s; /* the parent's last planned one; 0: there has been none, and its newest trigger decides */
-    bool is_excused;   /* the schedule is a drained or a former participant */
-    uint64_t trigger;  /* of the child; 0: its firing is planned */
-    bool is_rerun;     /* that trigger is */
-    bool prefers_earlier_trigger; /* without an instant, the last trigger before the child's decides, if there is one */
+    int64_t instant_s; /* the parent's last planned instant; 0: it has had none, and one of its triggers decides */
+    bool is_excused;   /* the schedule need not run, e.g. as a drained or former participant (PARENT_DRAINED) */
+    uint64_t trigger;  /* the number of the child's trigger; 0: the child's firing is a planned one */
+    bool is_rerun;     /* the child's trigger is a rerun */
+    /* Applies if `instant_s` is 0: the parent's last trigger before the child's trigger decides, if there is one.
+     * Otherwise the parent's newest trigger decides. */
+    bool prefers_earlier_trigger;
 };
 
-/* The firing has succeeded if its record has, or a rerun of it, or a plain trigger that was planned at or after it. Ignores the child's
- * trigger. For feature version 5. */
+/* The verdict under feature version 5, which ignores the child's trigger. The parent's firing counts as a success if it
+ * has succeeded itself, if a rerun of it has, or if an ordinary trigger at or after its instant has. */
 enum parent_verdict verdict_on_instant(struct schedule_draft *draft, const struct verdict_query *query);
-/* From feature version 6 on, in addition:
+/* The verdict from feature version 6 on. It differs from verdict_on_instant as follows:
  *
- * - A trigger that is older than the child's takes the place of the planned firing.
+ * - If the child was triggered, a trigger of the parent that is older than the child's replaces the planned firing.
  * - The firing is pending while one of its runs holds a lock.
- * - If it has no record, or its miss is excused (ledger/reboots.h), a later success counts. A participant that joined after it is excused. */
+ * - If the firing has no record, or its miss is excused (ledger/reboots.h), a later success counts instead.
+ * - A participant that joined its job after the firing is excused. */
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query);
 
-int64_t verdict_newest_instant_s(struct schedule_draft *draft); /* of the planned records; 0: there is none */
-uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s); /* its number; 0: there is none */
+/* Returns the instant of the newest planned firing in the ledger, or 0 if there is none. */
+int64_t verdict_newest_instant_s(struct schedule_draft *draft);
+/* Returns the number of the newest trigger at or after `since_s`, or 0 if there is none. */
+uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s);
 
 #endif
