@@ -5,14 +5,16 @@
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-#define COUNTED_ACK_BYTES 200u /* part of rules 6; see schedule.h */
+/* The bytes that an acknowledgement adds to `state_bytes`, besides its texts. All nodes must count the same, so this
+ * number is a fixed part of feature version 6; see model/schedule.h. */
+#define COUNTED_ACK_BYTES 200u
 
 static struct table_action *action_at(uint64_t address)
 {
     return (struct table_action *)(uintptr_t)address;
 }
 
-/* ---- the orders; a probe is an image ---- */
+/* ---- comparison functions, whose search key (`probe`) is a `struct action_image` ---- */
 
 static int probe_number(const void *unused, const void *probe, uint64_t address)
 {
@@ -65,7 +67,7 @@ struct table_action *actions_next(struct ordered_cursor *at)
     return ordered_next(at, &address) ? action_at(address) : NULL;
 }
 
-/* ---- one block ---- */
+/* ---- allocation ---- */
 
 static size_t action_text_bytes(const struct action_image *image)
 {
@@ -96,7 +98,9 @@ static uint64_t class_count(const struct table_fleet *fleet, enum action_kind ki
     return action_is_setting(kind) ? fleet->n_settings : fleet->actions.count - fleet->n_settings;
 }
 
-/* The action that has to go before `image` fits; NULL: none. */
+/* Returns the action that must be dropped before `image` can be recorded, or NULL if there is room. Actions have two
+ * classes, operations and settings. If the subject has LIMIT_SUBJECT_ACTIONS of this class, the oldest of those is
+ * dropped. Otherwise, if the class has LIMIT_ACTIONS in total, its oldest is. */
 static struct table_action *actions_find_surplus(const struct table_fleet *fleet, const struct action_image *image)
 {
     const struct action_image first = {.kind = image->kind, .subject = image->subject};
@@ -160,7 +164,8 @@ uint64_t ack_ttl_ms(const struct action_image *ack)
     return ack->ttl_ms != 0 ? ack->ttl_ms : LIMIT_ACK_MS;
 }
 
-/* The end is not stored, so it also counts if it was dated without an agreed time. An early end only shows a problem again. */
+/* The wall-clock end is not stored, but computed from the acknowledgement's creation time. So it applies even if the
+ * nodes had no agreed time at the creation, and may be too early. That is harmless: the problem is only shown again. */
 uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack)
 {
     uint64_t ttl_ms = ack_ttl_ms(ack);
@@ -192,7 +197,7 @@ static void acks_remove_expired(struct lock_table *table)
             continue;
         }
         acks_remove(table, ack);
-        if (next != NULL) { /* the removal has ended the walk */
+        if (next != NULL) { /* the removal has invalidated the cursor */
             at = ordered_seek(&table->fleet.acks, &next->image);
             (void)actions_next(&at);
         }
@@ -218,7 +223,7 @@ bool acks_put(struct lock_table *table, const struct action_image *ack)
     return acks_insert(table, ack, acks_find(table, ack->subject));
 }
 
-/* ---- as a whole ---- */
+/* ---- loading, checking and iteration ---- */
 
 bool actions_load(struct lock_table *table, const struct action_image *image)
 {

@@ -1,6 +1,8 @@
-/* actions: how recorded actions and acknowledgements lie in memory. Each is an immutable block, and is saved as a fleet item.
+/* actions: stores the record of admin actions, and the acknowledgements of jobs' problems (model/action.h). Each of
+ * them is an immutable block, and is saved in snapshots as a `struct fleet_item`.
  *
- * Acknowledgements count towards the size of the state. Actions do not, so that a full state still records who frees it. */
+ * Acknowledgements count towards the size of the state. Actions do not, so that an admin's action to free space is
+ * recorded even when the state is full. */
 #ifndef BATON_CORE_STORE_ACTIONS_H
 #define BATON_CORE_STORE_ACTIONS_H
 
@@ -14,19 +16,29 @@ struct table_action {
 
 void actions_open(struct lock_table *table);
 void actions_close(struct lock_table *table);
-struct table_action *actions_next(struct ordered_cursor *at); /* in any of the three sets; NULL: no more */
+/* Returns the cursor's next element, or NULL at the end. Works on `actions`, `actions_by_subject` and `acks` of
+ * `table->fleet`. */
+struct table_action *actions_next(struct ordered_cursor *at);
 struct ordered_cursor actions_seek_after(const struct lock_table *table, uint64_t number);
-/* Numbers the action and records it. Drops the oldest one of its subject or its class, if that has too many. */
+/* Gives the action the next number, and records it. Actions have two classes, operations and settings
+ * (`action_is_setting`). If the class has reached its limit for this subject or in total, its oldest such action is
+ * dropped. */
 void actions_add(struct lock_table *table, struct action_image image);
-bool actions_load(struct lock_table *table, const struct action_image *image); /* or an ack. False: it is refused */
-uint64_t actions_check(const struct lock_table *table);                        /* returns the counted bytes */
+/* Loads an action from a snapshot, or an acknowledgement if the image's number is 0. Returns false if the image is
+ * invalid or exceeds a limit. */
+bool actions_load(struct lock_table *table, const struct action_image *image);
+/* Aborts if the sets are inconsistent. Returns the bytes that the acknowledgements add to `state_bytes`. */
+uint64_t actions_check(const struct lock_table *table);
 
-const char *ack_bad_field(const struct action_image *ack); /* NULL: none */
+const char *ack_bad_field(const struct action_image *ack); /* the name of the first invalid field, or NULL */
 uint64_t ack_ttl_ms(const struct action_image *ack);
-uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack); /* by the earlier clock */
-struct table_action *acks_find(const struct lock_table *table, struct slice job);    /* also one that has expired */
-/* Replaces the job's. Expired ones are removed once the limit is reached. False: there is no room. */
+/* The state time at which the acknowledgement ends, by its TTL or by the agreed wall clock, whichever is earlier. */
+uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack);
+/* Returns the job's acknowledgement, even if it has expired, or NULL if there is none. */
+struct table_action *acks_find(const struct lock_table *table, struct slice job);
+/* Stores the acknowledgement, replacing the job's previous one. If there are LIMIT_ACKS already, the expired ones are
+ * removed first. Returns false if there is no room. */
 bool acks_put(struct lock_table *table, const struct action_image *ack);
-void acks_remove(struct lock_table *table, struct table_action *ack); /* NULL: nothing */
+void acks_remove(struct lock_table *table, struct table_action *ack); /* does nothing if `ack` is NULL */
 
 #endif

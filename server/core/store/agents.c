@@ -1,21 +1,24 @@
-/* Agents, and what their job lists count of them. */
+/* Stores the agents. For each job list, it also counts the agents that are up, and those that are *available*, which
+ * means up and on a host that is not drained. */
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-#define COUNTED_AGENT_BYTES 256u /* part of rules 5; see schedule.h */
+/* The bytes that an agent adds to `state_bytes`, besides its texts. All nodes must count the same, so this number is a
+ * fixed part of feature version 5; see model/schedule.h. */
+#define COUNTED_AGENT_BYTES 256u
 
 static struct table_agent *agent_at(uint64_t address)
 {
     return (struct table_agent *)(uintptr_t)address;
 }
 
-/* ---- the order ---- */
+/* ---- ordering and look-up ---- */
 
 struct agent_key {
     struct slice host;
-    struct slice name; /* absent: before all agents of the host */
+    struct slice name; /* if absent, the key sorts before all agents of the host */
 };
 
 static int compare_key_probe(const void *unused, const void *probe, uint64_t address)
@@ -121,7 +124,8 @@ uint64_t agent_count_bytes(const struct agent_image *image)
            image->rejection.len + image->boot_id.len + image->warnings.len + image->rejection_prefixes.len;
 }
 
-/* 0 means that an agent is available, so a clock at or before 1970 dates the loss 1. */
+/* Updates `lost_wall_ms`, the time since which the list has had no available agent. The value 0 means that an agent is
+ * available, so 1 is stored if the wall clock is at or before the Unix epoch. */
 static void date_loss(const struct lock_table *table, struct job_list *list)
 {
     if (list->n_available > 0) {
@@ -205,7 +209,8 @@ struct table_agent *agents_put(struct lock_table *table, const struct agent_imag
     return agent;
 }
 
-/* A participant's marks depend on which states its agents have, not on how many have each. */
+/* A participant's pool marks (pools.h) depend on which states its agents are in, but not on how many are in each. So a
+ * participant is updated only if no other agent of the host lists it and is in the same state as the removed agent. */
 void agents_remove(struct lock_table *table, struct table_agent *agent, const struct job_sharers *sharers)
 {
     unlink_agent(table, agent);

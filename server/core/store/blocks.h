@@ -1,4 +1,5 @@
-/* blocks: the memory layout of groups and freezes. Each is an immutable block; table.h says how blocks are replaced. */
+/* blocks: the memory layout of groups and freezes. Each is an immutable block; table.h describes how blocks are
+ * replaced. */
 #ifndef BATON_CORE_STORE_BLOCKS_H
 #define BATON_CORE_STORE_BLOCKS_H
 
@@ -8,7 +9,8 @@
 #include "base/slice.h"
 #include "core/model/btree.h"
 
-/* How the blocks of groups and freezes begin, as those of schedules do. */
+/* The header of every block other than a schedule, such as a group, a freeze or an agent. As in `struct schedule`, it
+ * holds the table's epoch at the time of allocation, and later the link in a list of blocks that wait to be freed. */
 struct table_block {
     union {
         uint64_t epoch;
@@ -18,24 +20,24 @@ struct table_block {
 
 /* ---- groups ---- */
 
-/* Of one group, as long as it exists, however often its slots are set. Its grants are those in table_groups.grants with
- * its address. */
+/* The counters of a group. They keep their address for as long as the group exists, whereas the group's block is
+ * replaced whenever its slots are set. So the entries of `table_groups.grants` identify their group by this address. */
 struct group_use {
-    uint64_t held;      /* grants */
-    uint64_t schedules; /* policies and constraints that name it */
+    uint64_t held;      /* live grants that take a slot of the group */
+    uint64_t schedules; /* policies and constraints that name the group */
 };
 
 struct table_group {
     struct table_block block;
-    struct group_use *use; /* not the reader's */
+    struct group_use *use; /* mutable, so a snapshot's reader must not use it */
     uint32_t slots;
     uint16_t name_len;
     bool is_implicit;
     uint8_t name[];
 };
 
-/* `by_name` has the addresses of groups; `grants` those of struct group_grant (group.c), by the use and then by token, which
- * is the order in which they were granted. */
+/* `by_name` holds the addresses of the groups. `grants` holds addresses of `struct group_grant` (group.c), ordered by
+ * group and then by fencing token, which is the order in which they were granted. */
 struct table_groups {
     struct ordered by_name;
     struct ordered grants;
@@ -61,12 +63,13 @@ struct table_freeze {
     uint8_t texts[]; /* scope, actor, reason */
 };
 
-/* The sets have the addresses of freezes. `prefixes` says how many scopes are the beginning of ids, by its length ("*":
- * 0), so that only such as there are are looked for. */
+/* The three sets hold addresses of freezes. `prefixes[n]` counts the freezes whose scope is a prefix of n bytes
+ * followed by '*', so the scope "*" has n = 0. A search for the freezes that cover an id tries only the lengths that
+ * are in use. */
 struct table_freezes {
     struct ordered by_scope;
     struct ordered by_deadline;
-    struct ordered by_wall_end; /* only those that have one */
+    struct ordered by_wall_end; /* only the freezes that have a wall-clock end */
     uint16_t prefixes[LIMIT_NAME_BYTES];
 };
 

@@ -3,9 +3,10 @@
  * position, so that a renewal can move the entry in place. The heap is split into blocks that never move: growing a
  * single array stalled the loop for 8 to 28 ms at a million schedules.
  *
- * An entry is two words: the low 40 bits of the deadline above the slot, and the fencing token, which breaks ties.
- * Deadlines are compared with wrap-around arithmetic. That is safe because all of them lie within LIMIT_TTL_MS after
- * `heap_base_ms`, which advances only after everything due has expired. */
+ * An entry has two words. The first holds the deadline, truncated to 40 bits, in its high bits, and the schedule's slot
+ * number in its low 24 bits. The second is the fencing token, which breaks ties. Deadlines are compared with
+ * wrap-around arithmetic. That is safe because all of them lie within LIMIT_TTL_MS after `heap_base_ms`, which advances
+ * only after everything due has expired. */
 #include "core/store/deadline_heap.h"
 
 #include <assert.h>
@@ -17,7 +18,7 @@
 #define SLOT_BITS      24u
 #define SLOT_MASK      ((1ull << SLOT_BITS) - 1)
 #define AT_MASK        (UINT64_MAX >> SLOT_BITS)
-#define HEAP_BLOCK_LEN 32u /* with 64 it would be a large request to glibc, see table.h */
+#define HEAP_BLOCK_LEN 32u /* with 64, glibc would treat a block as a large allocation; see table.h */
 static_assert(LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE < 1u << SLOT_BITS, "a slot fits below the deadline");
 static_assert(LIMIT_TTL_MS < 1ull << (63 - SLOT_BITS), "what is held ends within half the clock's face");
 
@@ -48,7 +49,8 @@ static void heap_put(struct lock_table *table, size_t position, struct heap_entr
     handle_of(table, entry)->heap_position = (uint32_t)position;
 }
 
-/* Both give the position where the entry belongs when it starts from `position`, which they leave free. */
+/* Sift-up and sift-down. Both start with a hole at `position`, move other entries into it until the hole is where
+ * `entry` belongs, and return that position. They do not store `entry`. */
 static size_t heap_free_above(struct lock_table *table, size_t position, struct heap_entry entry)
 {
     while (position > 0) {
@@ -137,7 +139,7 @@ struct schedule_due heap_due(const struct lock_table *table, size_t position)
     return (struct schedule_due){.at_ms = table->heap_base_ms + ahead_ms, .token = entry->token};
 }
 
-/* Each parent before its children, and none below one that isn't due. */
+/* Traverses the heap depth-first, and skips the subtree of any entry that is not due. */
 size_t heap_count_due(const struct lock_table *table, uint64_t until_ms, size_t most)
 {
     size_t count = 0;
@@ -148,7 +150,7 @@ size_t heap_count_due(const struct lock_table *table, uint64_t until_ms, size_t 
             position = 2 * position + 1;
             continue;
         }
-        while (position % 2 == 0 && position > 0) { /* a right child: what is below its parent is done */
+        while (position % 2 == 0 && position > 0) { /* after a right child, the parent's subtree is done */
             position = (position - 1) / 2;
         }
         if (position == 0) {

@@ -9,9 +9,13 @@
 void heap_close(struct lock_table *table);
 /* Inserts or moves the schedule. A deadline of SCHEDULE_NEVER_MS removes it. */
 void heap_set(struct lock_table *table, struct table_handle *handle, struct schedule_due due);
-struct schedule_due heap_due(const struct lock_table *table, size_t position); /* past the end: SCHEDULE_NEVER_MS */
-size_t heap_count_due(const struct lock_table *table, uint64_t until_ms, size_t most); /* at most `most` */
-struct table_handle *heap_first(const struct lock_table *table);                       /* the heap must not be empty */
+/* The deadline and fencing token of the entry at `position`. Past the end of the heap, the deadline is
+ * SCHEDULE_NEVER_MS. */
+struct schedule_due heap_due(const struct lock_table *table, size_t position);
+/* Counts the schedules with a deadline at or before `until_ms`, and stops counting at `most`. */
+size_t heap_count_due(const struct lock_table *table, uint64_t until_ms, size_t most);
+/* The schedule with the earliest deadline. The heap must not be empty. */
+struct table_handle *heap_first(const struct lock_table *table);
 bool heap_has(const struct lock_table *table, const struct table_handle *handle, struct schedule_due due);
 bool due_before(struct schedule_due a, struct schedule_due b);
 

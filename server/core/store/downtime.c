@@ -10,7 +10,9 @@ static uint64_t capped(uint64_t ms)
     return ms < LIMIT_NUMBER_MAX ? ms : LIMIT_NUMBER_MAX;
 }
 
-/* What began between the two outages loses the time of the later one, so nothing ends early. */
+/* Makes room in the list: takes the shortest outage other than the oldest, and adds its length to the outage before it.
+ * A duration that began between these two is then not shortened by the later one, so it may end late, but never
+ * early. */
 static void merge_shortest(struct downtime *downtime)
 {
     struct outage *shortest = &downtime->outages[1];
@@ -53,7 +55,9 @@ static void credit_change_of_leader(struct table_image *numbers)
         add_outage(numbers);
     }
     numbers->downtime.has_new_leader = false;
-    set_anchor(numbers); /* the same entry may bring another leader */
+    /* Move the anchor at once. This entry may also announce another leader, which must not count the same outage
+     * again. */
+    set_anchor(numbers);
 }
 
 void downtime_end_entry(struct table_image *numbers)

@@ -24,9 +24,13 @@ void table_reopen_draft(struct lock_table *table, const struct table_handle *han
     schedule_unpack(table_schedule(table, handle), &table->draft);
 }
 
-/* A lock token can register any unused name, so the flag yields to whatever makes the schedule a job, also later. Only a
- * notifier that has been at work stays one when it gets a policy. A state can be forged, so not even that one does if the policy
- * expects successes: a notifier holds its lock for good, and an admin wants this schedule watched. */
+/* Any API token with the role `lock` can register an unused name as a notifier, and that must not hide a job. So the
+ * flag `is_notifier` is ignored if the schedule has a timetable, a policy or a rolling job, even one that was added
+ * later. (Before feature version 6, only a timetable counts.)
+ *
+ * As an exception, a notifier that has stored a state remains a notifier when it gets a policy. A state can be forged,
+ * however, so the exception does not apply if the policy has `expected_every_ms`. A real notifier holds its lock
+ * permanently and reports no successes, so such a policy means that an admin wants the schedule monitored as a job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image)
 {
     bool has_policy_of_job =
@@ -43,7 +47,8 @@ void table_date_success(const struct lock_table *table, struct schedule_draft *d
     draft->image.last_success_wall_ms = table->numbers.wall_ms;
 }
 
-/* NULL: it has none, or that is forgotten. Before rules 4 a run loses its occurrence when that is granted again. */
+/* Finds the run's record in the schedule's occurrence memory. Returns NULL if the run has no occurrence, or if that has
+ * been forgotten. Before feature version 4, only the newest run of an occurrence finds the record. */
 static struct occurrence_image *occurrence_of(const struct lock_table *table, struct schedule_draft *draft,
                                               const struct run_image *run)
 {
@@ -56,7 +61,9 @@ static struct occurrence_image *occurrence_of(const struct lock_table *table, st
     return draft_find_history(draft, &key, rules_version).newest;
 }
 
-/* After the memory was cleared, the last attempt in it may be that of a newer run, and stays. */
+/* Lowers the occurrence's count of attempts, for a run that has turned out not to count. If an admin has cleared the
+ * occurrence memory since that run began, the only attempt in the record may belong to a newer run. So the count is not
+ * lowered below 1 if the occurrence has succeeded or its newest run counts. */
 static void give_attempt_back(struct schedule_draft *draft, struct occurrence_image *occurrence)
 {
     const struct run_image *newest = draft_find_run(draft, occurrence->run_token);
@@ -84,7 +91,7 @@ void table_record_outcome(struct lock_table *table, struct schedule_draft *draft
     occurrence->succeeded |= run_closes_occurrence(run);
 }
 
-/* The kept runs are the only record of earlier successes. */
+/* Recomputes the schedule's last success from its kept runs, which are the only record of earlier successes. */
 static void date_newest_kept_success(struct schedule_image *image)
 {
     image->has_success = false;
@@ -121,7 +128,8 @@ void table_end_run(struct lock_table *table, struct schedule_draft *draft, struc
     table_record_outcome(table, draft, run, ended, true);
 }
 
-/* Reboots this close count as one, since the firings that the first held back may not have started. */
+/* A reboot that begins within this time after the previous one ended extends that one, because the firings that the
+ * previous reboot delayed may not have started yet. */
 #define REBOOT_GAP_MS 60000
 
 void table_date_reboot(const struct lock_table *table, struct schedule_draft *draft, bool begins)

@@ -9,10 +9,12 @@
 
 /* Unpacks the schedule into the table's draft. Returns NULL, with an empty draft, if the schedule is unknown. */
 struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id);
-/* Fills it anew with a schedule that was kept, so that its slices outlive the changes of other schedules. */
+/* Unpacks a stored schedule into the table's draft. After `table_keep`, the draft's slices point into a scratch buffer
+ * that the next change overwrites. Reopening the draft makes them valid for as long as this schedule is unchanged. */
 void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
 
-/* Its lock is a notifier's: no freeze or drain blocks it, and it is no job. */
+/* Whether the schedule is the lock of a notifier (`baton notify`). No freeze or drain blocks such a lock, and it does
+ * not count as a job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image);
 
 /* A grant ends in two steps: its run ends, and its slot is freed. They usually happen together. A revocation ends the
@@ -20,26 +22,32 @@ bool schedule_is_notifier(const struct lock_table *table, const struct schedule_
 void table_end_run(struct lock_table *table, struct schedule_draft *draft, struct run_image *run,
                    enum run_outcome ended);
 void table_free_slot(struct lock_table *table, struct schedule_draft *draft, struct grant_image *grant);
-void table_date_success(const struct lock_table *table, struct schedule_draft *draft); /* the newest is of now */
-/* A reboot of the participant's host begins or ends now. */
+/* Sets the time of the schedule's last success to the current entry's time. */
+void table_date_success(const struct lock_table *table, struct schedule_draft *draft);
+/* Records in the participant's `last_reboot` that a reboot of its host begins (`begins`) or ends at the current entry's
+ * time. */
 void table_date_reboot(const struct lock_table *table, struct schedule_draft *draft, bool begins);
-/* Brings the occurrence memory and the last success up to date after `outcome` was stored in the run, as its own or as its late
- * one. `counted`: the run counted as an attempt before. */
+/* Updates the occurrence memory and the schedule's last success. Call it after storing `outcome` in the run, as its
+ * outcome or as its late outcome. `counted` is whether the run counted as an attempt before that. */
 void table_record_outcome(struct lock_table *table, struct schedule_draft *draft, const struct run_image *run,
                           enum run_outcome outcome, bool counted);
-/* The holder has reported late that the run was no success, as was presumed after its planned expiry. */
+/* Takes back a presumed success. A run whose lock expires as planned is presumed to have succeeded; call this when its
+ * holder later reports otherwise. It corrects the schedule's last success and the occurrence memory. */
 void draft_withdraw_success(struct schedule_draft *draft, const struct run_image *run);
 
-/* What a command would add. Schedules with a policy may go into the reserve. */
+/* What a command would add to the state. Only a schedule with a policy may use the reserved part of the capacity
+ * (LIMIT_SCHEDULES_RESERVE, LIMIT_STATE_RESERVE_BYTES). */
 struct table_growth {
     uint64_t bytes;
-    bool is_new; /* a schedule more */
+    bool is_new; /* the command creates a schedule */
     bool has_policy;
 };
 bool table_has_room(const struct lock_table *table, struct table_growth growth);
-/* The same for the table's draft, which is `handle` (NULL: new) with changes. What doesn't grow always fits. */
+/* Whether there is room to store the table's draft in place of the schedule `handle` (NULL: as a new schedule). A draft
+ * that is no larger than the stored schedule always fits. With `no_growth`, a larger one never does. */
 bool table_draft_fits(const struct lock_table *table, const struct table_handle *handle, bool no_growth);
-/* The same for a group or a freeze, which may go into the reserve as well. */
+/* Whether `bytes` more fit into the state, including its reserved part. This is the check for items other than
+ * schedules, such as groups and freezes, and for the message of a release and the mark of a stop. */
 bool table_has_room_for(const struct lock_table *table, uint64_t bytes);
 
 #endif

@@ -1,4 +1,4 @@
-/* Drains, by their host, by their deadline and by their wall-clock end. */
+/* Stores the drains, indexed by host, by deadline and by wall-clock end. */
 #include "core/model/wall_end.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
@@ -6,14 +6,16 @@
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-#define COUNTED_DRAIN_BYTES 160u /* part of rules 5; see schedule.h */
+/* The bytes that a drain adds to `state_bytes`, besides its texts. All nodes must count the same, so this number is a
+ * fixed part of feature version 5; see model/schedule.h. */
+#define COUNTED_DRAIN_BYTES 160u
 
 static struct table_drain *drain_at(uint64_t address)
 {
     return (struct table_drain *)(uintptr_t)address;
 }
 
-/* ---- the orders ---- */
+/* ---- ordering and look-up ---- */
 
 static int compare_host_probe(const void *unused, const void *host, uint64_t address)
 {
@@ -157,7 +159,7 @@ void drains_end(struct lock_table *table, struct table_drain *drain)
     table_block_discard(table, &drain->block);
 }
 
-/* ---- time ---- */
+/* ---- expiry ---- */
 
 static struct table_drain *first_of(const struct ordered *set)
 {

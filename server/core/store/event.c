@@ -11,7 +11,8 @@ void lock_table_observe(struct lock_table *table, void (*event)(void *arg, const
     table->listener.arg = arg;
 }
 
-/* Numbers run on when nobody listens: who comes later gets the same ones. */
+/* Stamps the event and passes it to the listener. Events are numbered even without a listener, so that their numbers do
+ * not depend on when a listener was set. */
 static void tell(struct lock_table *table, struct event *event)
 {
     event->index = table->numbers.index;
@@ -22,7 +23,7 @@ static void tell(struct lock_table *table, struct event *event)
     }
 }
 
-/* For an event of the schedule in the table's draft. */
+/* Emits an event about the schedule in the table's draft, and adds the name of its rolling job, if any. */
 static void tell_of_draft(struct lock_table *table, struct event *event)
 {
     event->job = table->draft.image.rolling.constraints.job;

@@ -5,10 +5,12 @@
 
 #include "core/store/table.h"
 
+/* The event omits the grant's metadata. */
 void event_tell_grant(struct lock_table *table, enum event_kind kind, const struct grant_view *grant,
-                      struct slice group); /* without its metadata */
+                      struct slice group);
 void event_tell_run(struct lock_table *table, enum event_kind kind, const struct run_view *run, struct slice group);
-/* What is there now, or (is_gone) was until now. */
+/* In the functions that take `is_gone`, false reports the item's new state. True reports that the item was deleted or
+ * has ended, and the event then shows its last state. */
 void event_tell_policy(struct lock_table *table, const struct policy_view *policy, bool is_gone);
 void event_tell_group(struct lock_table *table, const struct group_view *group, bool is_gone);
 void event_tell_member(struct lock_table *table, const struct member_view *member);
@@ -19,6 +21,7 @@ void event_tell_mismatch(struct lock_table *table, const struct mismatch_event *
 void event_tell_unused(struct lock_table *table, const struct timetable_plan *plan);
 void event_tell_host(struct lock_table *table, const struct host_event *host, bool is_gone);
 void event_tell_drain(struct lock_table *table, const struct drain_event *drain, bool is_gone);
-void event_tell_halt(struct lock_table *table, bool is_gone); /* that of the table's draft */
+/* Reports the halt of the schedule in the table's draft. */
+void event_tell_halt(struct lock_table *table, bool is_gone);
 
 #endif

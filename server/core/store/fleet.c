@@ -1,4 +1,5 @@
-/* Agents, job lists, drains, actions, nodes, removals and planned pauses as a whole: saving, loading and checking them. */
+/* Saves, loads and checks all *fleet items* together: agents, job lists, drains, admin actions, nodes, removed jobs and
+ * planned pauses. */
 #include "core/store/fleet.h"
 
 #include "core/model/feature_version.h"
@@ -142,7 +143,7 @@ bool lock_table_snapshot_next_fleet_item(struct lock_table_snapshot *snapshot, s
     return true;
 }
 
-/* ---- what apply can have made ---- */
+/* ---- validation of stored items ---- */
 
 static bool drain_is_sound(const struct drain_image *image, const struct table_image *numbers)
 {
@@ -176,7 +177,7 @@ bool fleet_is_whole(const struct lock_table *table)
     return true;
 }
 
-/* ---- loading: each returns false for an item that is refused ---- */
+/* ---- loading (each `load_` function returns false if the item is invalid or exceeds a limit) ---- */
 
 static bool load_drain(struct lock_table *table, const struct drain_image *image)
 {
@@ -239,7 +240,7 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
 
 /* ---- checking ---- */
 
-/* Returns the counted bytes of the list and its agents. */
+/* Checks a job list and its agents, and returns the bytes that they add to `state_bytes`. */
 static uint64_t check_list(const struct lock_table *table, const struct job_list *list)
 {
     uint64_t bytes = job_list_count_bytes(&list->image, list->n_jobs);

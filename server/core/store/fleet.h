@@ -1,10 +1,11 @@
-/* fleet: how agents, job lists and drains lie in memory. Private to core.
+/* fleet: stores the agents, their job lists, the drains and the cluster's nodes. Private to core.
  *
  *   agents, by host and name ──▶ job_list (by hash; has a chain of its agents) ◀── listings, by schedule id
  *   drains, by host, by deadline and by wall-clock end
  *
- * Like freezes they are blocks that a snapshot may read. Agents and drains are replaced rather than changed; of a list the
- * image keeps a copy of the two numbers that change. */
+ * Like freezes, these are blocks that a snapshot may read on another thread, so agents, drains and nodes are replaced
+ * rather than changed. A job list is changed in place. A snapshot therefore copies the list's `image`, in which
+ * `lost_wall_ms` and `orphan_index` can change. */
 #ifndef BATON_CORE_STORE_FLEET_H
 #define BATON_CORE_STORE_FLEET_H
 
@@ -24,9 +25,9 @@ struct job_list {
     struct chain agents;
     size_t n_up;
     size_t n_available;
-    uint64_t status_reads; /* status_cache.n_reads when its jobs were last dropped from that cache */
+    uint64_t status_reads; /* `status_cache.n_reads` when this list's jobs were last dropped from that cache */
     size_t n_jobs;
-    struct listing listings[]; /* and behind them the lines and the definitions */
+    struct listing listings[]; /* followed in memory by the texts of `image.jobs` and `image.definitions` */
 };
 
 struct table_agent {
@@ -57,47 +58,58 @@ void fleet_close(struct lock_table *table);
 
 void job_lists_open(struct lock_table *table);
 struct job_list *job_lists_find(const struct lock_table *table, uint64_t hash);
-struct job_list *job_lists_add(struct lock_table *table, const struct job_list_image *image); /* a sound, new one */
+/* Adds a job list. The image must be valid, and no list with the same hash may exist. */
+struct job_list *job_lists_add(struct lock_table *table, const struct job_list_image *image);
 void job_lists_remove(struct lock_table *table, struct job_list *list);
 uint64_t job_list_count_bytes(const struct job_list_image *image, size_t n_jobs);
-/* Of one of its jobs; absent: its agents report none. */
+/* The hash of the definition of the job `id`, as hexadecimal digits. The job must be in the list. The result is absent
+ * if the list's agents report no definitions. */
 struct slice job_list_definition(const struct job_list *list, struct slice id);
-bool job_list_meets(const struct job_list *list, struct slice prefixes); /* it has a job under them */
-/* Whether it has no job outside the prefixes, which ascend as in a permit. */
+/* Whether any job of the list begins with one of `prefixes`, which has the form "db.*web.*". */
+bool job_list_meets(const struct job_list *list, struct slice prefixes);
+/* Whether every job of the list begins with one of `prefixes`. The prefixes must be in ascending order, as in `struct
+ * permit`. */
 bool job_list_is_covered(const struct job_list *list, struct slice prefixes);
 
-/* The lists that have one job. */
+/* Iterates over the job lists that contain a given schedule id. */
 struct listing_cursor {
     struct ordered_cursor at;
     struct slice id;
 };
 struct listing_cursor job_lists_seek(const struct lock_table *table, struct slice schedule_id);
-struct job_list *job_lists_next(struct listing_cursor *cursor);    /* NULL: no more */
-struct job_list *job_lists_next_of_all(struct ordered_cursor *at); /* in fleet.lists */
+struct job_list *job_lists_next(struct listing_cursor *cursor);    /* NULL at the end */
+struct job_list *job_lists_next_of_all(struct ordered_cursor *at); /* iterates over `fleet.lists`; NULL at the end */
 
 /* ---- agents.c ---- */
 
 void agents_open(struct lock_table *table);
 struct table_agent *agents_find(const struct lock_table *table, struct slice host, struct slice name);
-struct ordered_cursor agents_seek(const struct lock_table *table, struct slice host); /* before its first agent */
-struct table_agent *agents_next(struct ordered_cursor *at);                           /* of any host; NULL: no more */
-struct table_agent *agents_next_of(struct ordered_cursor *at, struct slice host);     /* NULL: no more of that host */
+/* Returns a cursor that is positioned before the host's first agent. */
+struct ordered_cursor agents_seek(const struct lock_table *table, struct slice host);
+struct table_agent *agents_next(struct ordered_cursor *at); /* the next agent of any host; NULL at the end */
+struct table_agent *agents_next_of(struct ordered_cursor *at, struct slice host); /* NULL after the host's last agent */
 size_t agents_count_of(const struct lock_table *table, struct slice host);
-const char *agent_names_bad_field(struct slice host, struct slice name); /* NULL: none */
-/* Adds an agent whose list exists, in place of `before` (NULL: none), which `image` may point into. A list that loses its last
- * agent is removed. */
+/* Returns "host" or "agent" if that name is empty or too long, or else NULL. */
+const char *agent_names_bad_field(struct slice host, struct slice name);
+/* Stores an agent, replacing `before` (NULL: the agent is new). The agent's job list must exist already, and the slices
+ * of `image` may point into `before`. If the previous job list loses its last agent, it is removed. */
 struct table_agent *agents_put(struct lock_table *table, const struct agent_image *image, struct table_agent *before);
-struct table_agent *agents_load(struct lock_table *table, const struct agent_image *image); /* dates no loss */
-/* For each job of an agent's list, the other agents of its host that list it too: a bit for each of their states. */
+/* Adds an agent from a snapshot. Unlike `agents_put`, it leaves the job list's `lost_wall_ms` and the pools
+ * unchanged. */
+struct table_agent *agents_load(struct lock_table *table, const struct agent_image *image);
+/* Describes which jobs of an agent are also listed by other agents of the same host. `states[i]` is a bit mask for the
+ * agent's i-th job. It has one bit for each `enum agent_state`, which is set if another agent in that state lists the
+ * job. */
 struct job_sharers {
     uint8_t states[LIMIT_AGENT_JOBS];
 };
 void agents_find_sharers(const struct lock_table *table, const struct table_agent *agent, struct job_sharers *sharers);
 void agents_remove(struct lock_table *table, struct table_agent *agent, const struct job_sharers *sharers);
 uint64_t agent_count_bytes(const struct agent_image *image);
-/* After the host was drained or undrained. */
+/* Updates the job lists of the host's agents, and the status cache, when a drain of the host begins or ends. */
 void agents_follow_drain(struct lock_table *table, struct slice host, bool is_drained);
-/* The host's agents that list the job, by state. `except` (may be absent) is the name of one that doesn't count. */
+/* The number of a host's agents that list a schedule, for each state. `agents_tally` leaves out the agent whose name is
+ * `except`, which may be absent. */
 struct agent_tally {
     size_t n_up;
     size_t n_down;
@@ -111,33 +123,38 @@ struct agent_tally agents_tally(const struct lock_table *table, struct slice hos
 void drains_open(struct lock_table *table);
 struct table_drain *drains_find(const struct lock_table *table, struct slice host);
 struct table_drain *drains_next(struct ordered_cursor *at);
-const char *drain_image_bad_field(const struct drain_image *image); /* NULL: none */
+const char *drain_image_bad_field(const struct drain_image *image); /* the name of the first invalid field, or NULL */
 uint64_t drain_count_bytes(const struct drain_image *image);
 struct freeze_view drain_view_of(const struct lock_table *table, const struct table_drain *drain);
-struct table_drain *drains_put(struct lock_table *table, const struct drain_image *image); /* replaces the host's */
+/* Stores the drain, replacing the host's previous one. */
+struct table_drain *drains_put(struct lock_table *table, const struct drain_image *image);
 void drains_tell(struct lock_table *table, const struct table_drain *drain, bool is_gone);
-void drains_end(struct lock_table *table, struct table_drain *drain);       /* with its event */
-uint64_t drains_next_ms(const struct lock_table *table);                    /* SCHEDULE_NEVER_MS: none */
-bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms); /* whether that agreed time ends one */
+void drains_end(struct lock_table *table, struct table_drain *drain); /* removes the drain and emits its event */
+uint64_t drains_next_ms(const struct lock_table *table);              /* the earliest deadline, or SCHEDULE_NEVER_MS */
+/* Whether any drain has a wall-clock end at or before the agreed time `wall_ms`. */
+bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms);
 void drains_end_due(struct lock_table *table);
-/* Gives the drains of an older feature version the wall-clock end that they show by `clocks`. */
+/* Gives a wall-clock end to each drain that was created under a feature version without such ends. The end is the
+ * drain's deadline, converted with the state time and wall-clock time in `clocks`. */
 void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 
 /* ---- nodes.c ---- */
 
 const struct node_image *nodes_find(const struct lock_table *table, struct slice name);
 bool node_image_is_sound(const struct node_image *image);
-void nodes_put(struct lock_table *table,
-               const struct node_image *image);                 /* which may point into the one that it replaces */
-void nodes_remove(struct lock_table *table, struct slice name); /* if it is there */
+/* Stores the node, replacing any with the same name. The texts of `image` may point into the replaced node. */
+void nodes_put(struct lock_table *table, const struct node_image *image);
+void nodes_remove(struct lock_table *table, struct slice name); /* does nothing for an unknown node */
 void nodes_clear(struct lock_table *table);
 
-/* ---- fleet.c: as a whole ---- */
+/* ---- fleet.c: all fleet items together ---- */
 
 /* Calls `visit` for every item, in the order of a snapshot. */
 void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const struct fleet_item *item), void *arg);
 void fleet_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
-bool fleet_is_whole(const struct lock_table *table);  /* every list has an agent, and its loss is dated rightly */
-uint64_t fleet_check(const struct lock_table *table); /* returns the counted bytes */
+/* Whether every job list has an agent, and has a `lost_wall_ms` of 0 exactly if one of its agents is available. */
+bool fleet_is_whole(const struct lock_table *table);
+/* Aborts if the fleet items are inconsistent. Returns the bytes that they add to `state_bytes`. */
+uint64_t fleet_check(const struct lock_table *table);
 
 #endif

@@ -1,4 +1,5 @@
-/* fleet_sets: the fields of the table that fleet.h describes. */
+/* fleet_sets: the containers of the fleet items (agents, job lists, drains and so on), in the table and in a snapshot.
+ * fleet.h declares the functions for them. */
 #ifndef BATON_CORE_STORE_FLEET_SETS_H
 #define BATON_CORE_STORE_FLEET_SETS_H
 
@@ -16,16 +17,16 @@ struct table_fleet {
     struct ordered listings;
     struct ordered drains;
     struct ordered drains_by_deadline;
-    struct ordered drains_by_wall_end; /* only those that have one */
+    struct ordered drains_by_wall_end; /* only the drains that have a wall-clock end */
     struct ordered removals;           /* oldest first */
     struct ordered removals_by_job;
-    struct ordered pauses; /* planned ones, by scope and start */
+    struct ordered pauses; /* planned pauses, by scope and start */
     struct ordered pauses_by_due;
-    struct ordered actions; /* by number */
+    struct ordered actions; /* admin actions, by number */
     struct ordered actions_by_subject;
-    struct ordered acks;  /* by job */
-    uint64_t n_settings;  /* among the actions */
-    uint64_t last_action; /* its number */
+    struct ordered acks;  /* acknowledgements, by job */
+    uint64_t n_settings;  /* how many of the actions are changes of settings */
+    uint64_t last_action; /* the number of the newest action */
     uint64_t n_up;
     struct table_nodes nodes;
 };
@@ -43,7 +44,7 @@ struct fleet_snapshot {
     size_t n_actions;
     size_t n_removals;
     size_t n_pauses;
-    size_t next; /* counts through all items */
+    size_t next; /* the reader's position, counted across all kinds of item */
     struct table_nodes nodes;
 };
 

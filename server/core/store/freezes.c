@@ -16,7 +16,8 @@
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
-/* The numbers are part of rules 2; see schedule.h. */
+/* The bytes that a freeze adds to `state_bytes`, besides its texts. All nodes must count the same, so this number is a
+ * fixed part of feature version 2; see model/schedule.h. */
 #define COUNTED_FREEZE_BYTES 160u
 
 static_assert(LIMIT_FREEZES * (COUNTED_FREEZE_BYTES + 2 * LIMIT_NAME_BYTES + LIMIT_REASON_BYTES) <
@@ -34,7 +35,7 @@ static struct slice scope_of(const struct table_freeze *freeze)
     return scope;
 }
 
-/* ---- the orders ---- */
+/* ---- ordering ---- */
 
 static int compare_scopes(const void *unused, uint64_t a, uint64_t b)
 {
@@ -92,7 +93,8 @@ static bool is_prefix_scope(struct slice scope)
     return scope.base[scope.len - 1] == '*';
 }
 
-/* Ids have no '*', so one that isn't the last byte is a mistake, and would freeze nothing. */
+/* Schedule ids contain no '*'. A scope with a '*' before its last byte would therefore match nothing, and is rejected
+ * as a mistake. */
 static bool scope_is_sound(struct slice scope)
 {
     return scope.len >= 1 && scope.len <= LIMIT_NAME_BYTES && memchr(scope.base, '*', scope.len - 1) == NULL;
@@ -188,7 +190,7 @@ struct freeze_view freeze_view_of(const struct lock_table *table, const struct t
                                .ttl_ms = image.ttl_ms,
                                .created_wall_ms = image.created_wall_ms};
     uint64_t end_ms = freeze_end_ms(table, freeze);
-    if (end_ms > table->numbers.now_ms) { /* or it ends just now */
+    if (end_ms > table->numbers.now_ms) { /* otherwise it is ending in the current entry */
         view.remaining_ms = end_ms - table->numbers.now_ms;
     }
     view.expires_wall_ms = table->numbers.wall_ms + (int64_t)view.remaining_ms;
@@ -216,7 +218,8 @@ bool freeze_image_is_sound(const struct freeze_image *image, const struct table_
            table_wall_is_sound(image->created_wall_ms) && wall_end_is_sound(numbers, image->end_wall_ms);
 }
 
-/* That of everything counts nothing, so that it finds room in a full state, too: whoever restores one has to freeze it. */
+/* A freeze of "*" counts as 0 bytes, so that it fits even into a full state. A restore depends on that, because it must
+ * freeze all schedules. */
 uint64_t freeze_image_count_bytes(const struct freeze_image *image)
 {
     if (slice_equal(image->scope, slice_of("*"))) {
@@ -250,7 +253,7 @@ static struct table_freeze *freeze_new(const struct lock_table *table, const str
     return freeze;
 }
 
-/* The image's texts may be those of the freeze that it replaces. */
+/* Stores the freeze, replacing any with the same scope. The texts of `image` may point into the replaced freeze. */
 static const struct table_freeze *store(struct lock_table *table, const struct freeze_image *image)
 {
     struct table_freeze *freeze = freeze_new(table, image);
@@ -287,7 +290,7 @@ void freezes_remove(struct lock_table *table, struct table_freeze *freeze)
     table_block_discard(table, &freeze->block);
 }
 
-/* ---- time ---- */
+/* ---- expiry ---- */
 
 static struct table_freeze *first_of(const struct ordered *set)
 {
@@ -340,7 +343,7 @@ void freezes_fix_wall_ends(struct lock_table *table, const struct table_image *c
     }
 }
 
-/* ---- a new life ---- */
+/* ---- freezes that cannot be refused ---- */
 
 void freezes_force(struct lock_table *table, const struct freeze_image *image)
 {
@@ -355,7 +358,7 @@ void freezes_force(struct lock_table *table, const struct freeze_image *image)
     freezes_put(table, &forced);
 }
 
-/* ---- asking ---- */
+/* ---- queries ---- */
 
 bool freezes_next(struct ordered_cursor *at, struct freeze_image *image)
 {

@@ -1,4 +1,5 @@
-/* freezes: the API's freezes, by scope, by deadline and by wall-clock end. */
+/* freezes: stores the freezes, each of which blocks new grants in a scope of schedule ids. They are indexed by scope,
+ * by deadline and by wall-clock end. */
 #ifndef BATON_CORE_STORE_FREEZES_H
 #define BATON_CORE_STORE_FREEZES_H
 
@@ -6,30 +7,41 @@
 
 void freezes_open(struct lock_table *table);
 void freezes_close(struct lock_table *table);
-struct table_freeze *freezes_find(const struct lock_table *table, struct slice scope); /* NULL: there is none */
-/* The freeze in whose scope the id lies, or else its job; of several the one that ends last, and of these the widest. NULL: none. */
+struct table_freeze *freezes_find(const struct lock_table *table, struct slice scope); /* NULL if there is none */
+/* Finds the freeze that blocks a schedule, or returns NULL. It looks for a scope that covers the schedule's id, and
+ * failing that, for one that covers its rolling job. Among several matches it returns the freeze that ends last, and in
+ * a tie the one with the widest scope. */
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id);
-const struct table_freeze *freezes_find_of_restore(const struct lock_table *table); /* NULL: none */
-void freezes_put(struct lock_table *table, const struct freeze_image *image);       /* replaces the one of its scope */
+/* Returns the freeze of "*" that a restore has set, or NULL if there is none. */
+const struct table_freeze *freezes_find_of_restore(const struct lock_table *table);
+/* Stores the freeze, replacing any with the same scope. */
+void freezes_put(struct lock_table *table, const struct freeze_image *image);
 void freezes_remove(struct lock_table *table, struct table_freeze *freeze);
-/* In the place of one of its scope, or, when there are too many, of the one that would end first. Of two of one scope the later
- * end counts. */
+/* Stores a freeze that must not be refused: that of a restore or of a planned pause. If its scope has a freeze already,
+ * that is replaced, but its deadline and TTL are kept if it would have ended later. Otherwise, if there are
+ * LIMIT_FREEZES, the freeze with the earliest deadline is removed to make room. */
 void freezes_force(struct lock_table *table, const struct freeze_image *image);
-void freezes_end_due(struct lock_table *table);                              /* those that are over by either clock */
-uint64_t freezes_next_ms(const struct lock_table *table);                    /* SCHEDULE_NEVER_MS: none ends */
-bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms); /* whether that agreed time ends one */
-/* Gives the freezes of an older feature version the wall-clock end that they show by `clocks`. */
+/* Removes the freezes that have reached their deadline or their wall-clock end, and emits their events. */
+void freezes_end_due(struct lock_table *table);
+uint64_t freezes_next_ms(const struct lock_table *table); /* the earliest deadline, or SCHEDULE_NEVER_MS */
+/* Whether any freeze has a wall-clock end at or before the agreed time `wall_ms`. */
+bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms);
+/* Gives a wall-clock end to each freeze that was created under a feature version without such ends, except the freeze
+ * of a restore. The end is the freeze's deadline, converted with the state time and wall-clock time in `clocks`. */
 void freezes_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
-uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze); /* by the earlier clock */
-bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms);              /* false for NULL */
+/* The state time at which the freeze ends: its deadline or its wall-clock end, whichever is earlier. */
+uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze);
+bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms); /* false if `freeze` is NULL */
 bool freeze_image_is_of_restore(const struct freeze_image *image);
-const char *freeze_image_bad_field(const struct freeze_image *image); /* the first one out of range; NULL: none */
+const char *freeze_image_bad_field(const struct freeze_image *image); /* the name of the first invalid field, or NULL */
 bool freeze_image_is_sound(const struct freeze_image *image, const struct table_image *numbers);
 uint64_t freeze_image_count_bytes(const struct freeze_image *image);
 struct freeze_image freeze_image_of(const struct table_freeze *freeze);
-bool freezes_next(struct ordered_cursor *at, struct freeze_image *image); /* over any of the sets; false: the end */
+/* Reads the next freeze from a cursor in any set of `table->freezes`. Returns false at the end. */
+bool freezes_next(struct ordered_cursor *at, struct freeze_image *image);
 struct freeze_view freeze_view_of(const struct lock_table *table, const struct table_freeze *freeze);
 void freezes_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
-uint64_t freezes_check(const struct lock_table *table); /* gives their counted bytes */
+/* Aborts if the freezes are inconsistent. Returns the bytes that they add to `state_bytes`. */
+uint64_t freezes_check(const struct lock_table *table);
 
 #endif

@@ -1,8 +1,9 @@
-/* Stores the groups, whose slots several schedules share. Only a group's name and number of slots are stored. Its
- * grants and the policies that name it are derived from the schedules, and index.c updates them with the other indexes.
+/* Stores the groups, whose slots several schedules share. Only a group's name and number of slots are saved. Its
+ * grants, and the policies and constraints that name it, are derived from the schedules. index.c and pools.c update
+ * them with their indexes.
  *
- * A grant stays in the group under which it was granted. A group can be deleted only when no policy names it and no
- * grant takes one of its slots, so a reference to a group never dangles. */
+ * A grant stays in the group under which it was granted. A group can be deleted only when no policy or constraints name
+ * it and no grant takes one of its slots, so a reference to a group never dangles. */
 #include "core/store/group.h"
 
 #include <assert.h>
@@ -17,14 +18,15 @@
 #include "core/store/table.h"
 #include "core/store/view.h"
 
-/* The numbers are part of rules 2; see schedule.h. */
+/* The bytes that a group adds to `state_bytes`, besides its name. All nodes must count the same, so this number is a
+ * fixed part of feature version 2; see model/schedule.h. */
 #define COUNTED_GROUP_BYTES 160u
 
 static_assert(LIMIT_GROUP_HOLDERS <= LIMIT_SLOTS, "they fit where the holders of a schedule do");
 static_assert(LIMIT_GROUPS * (COUNTED_GROUP_BYTES + LIMIT_NAME_BYTES) < LIMIT_STATE_BYTES / 2,
               "all groups and all freezes fit into the state");
 
-/* ---- the orders ---- */
+/* ---- ordering ---- */
 
 static struct table_group *group_at(uint64_t address)
 {
@@ -49,7 +51,7 @@ static const struct ordered_order order_of_names = {.compare = compare_names, .c
 struct group_grant {
     const struct group_use *use;
     uint64_t token;
-    uint32_t slot; /* of its schedule */
+    uint32_t slot; /* the table slot of the grant's schedule */
 };
 
 static struct group_grant *grant_at(uint64_t address)
@@ -124,7 +126,8 @@ uint64_t group_image_count_bytes(const struct group_image *image)
     return COUNTED_GROUP_BYTES + image->name.len;
 }
 
-/* `use` is NULL for a new group. */
+/* Stores a group's block. If it replaces an earlier block, `use` points to the counters to take over. For a new group,
+ * `use` is NULL. */
 static void insert_group(struct lock_table *table, const struct group_image *image, struct group_use *use)
 {
     struct table_group *group = table_block_new(table, offsetof(struct table_group, name) + image->name.len);
@@ -138,7 +141,7 @@ static void insert_group(struct lock_table *table, const struct group_image *ima
     table->state_bytes += group_image_count_bytes(image);
 }
 
-/* The block only: the use is left to the caller. */
+/* Removes the group's block. The caller frees or reuses its counters (`use`). */
 static void remove_group(struct lock_table *table, struct table_group *group)
 {
     const struct group_image image = group_image_of(group);
@@ -165,7 +168,7 @@ void groups_remove(struct lock_table *table, struct table_group *group)
     remove_group(table, group);
 }
 
-/* ---- what schedules do ---- */
+/* ---- references from schedules ---- */
 
 static struct group_use *use_of(const struct lock_table *table, struct slice name)
 {
@@ -267,7 +270,7 @@ bool groups_are_within_limits(const struct lock_table *table, const struct sched
     return true;
 }
 
-/* ---- asking ---- */
+/* ---- queries ---- */
 
 void outcome_set_group(struct outcome *outcome, const struct table_group *group)
 {
@@ -288,7 +291,8 @@ void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table,
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group)
 {
     const struct group_grant probe = {.use = group->use};
-    const struct table_handle *unpacked = NULL; /* into `other`: the next grant is often of the same schedule */
+    /* The schedule that is unpacked in `table->other`. Consecutive grants often belong to the same schedule. */
+    const struct table_handle *unpacked = NULL;
     struct ordered_cursor at = ordered_seek(&table->groups.grants, &probe);
     uint64_t address;
     outcome_set_group(outcome, group);
@@ -350,7 +354,7 @@ void groups_take_snapshot(const struct lock_table *table, struct lock_table_snap
     struct ordered_cursor at = ordered_first(&table->groups.by_name);
     snapshot->n_groups = 0;
     snapshot->next_group = 0;
-    for (uint64_t address; ordered_next(&at, &address);) { /* no block is looked at: that would miss the cache */
+    for (uint64_t address; ordered_next(&at, &address);) { /* copies only addresses, to avoid cache misses */
         CHECK(snapshot->n_groups < LIMIT_GROUPS);
         snapshot->groups[snapshot->n_groups++] = group_at(address);
     }
@@ -379,7 +383,8 @@ static int compare_uses(const void *left, const void *right)
     return ((uintptr_t)*a > (uintptr_t)*b) - ((uintptr_t)*a < (uintptr_t)*b);
 }
 
-/* The groups that policies and constraints name, one entry for each, so that those of one group stand together. */
+/* Fills `uses` with one element for each policy and each set of constraints that names a group, and returns their
+ * number. The result is sorted, so that the elements of one group are adjacent. */
 static size_t collect_policies(const struct lock_table *table, const struct group_use **uses)
 {
     static_assert(sizeof(struct schedule_glance) < 16u * 1024u, "it is small enough for the stack");

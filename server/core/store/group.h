@@ -1,4 +1,5 @@
-/* group: slots that several schedules share. */
+/* group: stores the groups. A group has a number of slots that several schedules share, which limits how many grants
+ * they can have at once. */
 #ifndef BATON_CORE_STORE_GROUP_H
 #define BATON_CORE_STORE_GROUP_H
 
@@ -6,25 +7,31 @@
 
 void groups_open(struct lock_table *table);
 void groups_close(struct lock_table *table);
-struct table_group *groups_find(const struct lock_table *table, struct slice name); /* NULL: there is none */
-void groups_add(struct lock_table *table, const struct group_image *image);         /* there is none of its name */
-void groups_replace(struct lock_table *table, struct table_group *group,
-                    const struct group_image *image);                    /* same name */
-void groups_remove(struct lock_table *table, struct table_group *group); /* no grant or policy names it */
+struct table_group *groups_find(const struct lock_table *table, struct slice name); /* NULL if there is none */
+void groups_add(struct lock_table *table, const struct group_image *image);         /* the name must be unused */
+/* Replaces the group's block and keeps its counters. `image` must have the same name. */
+void groups_replace(struct lock_table *table, struct table_group *group, const struct group_image *image);
+void groups_remove(struct lock_table *table, struct table_group *group); /* no grant or schedule may refer to it */
 bool group_image_is_sound(const struct group_image *image);
 uint64_t group_image_count_bytes(const struct group_image *image);
 struct group_image group_image_of(const struct table_group *group);
-bool groups_next(struct ordered_cursor *at, struct group_image *image); /* over `by_name`; false: the end */
+/* Reads the next group from a cursor in `groups.by_name`. Returns false at the end. */
+bool groups_next(struct ordered_cursor *at, struct group_image *image);
 struct group_view group_view_of(const struct table_group *group);
 void groups_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
-uint64_t groups_check(const struct lock_table *table); /* gives their counted bytes */
-/* Of all groups that a schedule's policy and grants name: each is there; none has more grants than a group ever had. */
+/* Aborts if the groups are inconsistent. Returns the bytes that they add to `state_bytes`. */
+uint64_t groups_check(const struct lock_table *table);
+/* Whether all groups exist that the schedule's policy, constraints and grants name. */
 bool groups_are_there(const struct lock_table *table, const struct schedule_image *image);
-/* Whether one of its grants is there already, of another schedule. */
+/* Whether the group of one of the schedule's grants already has a grant with the same fencing token. For a schedule
+ * that is being loaded, that reveals a duplicate token. */
 bool groups_have_grants(const struct lock_table *table, const struct schedule_image *image);
+/* Whether each group in which the schedule has a grant has at most LIMIT_GROUP_SLOTS grants. */
 bool groups_are_within_limits(const struct lock_table *table, const struct schedule_image *image);
 
-/* What the indexes tell. The group is there; an absent name is no matter. An implicit group goes with its last use. */
+/* A grant's use of a group. The indexes call the three functions below to keep the groups' counters up to date when a
+ * schedule's grants, policy or constraints change. An absent group name is ignored; any other must name an existing
+ * group. An implicit group (one that constraints have created) is removed with its last use. */
 struct group_share {
     struct slice group;
     uint64_t token;
@@ -35,9 +42,11 @@ void groups_remove_grant(struct lock_table *table, const struct group_share *sha
 void groups_change_policy(struct lock_table *table, struct slice before, struct slice after);
 
 void outcome_set_group(struct outcome *outcome, const struct table_group *group);
-/* Appends this grant of table->other, without its metadata. */
+/* Appends a grant to the outcome's holders, without its metadata. `token` identifies a grant of the schedule that is
+ * unpacked in `table->other`. */
 void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table, uint64_t token);
-/* Fills `outcome_holders`, without metadata: the first LIMIT_GROUP_HOLDERS. */
+/* Puts the group and its oldest LIMIT_GROUP_HOLDERS grants into the outcome, without their metadata. The views are
+ * stored in `table->outcome_holders`. */
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group);
 
 #endif

@@ -1,7 +1,6 @@
-/* The indexes over the schedules: by id, with a live grant, with a policy or a timetable, and by holder. This file also
- * maintains the groups' counters. When a schedule is stored, it compares the old version with the new one, and updates
- * the indexes that differ. Usually only the live grants differ, and the old ones are read from the head of the packed
- * block. */
+/* The indexes over the schedules, which `struct table_index` in table.h lists. This file also maintains the groups'
+ * counters. When a schedule is stored, it compares the old version with the new one, and updates the indexes that
+ * differ. Usually only the live grants differ, and the old ones are read from the head of the packed block. */
 #include "core/store/index.h"
 
 #include <assert.h>
@@ -15,7 +14,7 @@
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
-/* ---- the orders ---- */
+/* ---- ordering ---- */
 
 static struct slice id_of(const struct lock_table *table, uint64_t slot)
 {
@@ -37,8 +36,9 @@ static const struct ordered_order order_of_ids = {.compare = compare_ids, .compa
 #define HOLDING_SLOT_BITS 21u
 #define HOLDING_SLOT_MASK ((1ull << HOLDING_SLOT_BITS) - 1)
 
-/* A holding is the hash of a holder's name and, in the low bits, a slot. Names aren't kept here: the schedule has them. Holders
- * with equal hashes share their holdings, so whoever follows one compares the name. */
+/* A *holding* is an element of the holder index: the hash of a holder's name in the high bits, and a schedule's slot in
+ * the low bits. The name itself is stored only in the schedule. Holders with equal hashes share their holdings, so code
+ * that reads the index must compare the name. */
 static_assert(LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE <= HOLDING_SLOT_MASK, "each slot can be in a holding");
 
 struct holding_probe {
@@ -81,7 +81,8 @@ static int compare_holdings(const void *table, uint64_t a, uint64_t b)
 static const struct ordered_order order_of_holdings = {.compare = compare_holdings,
                                                        .compare_probe = compare_holding_probe};
 
-/* A due is a timetable's due_s and, in the low bits, its slot; plus one, so that none is 0. */
+/* A *due* is an element of `index.due`: a timetable's `due_s` plus 1 in the high bits, and its schedule's slot in the
+ * low bits. Adding 1 keeps the value 0 free to mean "none". */
 static_assert(FIRING_NEVER_S < 1ll << (63 - HOLDING_SLOT_BITS), "each instant fits above a slot");
 
 static uint64_t due_of(int64_t due_s, uint32_t slot)
@@ -160,20 +161,23 @@ static bool has_holder_hash(const struct lock_table *table, const struct schedul
 
 void index_add_holding(struct lock_table *table, uint64_t holder_hash, uint32_t slot)
 {
-    (void)ordered_insert(&table->index.holdings, holding_of(holder_hash, slot)); /* it may be shared */
+    /* The holding may exist already, for another grant of this schedule with the same holder hash. */
+    (void)ordered_insert(&table->index.holdings, holding_of(holder_hash, slot));
 }
 
-/* ---- keeping up ---- */
+/* ---- updates ---- */
 
-/* What becomes of a schedule, whose old state `handle` has still. */
+/* A change of a schedule that is about to be stored. `handle` still refers to the old version, and `image` is the new
+ * one. */
 struct change {
     struct lock_table *table;
     const struct table_handle *handle;
     const struct schedule_image *image;
-    bool is_unpacked; /* the old state, into the index' own draft */
+    bool is_unpacked; /* the old version has been unpacked into `table->other` */
 };
 
-/* Whose grant is over. Its run is hardly ever forgotten with the same command: that takes the end of many at once. */
+/* Returns the holder of a grant that this change ends. The grant's run is nearly always still in the new version. Only
+ * if many grants end at once can it have been dropped already, and then the old version is unpacked to find it. */
 static struct slice former_holder_of(struct change *change, uint64_t token)
 {
     struct schedule_draft *before = &change->table->other;
@@ -196,7 +200,8 @@ static void remove_holding(struct change *change, uint64_t token)
     }
 }
 
-/* Both stand in the order of tokens, and what is new has the larger ones. */
+/* Updates the holder index and the groups for the grants that have ended or are new. The old and the new grants are
+ * both sorted by fencing token, and added grants have the highest tokens, so one pass finds the differences. */
 static void update_holdings(struct change *change, const struct schedule_glance *before)
 {
     const struct schedule_image *image = change->image;
@@ -230,7 +235,7 @@ static struct slice group_of_policy(const struct schedule_image *image)
     return image->has_policy ? image->policy.policy.group : (struct slice){0};
 }
 
-/* `image` NULL: the schedule is removed. */
+/* Updates the three indexes of timetables. `image` is NULL if the schedule is being removed. */
 static void update_timetable(struct table_index *index, uint32_t slot, const struct schedule_head *before,
                              const struct schedule_image *image)
 {
@@ -310,7 +315,7 @@ void index_remove(struct lock_table *table, const struct table_handle *handle)
     CHECK(ordered_remove(&table->index.by_id, handle->slot));
 }
 
-/* ---- asking ---- */
+/* ---- queries ---- */
 
 struct table_handle *table_find(const struct lock_table *table, struct slice id)
 {
@@ -331,7 +336,9 @@ uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice i
 {
     const struct table_handle *handle = table_find(table, id);
     const struct schedule *schedule = handle == NULL ? NULL : table_schedule(table, handle);
-    const uint64_t lookup_cost = 512; /* freezes take one lookup for each length of a scope */
+    /* One look-up in an index is rated as the work of unpacking this many bytes. Finding a schedule's freezes takes one
+     * look-up for each prefix length that some freeze's scope has. */
+    const uint64_t lookup_cost = 512;
     uint64_t lookups = table->freezes.by_scope.count < id.len ? table->freezes.by_scope.count : id.len;
     return lookups * lookup_cost + (schedule == NULL ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);
 }
@@ -424,14 +431,14 @@ struct table_handle *table_next(struct table_cursor *cursor)
 
 /* ---- checking ---- */
 
-/* The schedule in `slot` is the next of the set, or none at all. */
+/* If `is_in`, checks that the cursor's next element is `slot`. Otherwise the cursor does not move. */
 static void check_in_set(struct ordered_cursor *cursor, uint32_t slot, bool is_in)
 {
     uint64_t next;
     CHECK(!is_in || (ordered_next(cursor, &next) && next == slot));
 }
 
-/* Returns how many holdings the schedule has. */
+/* Checks that the holder index covers each grant of the schedule. Returns the number of its distinct holdings. */
 static size_t check_holdings_of(const struct lock_table *table, const struct table_handle *handle,
                                 struct schedule_draft *draft)
 {

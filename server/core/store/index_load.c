@@ -1,8 +1,8 @@
-/* The indexes of a table that was loaded, which are made when all schedules are there.
+/* Builds the indexes of a table once all its schedules have been loaded from a snapshot.
  *
- * A schedule that is added alone is looked for in each index, and with a million of them most of that time is spent waiting
- * for memory. Here they are sorted first, by id, and then their holders, by hash: so each goes where the one before it went,
- * and mostly behind all others. */
+ * Adding schedules in arbitrary order takes a search in each index, and with a million schedules most of that time goes
+ * to cache misses. So the schedules are first sorted by id, and their grants by the hash of the holder. Each element is
+ * then inserted next to the previous one, usually at the end of the index. */
 #include "core/store/index_load.h"
 
 #include <stdlib.h>
@@ -20,9 +20,9 @@ struct loaded_schedule {
 
 /* A live grant. */
 struct loaded_grant {
-    uint64_t hash; /* of its holder */
+    uint64_t hash; /* the hash of its holder's name */
     uint32_t slot;
-    uint32_t rank; /* of the schedule, by id */
+    uint32_t rank; /* its schedule's position in the order of ids */
 };
 
 /* ---- schedules ---- */
@@ -34,7 +34,8 @@ static int compare_schedules(const void *left, const void *right)
     return slice_compare(schedule_id(a->schedule), schedule_id(b->schedule));
 }
 
-/* A table that was filled in the order of ids comes back so, and needs no sorting. */
+/* If the saved table was filled in the order of ids, its schedules are loaded in that order, and the sort is
+ * skipped. */
 static void sort_schedules(struct loaded_schedule *schedules, size_t n)
 {
     for (size_t i = 1; i < n; i++) {
@@ -63,7 +64,7 @@ static int compare_numbers(uint64_t a, uint64_t b)
     return (a > b) - (a < b);
 }
 
-/* The order in which the index has holders, and that of each one's schedules. */
+/* The order of the holder index: by the hash of the holder, and then by schedule id. */
 static int compare_grants(const void *left, const void *right)
 {
     const struct loaded_grant *a = left;
@@ -80,9 +81,10 @@ static void add_holdings(struct lock_table *table, struct loaded_grant *grants, 
     }
 }
 
-/* ---- both ---- */
+/* ---- all indexes ---- */
 
-/* That which is in the table's draft. Gives the number of its grants, which it puts to `grants`. */
+/* Adds the schedule, which must be unpacked in the table's draft, to the pools and to all indexes but the holder index.
+ * Writes its grants to `grants`, and returns their number. */
 static size_t add_schedule(struct lock_table *table, const struct loaded_schedule *loaded, uint32_t rank,
                            struct loaded_grant *grants)
 {
@@ -128,7 +130,7 @@ enum error index_load(struct lock_table *table)
     struct loaded_grant *grants = calloc(table->held + 1, sizeof *grants);
     CHECK(grants != NULL);
     enum error error = add_schedules(table, schedules, n, grants);
-    free(schedules); /* now, for the holders to take its place */
+    free(schedules); /* freed early, so that the holder index can reuse the memory */
     if (error == ERROR_NONE) {
         add_holdings(table, grants, table->held);
     }

@@ -4,8 +4,9 @@
 
 #include "core/store/table.h"
 
-/* Makes the indexes of a table whose schedules all came by table_add_unindexed. ERROR_CORRUPT: two have the same id, or a group has
- * more grants than one ever had. */
+/* Builds the indexes of a table whose schedules were all added with `table_add_unindexed`. Returns ERROR_CORRUPT if two
+ * schedules have the same id, if a group has a duplicate fencing token or more than LIMIT_GROUP_SLOTS grants, or if
+ * there are more than LIMIT_TIMETABLES timetables. */
 enum error index_load(struct lock_table *table) MUST_CHECK;
 
 #endif

@@ -6,7 +6,7 @@
 #include "core/store/index.h"
 #include "core/store/slab.h"
 
-/* Those of the pool's first schedule; empty if it has none. */
+/* The constraints of the pool's first schedule, or empty constraints if the pool is empty. */
 static const struct constraints *first_constraints(const struct lock_table *table, struct pool pool)
 {
     static const struct constraints empty = {0};
@@ -55,7 +55,10 @@ static void take_fewer_failures(const struct lock_table *table, struct constrain
     }
 }
 
-/* The key of the participants whose group and parents bind the others. */
+/* A schedule without its own group or parents takes them from a participant in the job's POOL_GROUPED or
+ * POOL_DEPENDENT. This function returns the key under which to search those pools. Key 1 selects only the participants
+ * that an agent lists, and applies from feature version 6 on while an undrained participant has an agent that is up.
+ * Key 0 selects all participants. */
 static uint64_t key_of_binding(const struct lock_table *table, struct slice job)
 {
     const struct pool_mark *first = pool_first(table, pool_of(POOL_UNDRAINED, job), 0);
@@ -76,7 +79,9 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
     if (in_force.halts) {
         take_fewer_failures(table, &in_force, own);
     }
-    in_force.halts |= own->halts; /* without tolerating failures, which would pass a halt that the participants obey */
+    /* If no participant has `halts` but `own` does, take the flag without its `max_failures`. With that tolerance, this
+     * schedule could start during a halt that blocks the participants. */
+    in_force.halts |= own->halts;
     uint64_t pause_ms = job_longest_turn_pause_ms(table, pool_of(POOL_TURN_PAUSE_LENGTH, job));
     uint64_t key = key_of_binding(table, job);
     in_force.pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms;
@@ -157,7 +162,7 @@ bool job_participant_is_drained(const struct lock_table *table)
            drains_find(table, participant_host(image->id, schedule_job(image))) != NULL;
 }
 
-/* ---- walks ---- */
+/* ---- iteration over a job's schedules ---- */
 
 struct job_walk job_walk_begin(struct slice job)
 {

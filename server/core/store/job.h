@@ -1,45 +1,53 @@
-/* job: what holds for all schedules of one job, read from the pools. Private to core.
+/* job: the constraints, policy and counts that apply to all schedules of one job, mostly read from the pools (pools.h).
+ * Private to core.
  *
- * Slices are valid until the table's next change. */
+ * Returned slices are valid until the table's next change. */
 #ifndef BATON_CORE_STORE_JOB_H
 #define BATON_CORE_STORE_JOB_H
 
 #include "core/store/pools.h"
 
-/* The constraints in force for a schedule of `job` that has `own`. Where hosts disagree, the most careful value wins:
- * the lowest `parallel` and `max_failures`, the longest pause, and `halts` if any participant has it. A former participant counts for `parallel`
- * while it has a grant. A schedule without a group or parents takes those of the first participant by id that has some; from feature
- * version 6 on, while an agent is up, only of participants with an agent. Stage and `reboots` are the schedule's own. The result's `job` is
- * present if the job is rolling. */
+/* Returns the constraints in force for a schedule of `job` whose own constraints are `own`. The result's `job` is
+ * present if the job is rolling.
+ * - Where the job's hosts disagree, the strictest value wins: the lowest `parallel` and `max_failures`, the longest
+ *   turn pause, and `halts` if any participant has it. A former participant counts for `parallel` while it has a grant.
+ * - A schedule without a group or without parents takes them from the first participant, by id, that has them. From
+ *   feature version 6 on, while an undrained participant's agent is up, only participants with an agent count for this.
+ * - The stage and `reboots` are always those of `own`. */
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own);
-uint32_t job_parallel(const struct lock_table *table, const struct constraints *in_force); /* in hosts */
+/* These two return `parallel` and `max_failures` as a number of hosts, converting a percentage if necessary. */
+uint32_t job_parallel(const struct lock_table *table, const struct constraints *in_force);
 uint32_t job_max_failures(const struct lock_table *table, const struct constraints *in_force);
 uint64_t job_longest_turn_pause_ms(const struct lock_table *table, struct pool pauses);
 
-/* The policy of the schedule `job` (may be absent), or else that of the table's draft. Its limits count for each participant
- * separately. False: neither has one. */
+/* Reads the policy that applies to the table's draft: that of the schedule `job` if there is one, or else the draft's
+ * own. `job` may be absent. The limits of a job's policy apply to each participant separately. Returns false if neither
+ * schedule has a policy. */
 bool job_policy(const struct lock_table *table, struct slice job, struct policy *policy);
-/* Starts of one occurrence that policy and timetable allow in the table's draft. */
+/* How many attempts at one occurrence the policy and the timetable allow for the schedule in the table's draft. */
 uint32_t job_max_attempts(const struct lock_table *table);
-/* Whether the table's draft is a participant of a rolling job, or its plain JOB. */
+/* Whether the schedule in the table's draft is a current or former participant of a rolling job, or is the schedule
+ * with that job's own id (plain JOB). */
 bool job_draft_is_rolling(const struct lock_table *table);
 
-uint64_t job_count_grants(const struct lock_table *table, struct slice job); /* those of plain JOB included */
-/* Whether plain JOB only carries the policy or timetable of a rolling job: it has participants with a timetable, and no
- * agent lists it. */
+/* Counts the live grants of all schedules of the job, including the one with the job's own id. */
+uint64_t job_count_grants(const struct lock_table *table, struct slice job);
+/* Whether the schedule with the job's own id (plain JOB) never runs, and only holds the policy or timetable of a
+ * rolling job. That is so if the job has a participant with a timetable, and no agent lists plain JOB. */
 bool job_runs_only_on_participants(const struct lock_table *table, struct slice job);
-bool job_has_agent_up(const struct lock_table *table, struct slice schedule_id); /* that lists it */
-/* Whether the open draft is a participant whose host is drained. */
+/* Whether an agent that is up lists the schedule. */
+bool job_has_agent_up(const struct lock_table *table, struct slice schedule_id);
+/* Whether the schedule in the table's draft is a participant whose host is drained. */
 bool job_participant_is_drained(const struct lock_table *table);
 
-/* A walk through the schedule `job` and then, by id, those whose constraints name it. A trigger, a stop and a resume
- * apply to all of these. The table may change meanwhile. */
+/* Iterates over the schedules of a job: first the one whose id is `job`, and then, by id, those whose constraints name
+ * the job. A trigger, a stop and a resume apply to all of these. The table may change during the iteration. */
 struct job_walk {
     struct pool_walk named;
     bool has_begun;
 };
 struct job_walk job_walk_begin(struct slice job);
-/* Opens the next one in the table's draft. NULL: no more. */
+/* Unpacks the next schedule into the table's draft, and returns its handle. Returns NULL at the end. */
 struct table_handle *job_walk_next(struct lock_table *table, struct job_walk *walk);
 
 #endif

@@ -22,7 +22,7 @@ static struct job_halt halt_by(const struct pool_mark *mark)
                       : (struct job_halt){OUTCOME_HALTED, entry->rolling.halt.holder, entry};
 }
 
-/* The first absent participant on another host; NULL: none. */
+/* Returns the mark of the first absent participant whose host is not `holder`, or NULL if there is none. */
 static const struct pool_mark *find_absent(const struct lock_table *table, struct pool absent, struct slice holder)
 {
     struct pool_cursor at = pool_seek(table, absent, 0);
@@ -55,14 +55,16 @@ static const struct pool_mark *find_in_version_5(const struct lock_table *table,
 
 /* ---- since feature version 6 ---- */
 
-/* A host that asks is evidently there, so its own absence does not count. */
+/* Whether the participant of the host `holder` is absent but has not failed. A host that requests a lock is evidently
+ * up, so the caller does not count its own absence against it. */
 static bool is_only_absent(const struct lock_table *table, struct slice job, struct slice holder)
 {
     const struct pool_entry *entry = slice_is_present(holder) ? pools_find_participant(table, job, holder) : NULL;
     return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0;
 }
 
-/* A job without participants has no `on_error`, so the failures of its former participants still count. */
+/* Whether the job ignores failures because its participants have `on_error: continue`. A job without participants has
+ * no `on_error` at all, so the failures of its former participants still count. */
 static bool continues_on_error(const struct lock_table *table, struct slice job, const struct constraints *in_force)
 {
     return table->numbers.rules_version >= RULES_VERSION_CONTINUE && !in_force->halts &&
@@ -101,7 +103,8 @@ bool job_tolerates_failure(const struct lock_table *table, struct slice job, str
     return pool_count(table, pool_of(POOL_OUT, job), 0) + (is_counted ? 0 : 1) <= job_max_failures(table, &in_force);
 }
 
-/* Every host that has failed may start, or two of them would block each other for good. */
+/* Returns the mark of a failed or absent host of `job` that blocks `holder`, or NULL. A host that has itself failed is
+ * never blocked, because two failed hosts would otherwise block each other forever. */
 static const struct pool_mark *find_in_job(const struct lock_table *table, struct slice job,
                                            const struct constraints *in_force, struct slice holder)
 {
@@ -114,7 +117,9 @@ static const struct pool_mark *find_in_job(const struct lock_table *table, struc
                : find_absent(table, pool_of(POOL_ABSENT, job), holder);
 }
 
-/* The first mark of the group's pool that belongs to another job, which is halted. The marks of a job mostly stand together. */
+/* Returns the first mark in a group's pool that belongs to a halted job other than `own_job`, and to a host other than
+ * `holder`, or NULL. The marks of one job are mostly adjacent, so `cleared` remembers the last job that was not
+ * halted. */
 static const struct pool_mark *find_in_group(const struct lock_table *table, struct pool pool, struct slice own_job,
                                              struct slice holder)
 {

@@ -1,26 +1,34 @@
-/* job_halt: whether failed or absent hosts keep the others from starting. Private to core.
+/* job_halt: decides whether failed or absent hosts keep the other hosts of a job or group from starting. Private to
+ * core.
  *
- * A job is *halted* while more than `max_failures` of its hosts have failed or, with `halts` in force, are absent. Then only its failed
- * hosts start. A halted job also halts each group that one of these hosts has a halt in, or names together with `halts`.
- * Since feature version 7, a job that has participants is halted only with `halts` in force. */
+ * A job is *halted* while more than `max_failures` of its hosts have failed. With `halts` (`on_error: stop`) in force,
+ * absent hosts, whose agents are down or have stopped (pools.h), count as well. While a job is halted, only its failed
+ * hosts may start. From feature version 7 on, a job that has participants is halted only if `halts` is in force.
+ *
+ * A halted job also halts the other jobs of a group. That applies to the group whose slot a failed run had taken, and
+ * to the group in an absent participant's constraints, if those have `halts`. */
 #ifndef BATON_CORE_STORE_JOB_HALT_H
 #define BATON_CORE_STORE_JOB_HALT_H
 
 #include "core/store/pools.h"
 
 struct job_halt {
-    enum outcome_code code; /* HALTED or HOST_DOWN; DONE: there is no halt */
+    enum outcome_code code; /* OUTCOME_HALTED or OUTCOME_HOST_DOWN; OUTCOME_DONE if there is no halt */
     struct slice host;
-    const struct pool_entry *entry; /* of the schedule that causes it */
+    const struct pool_entry *entry; /* the entry of the schedule that causes the halt */
 };
-/* What halts `holder` (absent: anybody else), first in `job` and then in its group. `in_force` has the group in force, which may be
- * the policy's. The result is valid until the table's next change.
+/* Finds the halt that keeps the host `holder` from starting, first in `job` and then in the job's group. If no `holder`
+ * is given, the result is for any host that has not failed and is not absent. `in_force->group` must be the group in
+ * force, which may come from the policy. The result is valid until the table's next change.
  *
- * Before feature version 6 a participant whose agents have stopped is not absent, and an absent one halts the failed hosts too. */
+ * Before feature version 6, a participant whose agents have all stopped does not count as absent, and an absent
+ * participant blocks the failed hosts too. */
 struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
                               struct slice holder);
-bool job_is_halted(const struct lock_table *table, struct slice job); /* by its own hosts; since feature version 6 */
-/* Whether the job is within `max_failures` with this schedule counted as failed, which the pools may not show yet. */
+/* Whether the job is halted by its own hosts, ignoring its group. Uses the rule of feature version 6 and later. */
+bool job_is_halted(const struct lock_table *table, struct slice job);
+/* Whether the job's failed and absent hosts stay within `max_failures` if the schedule `schedule_id` counts as failed.
+ * The pools may not show that failure yet. */
 bool job_tolerates_failure(const struct lock_table *table, struct slice job, struct slice schedule_id);
 
 #endif

@@ -1,9 +1,11 @@
-/* Job lists, and the index from a job to the lists that have it. */
+/* Stores the job lists, each of which is the set of jobs that one or more agents report. An index of *listings* maps a
+ * schedule id to the lists that contain it. */
 #include "core/store/fleet.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-/* The numbers are part of rules 5; see schedule.h. */
+/* The bytes that a list and each of its jobs add to `state_bytes`, besides the texts. All nodes must count the same, so
+ * these numbers are a fixed part of feature version 5; see model/schedule.h. */
 #define COUNTED_LIST_BYTES    128u
 #define COUNTED_LISTING_BYTES 40u
 
@@ -17,7 +19,7 @@ static const struct listing *listing_at(uint64_t address)
     return (const struct listing *)(uintptr_t)address;
 }
 
-/* ---- the orders ---- */
+/* ---- ordering ---- */
 
 static int compare_hash_probe(const void *unused, const void *probe, uint64_t address)
 {
@@ -37,7 +39,7 @@ static int compare_listings(const void *unused, uint64_t a, uint64_t b)
     return order != 0 ? order : compare_hashes(unused, (uintptr_t)listing_at(a)->list, (uintptr_t)listing_at(b)->list);
 }
 
-/* An id goes before all of its listings. */
+/* Never returns 0: an id sorts before all listings of that id, so a seek stops at the first of them. */
 static int compare_id_probe(const void *unused, const void *id, uint64_t address)
 {
     (void)unused;
@@ -128,7 +130,7 @@ uint64_t job_list_count_bytes(const struct job_list_image *image, size_t n_jobs)
     return COUNTED_LIST_BYTES + n_jobs * COUNTED_LISTING_BYTES + image->jobs.len + image->definitions.len;
 }
 
-/* ---- the set ---- */
+/* ---- the set of lists ---- */
 
 struct job_list *job_lists_find(const struct lock_table *table, uint64_t hash)
 {

@@ -1,10 +1,11 @@
-/* The boot id and the host of each node. They are few, so they don't count as state bytes, and a full table takes them too. */
+/* Stores the boot id and the host of each node of the cluster. There are few nodes, so they don't count towards
+ * `state_bytes`, and can be stored even when the state is full. */
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-/* nodes->n: there is none. */
+/* Returns the node's position in the list, or `nodes->n` if it is not there. */
 static size_t position_of(const struct table_nodes *nodes, struct slice name)
 {
     size_t i = 0;
@@ -61,7 +62,8 @@ void nodes_clear(struct lock_table *table)
     }
 }
 
-/* A host that runs scripts has no agent, but is a participant of its jobs. */
+/* A host with the node's own name takes precedence over a match by boot id. Such a host is known by its agents or, if
+ * it runs only scripts and has no agent, by being a participant of a rolling job. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
 {
     if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||

@@ -1,6 +1,7 @@
-/* Pages of lists. A page begins where an index is asked for the later of the prefix and what the page before ended with,
- * goes on in the order of schedule ids, and ends with the limit or with the last id that has the prefix. So it costs what
- * it shows, and a look-up; and what changes between two pages can neither repeat nor hide what stays. */
+/* Pagination of lists. A page begins with a seek in an index, to the query's prefix or to the end of the previous page,
+ * whichever is later. It continues in the order of ids, and ends at the limit or at the last id with the prefix. So a
+ * page costs one look-up plus the items that it shows. An item that exists throughout is neither repeated nor skipped,
+ * even if the table changes between two pages. */
 #include "core/store/paging.h"
 
 #include "core/store/index.h"
@@ -27,20 +28,21 @@ enum page_step name_page_look(struct name_page *page, struct slice name)
 }
 
 struct lock_page {
-    struct lock_table *table; /* its draft has the schedule that is looked at */
+    struct lock_table *table; /* its draft holds the schedule that is being examined */
     const struct list_query *query;
     struct grant_view *views;
     size_t n_views;
     enum list_rest rest;
 };
 
-/* Does it stand behind what earlier pages showed? `is_after_id`: it is one of the schedule where the last of them ended. */
+/* Whether the grant comes after everything that earlier pages have shown. `is_after_id` is true if the grant belongs to
+ * the schedule at which the previous page ended. */
 static bool is_behind(const struct list_query *query, const struct grant_image *grant, bool is_after_id)
 {
     return !is_after_id || (query->after_token != 0 && grant->token > query->after_token);
 }
 
-/* False when there is no room left for it. */
+/* Adds the grant to the page, unless an earlier page has shown it. Returns false if the page is full. */
 static bool page_add_grant(struct lock_page *page, const struct grant_image *grant, bool is_after_id)
 {
     if (!is_behind(page->query, grant, is_after_id)) {

@@ -9,7 +9,7 @@
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-#define DRIFT_MS 2000 /* by which the agreed clock may fall behind cluster time when the leader changes */
+#define DRIFT_MS 2000 /* how far the agreed wall clock may fall behind cluster time when the leader changes */
 
 struct pause_block {
     struct table_block block;
@@ -35,7 +35,8 @@ static uint64_t count_bytes(const struct planned_pause *pause)
     return freeze_image_count_bytes(&freeze) * (pause->has_begun ? 1 : 2);
 }
 
-/* Nodes and agents skip a turn only for a freeze that is older than its firing, and a firing at the very start must be skipped. */
+/* The creation time of the plan's freeze, 1 ms before the start. Nodes and agents skip a turn only if the freeze is
+ * older than the firing, and a firing exactly at the start of the pause must be skipped too. */
 static int64_t created_ms(const struct planned_pause *pause)
 {
     return pause->start_s * 1000 - 1;
@@ -61,7 +62,7 @@ struct freeze_view planned_pause_view(const struct lock_table *table, const stru
                                 .expires_wall_ms = planned_pause_end_ms(pause)};
 }
 
-/* ---- the orders; a probe is a plan ---- */
+/* ---- comparison functions, whose search key (`probe`) is a `struct planned_pause` ---- */
 
 static int probe_scope(const void *unused, const void *probe, uint64_t address)
 {
@@ -83,7 +84,7 @@ static int order_by_due(const void *unused, uint64_t a, uint64_t b)
     return later_ms != 0 ? (later_ms > 0) - (later_ms < 0) : order_by_scope(unused, a, b);
 }
 
-/* ---- the set ---- */
+/* ---- the set of plans ---- */
 
 void planned_pauses_open(struct lock_table *table)
 {
@@ -130,7 +131,8 @@ void planned_pauses_remove(struct lock_table *table, const struct planned_pause 
     table_block_discard(table, &block_at(address)->block);
 }
 
-/* The texts may be those of the plan that it replaces. */
+/* Stores the plan, replacing any with the same scope and start. The texts of `pause` may point into the replaced
+ * plan. */
 static const struct planned_pause *store(struct lock_table *table, const struct planned_pause *pause)
 {
     struct pause_block *block =
@@ -149,15 +151,17 @@ static const struct planned_pause *store(struct lock_table *table, const struct 
     return &block->pause;
 }
 
-/* ---- beginning ---- */
+/* ---- the start of a pause ---- */
 
-/* After an outage, one entry can end a freeze and begin a plan although there was a time between the two. */
+/* Whether the scope's existing freeze, `before`, ended more than DRIFT_MS before the plan's start. After an outage, a
+ * single log entry can both end that freeze and begin the plan, although the scope was not paused between the two. */
 static bool has_gap_before(const struct planned_pause *pause, const struct table_freeze *before)
 {
     return before->end_wall_ms != WALL_END_NONE && before->end_wall_ms < pause->start_s * 1000 - DRIFT_MS;
 }
 
-/* The plan is not over. It extends a freeze of its scope that would end earlier. */
+/* Marks the plan as begun, and freezes its scope for the time that is left. The plan must not be over. If the scope is
+ * frozen already, that freeze is extended, unless it lasts at least as long as the plan. */
 static void begin(struct lock_table *table, const struct planned_pause *pause, int64_t created_wall_ms)
 {
     struct planned_pause begun = *pause;
@@ -176,7 +180,8 @@ static void begin(struct lock_table *table, const struct planned_pause *pause, i
             return;
         }
         image.created_wall_ms = before->created_wall_ms;
-        if (before == freezes_find_of_restore(table)) { /* it must go on refusing forced triggers */
+        /* An extended freeze of a restore must stay one, so that it still blocks forced triggers. */
+        if (before == freezes_find_of_restore(table)) {
             image.actor = slice_of(REVIVAL_ACTOR);
         }
     }
@@ -200,8 +205,9 @@ bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms)
     return table->fleet.pauses.count > 0 && first_due(table, wall_ms) != NULL;
 }
 
-/* A plan that starts just after a freeze which ends now. Ends also follow cluster time, so consecutive pauses could otherwise have
- * a gap. `freezes` is one of the sets that are ordered by end. */
+/* Finds a plan that starts within DRIFT_MS and whose scope has a freeze that ends in the current entry, or returns
+ * NULL. Such a plan begins early. A freeze can end by cluster time, whereas a plan starts by the wall clock, so
+ * consecutive pauses could otherwise have a gap. `freezes` is the set `by_deadline` or `by_wall_end`. */
 static const struct planned_pause *find_successor(const struct lock_table *table, const struct ordered *freezes)
 {
     struct ordered_cursor at = ordered_first(freezes);
@@ -252,7 +258,8 @@ static const struct planned_pause *find_begun_from(const struct lock_table *tabl
     return pause;
 }
 
-/* Without an agreed wall clock the plans stay pending, and block as such. */
+/* Resets the plans to pending, and lets `planned_pauses_advance` begin them. Without an agreed wall clock they stay
+ * pending, and block grants through `planned_pauses_find_blocking`. */
 void planned_pauses_begin_again(struct lock_table *table, struct slice scope)
 {
     for (const struct planned_pause *pause = find_begun_from(table, scope, 0); pause != NULL;) {
@@ -274,7 +281,7 @@ void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope)
     }
 }
 
-/* ---- adding ---- */
+/* ---- new plans ---- */
 
 bool planned_pauses_admit_scope(const struct lock_table *table, struct slice scope)
 {

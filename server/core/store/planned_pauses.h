@@ -1,8 +1,9 @@
-/* planned_pauses: freezes that begin at a later time, identified by scope and start.
+/* planned_pauses: pauses that are to begin at a later time. Such a *plan* is identified by its scope and its start.
  *
- * The first entry whose agreed wall clock has reached the start creates an ordinary freeze for the time that is left. The plan stays
- * until its end, so that planning it again cannot undo a resume. Beginning never fails, because a plan reserves the bytes of its
- * freeze and a place among the LIMIT_FREEZES. Each plan is an immutable block, and is saved as a fleet item. */
+ * The first log entry whose agreed wall clock has reached the start creates an ordinary freeze for the time that is
+ * left. The plan is kept until its end, so that submitting the same plan again cannot undo an admin's resume. Creating
+ * the freeze never fails, because a plan reserves the bytes for it and one of the LIMIT_FREEZES places. Each plan is an
+ * immutable block, and is saved in snapshots as a `struct fleet_item`. */
 #ifndef BATON_CORE_STORE_PLANNED_PAUSES_H
 #define BATON_CORE_STORE_PLANNED_PAUSES_H
 
@@ -10,38 +11,49 @@
 
 void planned_pauses_open(struct lock_table *table);
 void planned_pauses_close(struct lock_table *table);
-const struct planned_pause *planned_pauses_next(struct ordered_cursor *at); /* NULL: no more */
+const struct planned_pause *planned_pauses_next(struct ordered_cursor *at); /* NULL at the end */
 const struct planned_pause *planned_pauses_find(const struct lock_table *table, struct slice scope,
-                                                int64_t start_s); /* NULL: none */
+                                                int64_t start_s); /* NULL if there is none */
 struct freeze_view planned_pause_view(const struct lock_table *table, const struct planned_pause *pause);
 
-/* Whether the scope has a place among the LIMIT_FREEZES, or one is left that no freeze has and no plan reserves. */
+/* Whether LIMIT_FREEZES allows a freeze or a plan for this scope. Each scope with a freeze or a plan takes one place,
+ * so the result is true if this scope has a place already, or if one is free. */
 bool planned_pauses_admit_scope(const struct lock_table *table, struct slice scope);
 
-/* Replaces the plan with the same scope and start, and begins it if it is due. False: there is no room. */
+/* Stores the plan, replacing any with the same scope and start, and begins it at once if it is due. Returns false if
+ * there is no room. */
 bool planned_pauses_put(struct lock_table *table, const struct planned_pause *pause);
 void planned_pauses_remove(struct lock_table *table, const struct planned_pause *pause);
 
-/* Begins the scope's plans again that have begun, after the freeze that stood for them was deleted for another reason. */
+/* Recreates the freeze for those plans of the scope that have already begun. Call it after deleting the freeze of a
+ * restore: a scope has only one freeze, so that deletion would otherwise end these pauses as well. */
 void planned_pauses_begin_again(struct lock_table *table, struct slice scope);
-/* Drops the scope's plans that have begun, if the scope has no freeze. */
+/* Drops the scope's plans that have begun, if the scope has no freeze, which means that an admin has resumed it. A
+ * restore calls this before it sets its own freeze, so that `planned_pauses_begin_again` cannot undo that resume. */
 void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope);
 
-bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms); /* one would begin or be dropped */
+/* Whether a log entry with the agreed time `wall_ms` would begin a plan, or drop one that is over. */
+bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms);
 
-/* Begins the plans that are due, and drops those that are over. It must precede freezes_end_due. */
+/* Begins the plans that are due, and drops those that are over. Call it before `freezes_end_due`, so that a plan can
+ * continue a freeze that is ending. */
 void planned_pauses_advance(struct lock_table *table);
 
-/* A plan over the schedule that has not begun, but includes the estimated time or a firing's `instant_s` (0: none). It has to block
- * the schedule although the nodes agree on no time, or a host asks early. NULL: none. */
+/* Finds a plan that must block the schedule although it has not begun, or returns NULL. The plan's period must contain
+ * either the estimated wall-clock time, which matters while the nodes have no agreed time, or the firing's `instant_s`
+ * (0: none), which matters if a host requests the lock early. */
 const struct planned_pause *planned_pauses_find_blocking(const struct lock_table *table, struct slice schedule_id,
                                                          int64_t instant_s);
 
-/* Those over the schedule or its job that have not begun, earliest first. Returns how many. */
+/* Fills `pauses` with the plans that cover the schedule or its job and have not begun, earliest first, and returns
+ * their number. `includes_participants` adds the plans for single hosts of the job (JOB@HOST or JOB@PREFIX*). */
 size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_participants,
                            const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES]);
 
-bool planned_pauses_load(struct lock_table *table, const struct planned_pause *pause); /* false: it is refused */
-uint64_t planned_pauses_check(const struct lock_table *table);                         /* returns their counted bytes */
+/* Loads a plan from a snapshot. Returns false if it is a duplicate, exceeds a limit or needs a newer feature
+ * version. */
+bool planned_pauses_load(struct lock_table *table, const struct planned_pause *pause);
+/* Aborts if the plans are inconsistent. Returns the bytes that they add to `state_bytes`. */
+uint64_t planned_pauses_check(const struct lock_table *table);
 
 #endif

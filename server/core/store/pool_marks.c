@@ -1,5 +1,5 @@
-/* Which pools a schedule is in. The marks depend on the schedule, on its host's agents, drain and reboot, and on nothing else: neither on
- * the time nor on the feature version. */
+/* Computes a schedule's marks, which determine the pools that it is in (see pools.h). The marks depend only on the
+ * schedule and on its host's agents, drain and reboot. They do not depend on the time or on the feature version. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #define RANK_TIME_BITS 44u
 static_assert(STAGE_LAST < 1u << (64 - RANK_TIME_BITS), "a stage fits above the time");
 
-/* A schedule has at most two marks of a kind, one more for each grant, and three for each record. */
+/* A schedule has at most two marks of each kind, plus one for each grant and three for each record of its ledger. */
 #define MARKS_MAX (2 * POOL_KINDS + DRAFT_GRANTS + 3 * DRAFT_FIRINGS)
 
 struct marking {
@@ -19,7 +19,7 @@ struct marking {
     struct pool_entry *entry;
     struct agent_tally agents;
     size_t n;
-    struct pool_mark *marks; /* MARKS_MAX of them */
+    struct pool_mark *marks; /* has room for MARKS_MAX */
 };
 
 static void mark_if(bool applies, struct marking *marking, struct pool pool, uint64_t value)
@@ -30,7 +30,8 @@ static void mark_if(bool applies, struct marking *marking, struct pool pool, uin
     }
 }
 
-/* NULL: it has no such attempt among its kept runs. */
+/* Returns the newest kept run that counts as an attempt, or NULL. Runs that still have a grant are skipped unless
+ * `may_be_live`. */
 static const struct run_image *last_attempt(const struct schedule_image *image, bool may_be_live)
 {
     for (size_t i = image->n_runs; i-- > 0;) {
@@ -61,7 +62,7 @@ bool participant_has_failed(const struct schedule_image *image)
            (run != NULL && !run_closes_occurrence(run) && run->token > image->rolling.waived_token);
 }
 
-/* ---- as a parent ---- */
+/* ---- marks for the jobs that depend on this one ---- */
 
 static void mark_progress(struct marking *marking)
 {
@@ -79,16 +80,18 @@ static void mark_progress(struct marking *marking)
     mark_if(trigger != 0, marking, pool_of(POOL_TRIGGERED, job), LIMIT_NUMBER_MAX - trigger);
 }
 
-/* ---- in a round ---- */
+/* ---- marks for rounds ---- */
 
-/* The reasons with which a host has said that it won't ask for now, or was told so. */
+/* Whether a participant whose open firing has this reason is not expected to request its turn for now. That is so if
+ * its host has declined the firing or could not start it, or was refused because of a pause or a reboot. */
 static bool stands_aside(enum firing_reason reason)
 {
     return firing_reason_is_decline(reason) || reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_REBOOTING ||
            reason == FIRING_REASON_COULD_NOT_START;
 }
 
-/* Returns whether the turn is running or to come. A trigger of this participant alone is no round. */
+/* Adds the marks for the participant's turn in the round of `record`, and returns whether that turn is running or still
+ * to come. A trigger for this participant alone is not a round, so it gets no marks here. */
 static bool mark_turn(struct marking *marking, const struct firing_image *record)
 {
     const struct schedule_image *image = &marking->draft->image;
@@ -153,7 +156,7 @@ static void mark_turns(struct marking *marking)
     }
 }
 
-/* ---- as a participant ---- */
+/* ---- marks of a participant ---- */
 
 static void mark_constraints(struct marking *marking)
 {
@@ -195,7 +198,7 @@ static void mark_participant(const struct lock_table *table, struct marking *mar
     mark_turns(marking);
 }
 
-/* ---- any schedule ---- */
+/* ---- marks of any schedule ---- */
 
 void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry)
 {

@@ -10,12 +10,12 @@
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-/* ---- the orders ---- */
+/* ---- ordering ---- */
 
 struct mark_key {
     struct pool pool;
     uint64_t value;
-    struct slice id; /* absent: before all marks with this value */
+    struct slice id; /* if absent, the key sorts before all marks with this value */
 };
 
 static struct pool_entry *entry_at(uint64_t address)
@@ -63,7 +63,7 @@ static int compare_marks(const void *unused, uint64_t a, uint64_t b)
 
 /* ---- one entry ---- */
 
-/* NULL: the schedule needs none. */
+/* Creates the entry of the schedule in `draft`, with its marks. Returns NULL if the schedule needs no entry. */
 static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slot, struct schedule_draft *draft)
 {
     struct schedule_image *image = &draft->image;
@@ -125,7 +125,7 @@ static struct slice group_of(const struct pool_entry *entry)
     return entry == NULL ? slice_of(NULL) : entry->rolling.constraints.group;
 }
 
-/* Either may be NULL. */
+/* Removes and frees `before`, and inserts `entry`, each with its marks. Either may be NULL. */
 static void entry_replace(struct lock_table *table, struct pool_entry *before, const struct pool_entry *entry)
 {
     struct table_pools *pools = &table->pools;

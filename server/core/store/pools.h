@@ -1,70 +1,90 @@
-/* pools: the index over schedules that have constraints, a halt or a pause. Private to core.
+/* pools: the index over the schedules that have constraints, a halt, a turn pause or a waived failure. Private to core.
  *
- * Each such schedule has an entry, and the entry has marks. All marks are in one ordered set:
+ * Each such schedule has an *entry*, and the entry has a *mark* for each pool that the schedule is in. The marks of all
+ * entries are in one set, ordered by:
  *
  *     (kind, name of a job, group or host, key, value, schedule id)
  *
- * A pool is the marks with one kind, name and key. Its size and its lowest value cost O(log n), so no acquire walks through the participants
- * of its job. The index is derived from schedules, agents and drains, and is in no snapshot. An entry is replaced whenever its
- * schedule or its host changes. */
+ * A *pool* is the range of marks with the same kind, name and key, such as the participants of one job. Finding its
+ * size or its lowest value costs O(log n), so no acquire iterates over the participants of its job. The index is
+ * derived from schedules, agents and drains, and is not saved in snapshots. An entry is replaced whenever its schedule
+ * or its host changes. */
 #ifndef BATON_CORE_STORE_POOLS_H
 #define BATON_CORE_STORE_POOLS_H
 
 #include "core/model/verdict.h"
 #include "core/store/table.h"
 
-/* Key and value are 0 unless they are stated. A participant is *absent* if agents of its host list it, none of them is up, and the host is
- * neither drained nor rebooting. It is *present* if it is neither absent nor drained. */
+/* The comment on a kind names the schedules in the pool, and then the value and the key of their marks. Both are 0
+ * unless stated. Where the value is subtracted from a limit, the purpose is to sort the largest number first.
+ *
+ * A participant is *absent* if agents of its host list it, none of them is up, and the host is neither drained nor
+ * rebooting. It is *present* if it is neither absent nor drained. A *placeholder*, which is a job's last participant
+ * after its host was forgotten, counts as a participant. */
 enum pool_kind {
-    /* By job. A placeholder counts as a participant. */
-    POOL_NAMED, /* its constraints name the job: participants and former participants */
+    /* ---- pools named after a job ---- */
+    POOL_NAMED, /* schedules whose constraints name the job: current and former participants */
     POOL_PARTICIPANT,
-    POOL_JOINED,            /* joined_wall_ms, of participants */
-    POOL_UNDRAINED,         /* 0 if its agent is up, else 1 */
-    POOL_PARALLEL,          /* parallel, with key 1 if that is a percentage; also of former participants with a grant */
-    POOL_TURN_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of participants with a pause */
-    POOL_HALTING,           /* max_failures, with key 1 if that is a percentage, of participants with `halts` */
-    POOL_GROUPED,           /* participants with a group; again with key 1 if an agent lists them */
-    POOL_DEPENDENT,         /* likewise, with parents */
+    POOL_JOINED,    /* participants; value: `joined_wall_ms` */
+    POOL_UNDRAINED, /* undrained participants; value: 0 if an agent that lists it is up, else 1 */
+    /* Participants, and former ones with a grant. Value: `parallel`. Key: 1 if that is a percentage. */
+    POOL_PARALLEL,
+    POOL_TURN_PAUSE_LENGTH, /* participants with a turn pause; value: LIMIT_TTL_MS − `pause_ms` */
+    POOL_HALTING,           /* participants with `halts`; value: `max_failures`; key: 1 if that is a percentage */
+    POOL_GROUPED,           /* participants with a group; those that an agent lists are also under key 1 */
+    POOL_DEPENDENT,         /* participants with parents; those that an agent lists are also under key 1 */
     POOL_TIMED,             /* participants with a timetable */
-    POOL_PROGRESS, /* pool_progress of the newest planned firing, with key 1 for a triggered child; also of former participants with a grant */
-    POOL_TRIGGERED, /* LIMIT_NUMBER_MAX − the number of the newest trigger since that firing */
+    /* Participants, and former ones with a grant. Value: the instant of the newest planned firing and whether it has
+     * succeeded (`pool_progress`), from which a dependent job learns whether it may start. Key 1 has the value for a
+     * dependent job that was triggered, and key 0 that for a planned one. */
+    POOL_PROGRESS,
+    /* The schedules of POOL_PROGRESS that were triggered since their newest planned firing. Value: LIMIT_NUMBER_MAX −
+     * the number of the newest trigger. */
+    POOL_TRIGGERED,
     POOL_PLACEHOLDER,
-    POOL_ABSENT,    /* 0 if one of its agents is down, 1 if all have stopped */
-    POOL_HALT,      /* it has failed */
-    POOL_OUT,       /* it has failed or is absent */
-    POOL_FAILED,    /* undrained participants for which participant_has_failed holds, whatever their `on_error` */
-    POOL_REBOOTING, /* participants whose host reboots: 1 if the participant has no grant and is not drained, else 0 */
-    POOL_GRANT,     /* the token; not those of plain JOB */
-    POOL_TURN_PAUSE_END, /* the end of the pause after a run, which may have passed */
-    POOL_CURSOR,         /* the timetable's cursor, of present participants */
+    POOL_ABSENT,    /* absent participants; value: 0 if one of its agents is down, 1 if all have stopped */
+    POOL_HALT,      /* schedules with a halt, which a failed run has left */
+    POOL_OUT,       /* schedules that have a halt or are absent */
+    POOL_FAILED,    /* undrained participants for which `participant_has_failed` holds, whatever their `on_error` */
+    POOL_REBOOTING, /* participants whose host is rebooting; value: 1 if undrained and without a grant, else 0 */
+    POOL_GRANT,     /* one mark per live grant of a JOB@HOST schedule; value: the fencing token */
+    POOL_TURN_PAUSE_END, /* schedules with a turn pause after a run; value: its end, which may have passed */
+    POOL_CURSOR,         /* present participants with a timetable; value: the timetable's cursor */
     POOL_STAGED,         /* participants that declare a stage */
-    POOL_EPOCH,          /* LIMIT_NUMBER_MAX − the epoch of its stage report */
-    POOL_FAULT,          /* the stage, of participants that have one and have failed or are absent */
-    POOL_SUCCESS,        /* the wall clock of the last success, with the stage as key */
-    /* By job, with firing_round as key. */
-    POOL_UNFINISHED, /* the stage, of participants that have one and whose turn is running or to come; key 0: in any round */
-    POOL_REPORT,  /* the epoch of the report, or 0 if one is due, of waiting participants that report their stage */
-    POOL_SKIPPED, /* participants that have it as skipped_round_s */
-    POOL_WAITING, /* pool_rank, of participants that are expected to ask for their turn */
-    /* By group. */
+    POOL_EPOCH,          /* participants with a stage report; value: LIMIT_NUMBER_MAX − the report's epoch */
+    POOL_FAULT,          /* participants with a stage that have failed or are absent; value: the stage */
+    POOL_SUCCESS,        /* participants with a stage and a success; value: `last_success_wall_ms`; key: the stage */
+
+    /* ---- pools named after a job, with a round (`firing_round`) as the key ---- */
+    /* Participants with a stage whose turn is running or still to come. Value: the stage. Key 0 stands for any
+     * round. */
+    POOL_UNFINISHED,
+    /* Participants that report their stage and whose turn is still to come. Value: the report's epoch, or 0 if a new
+     * report is due. */
+    POOL_REPORT,
+    POOL_SKIPPED, /* participants that last skipped this round because the whole job was paused */
+    POOL_WAITING, /* participants that are expected to request their turn; value: `pool_rank` */
+
+    /* ---- pools named after a group ---- */
     POOL_GROUP_TURN_PAUSE_LENGTH,
-    POOL_GROUP_ABSENT, /* as POOL_ABSENT, of participants with `halts` */
+    POOL_GROUP_ABSENT, /* like POOL_ABSENT, but only participants with `halts` */
     POOL_GROUP_TURN_PAUSE_END,
     POOL_GROUP_HALT,
-    /* One for the table. */
-    POOL_LAST_REBOOT, /* the end of last_reboot, or REBOOT_UNENDED_MS */
-    /* By host. */
-    POOL_HOST_REBOOT,   /* schedules whose grant has a reboot */
-    POOL_HOST_MAJORITY, /* schedules whose reboot waits for a missing node */
-    POOL_HOST_VANISHED, /* has_vanished */
-    POOL_HOST,          /* participants */
+
+    /* ---- a single pool for the whole table ---- */
+    POOL_LAST_REBOOT, /* schedules with a `last_reboot`; value: its end, or REBOOT_UNENDED_MS while it lasts */
+
+    /* ---- pools named after a host ---- */
+    POOL_HOST_REBOOT,   /* schedules with a grant under which the host is rebooting (`has_reboot`) */
+    POOL_HOST_MAJORITY, /* schedules whose reboot waits for a missing node that the majority needs */
+    POOL_HOST_VANISHED, /* former participants that left because their agent was gone for too long */
+    POOL_HOST,          /* the host's participants, of all jobs */
 };
 #define POOL_KINDS (POOL_HOST + 1)
 
 struct pool {
     enum pool_kind kind;
-    struct slice name; /* absent: the pool is empty */
+    struct slice name; /* the job, group or host; if absent, the pool is empty */
     uint64_t key;
 };
 
@@ -88,20 +108,21 @@ struct pool_mark {
 
 struct pool_entry {
     struct slice id;
-    struct slice job;  /* schedule_job */
-    struct slice host; /* of JOB@HOST; else absent */
+    struct slice job;  /* the job that its constraints name, or else its own id */
+    struct slice host; /* HOST if it is JOB@HOST of a rolling job, or else absent */
     struct rolling_image rolling;
     uint32_t slot;
     bool is_absent;
     bool is_drained;
-    bool has_cursor; /* a mark in POOL_CURSOR */
+    bool has_cursor; /* it has a mark in POOL_CURSOR */
     bool has_grant;
     bool has_reboot;
-    enum grant_phase phase; /* of the grant that has it */
+    enum grant_phase phase; /* the phase of the grant that has the reboot */
     int64_t phase_wall_ms;
-    /* The instants of its newest records with a success and with an attempt; 0: none. */
-    int64_t succeeded_s; /* only with a mark in POOL_UNFINISHED */
-    int64_t attempted_s; /* only if it is drained */
+    /* The planned times of the participant's newest firing that succeeded, and of its newest firing with an attempt; 0
+     * if there is none. Both are set only for a participant with a stage. */
+    int64_t succeeded_s; /* set only if it has a mark in POOL_UNFINISHED with key 0 */
+    int64_t attempted_s; /* set only if it is drained */
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];
@@ -112,15 +133,16 @@ static inline uint64_t pool_progress(int64_t instant_s, enum parent_verdict verd
     return (uint64_t)instant_s * PARENT_VERDICTS + verdict;
 }
 
-/* Orders the participants of a round: by stage, then by their last start. */
+/* A participant's position in the order of a round, where the lowest goes first: by stage, and then by the time of its
+ * last start. */
 uint64_t pool_rank(const struct schedule_image *image, uint32_t stage);
-uint64_t pool_rank_of_stage(uint32_t stage); /* of a participant that has never started */
-/* Whether the participant's last attempt failed, and no resume has waived that. */
+uint64_t pool_rank_of_stage(uint32_t stage); /* the rank of a participant of this stage that has never started */
+/* Whether the participant has a halt, or its last finished attempt failed and no resume has waived that failure. */
 bool participant_has_failed(const struct schedule_image *image);
 /* Sets the marks and flags of a new entry. */
 void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry);
 
-/* True for most tables, and then no constraint, halt or pause applies. */
+/* Whether no schedule has an entry, so that no constraint, halt or turn pause applies. That is true for most tables. */
 static inline bool pools_are_empty(const struct lock_table *table)
 {
     return table->pools.entries.count == 0;
@@ -128,21 +150,23 @@ static inline bool pools_are_empty(const struct lock_table *table)
 
 void pools_open(struct lock_table *table);
 void pools_close(struct lock_table *table);
-/* The schedule in `slot` has become `draft`. Overwrites table->other if that begins or ends a reboot. */
+/* Updates the entry of the schedule in `slot` after `draft` was stored there. Overwrites `table->other` if the change
+ * begins or ends a reboot. */
 void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft *draft);
 void pools_remove(struct lock_table *table, struct slice schedule_id);
-/* An agent or the drain of this host has changed. Overwrites table->other. */
+/* Recomputes the entries of a host's participants, after its agents, its drain or its reboot have changed. Overwrites
+ * `table->other`. */
 void pools_update_host(struct lock_table *table, struct slice host);
-void pools_update_participant(struct lock_table *table,
-                              struct slice schedule_id); /* the same for one, if it has an entry */
+/* Like `pools_update_host`, for one participant. Does nothing if the schedule is not a participant. */
+void pools_update_participant(struct lock_table *table, struct slice schedule_id);
 void pools_check(const struct lock_table *table);
 
-/* ---- reading: results are valid until the table's next change ---- */
+/* ---- queries, whose results are valid until the table's next change ---- */
 
-const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL: it has none */
-/* The entry with the next higher id; NULL: none. */
+const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL if it has none */
+/* Returns the first entry whose id sorts after `schedule_id`, or NULL if there is none. */
 const struct pool_entry *pools_find_after(const struct lock_table *table, struct slice schedule_id);
-/* Also finds a former participant. */
+/* Returns the entry of the current or former participant JOB@HOST, or NULL if there is none. */
 const struct pool_entry *pools_find_participant(const struct lock_table *table, struct slice job, struct slice host);
 bool host_is_rebooting(const struct lock_table *table, struct slice host);
 
@@ -151,18 +175,21 @@ struct pool_cursor {
     struct pool pool;
 };
 struct pool_cursor pool_seek(const struct lock_table *table, struct pool pool, uint64_t least_value);
-const struct pool_mark *pool_next(struct pool_cursor *cursor); /* NULL: no more; so below */
+/* These two return NULL if the pool has no (further) mark with at least the `least_value` that was given. */
+const struct pool_mark *pool_next(struct pool_cursor *cursor);
 const struct pool_mark *pool_first(const struct lock_table *table, struct pool pool, uint64_t least_value);
 uint64_t pool_count(const struct lock_table *table, struct pool pool, uint64_t least_value);
-/* The first mark of the kind whose name is `pool.name` or a later one; with `is_exclusive`, only a later one. */
+/* Finds the first mark of the kind `pool.kind` whose name is `pool.name` or sorts after it, or returns NULL. With
+ * `is_exclusive`, the marks of `pool` itself are skipped. */
 const struct pool_mark *pools_first_from(const struct lock_table *table, struct pool pool, bool is_exclusive);
 
-/* A walk through a pool without values, during which the table may change. Set `pool`, whose name must outlive it, and zero the rest. */
+/* Iterates by schedule id over a pool whose marks all have the value 0. The table may change during the iteration. To
+ * begin, set `pool` and zero the other fields. The pool's name must stay valid until the iteration ends. */
 struct pool_walk {
     struct pool pool;
     size_t last_len;
     uint8_t last[LIMIT_NAME_BYTES];
 };
-const struct pool_entry *pool_walk_next(const struct lock_table *table, struct pool_walk *walk); /* NULL: no more */
+const struct pool_entry *pool_walk_next(const struct lock_table *table, struct pool_walk *walk); /* NULL at the end */
 
 #endif

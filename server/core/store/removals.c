@@ -9,7 +9,7 @@ static struct table_removal *removal_at(uint64_t address)
     return (struct table_removal *)(uintptr_t)address;
 }
 
-/* ---- the orders; a probe is an image ---- */
+/* ---- comparison functions, whose search key (`probe`) is a `struct removal_image` ---- */
 
 static int probe_job(const void *unused, const void *probe, uint64_t address)
 {
@@ -33,7 +33,7 @@ static int order_by_time(const void *unused, uint64_t a, uint64_t b)
     return probe_time(unused, &removal_at(a)->image, b);
 }
 
-/* ---- the set ---- */
+/* ---- the set of removals ---- */
 
 void removals_open(struct lock_table *table)
 {

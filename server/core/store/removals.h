@@ -1,7 +1,9 @@
-/* removals: the jobs that their last agent has withdrawn. An entry ends when the job is declared again, or an admin removes it.
+/* removals: remembers each job that was withdrawn by the last agent that had it. Such a *removal* is deleted when the
+ * job is declared again, or when an admin removes the job.
  *
- * They are kept apart from the schedules, because a job that never ran leaves none. They don't count as state bytes, so a full
- * table records them too. Each is an immutable block, and is saved as a fleet item. */
+ * Removals are kept apart from the schedules, because a job that never ran leaves no schedule behind. They don't count
+ * towards `state_bytes`, so they are recorded even when the state is full. Each is an immutable block, and is saved in
+ * snapshots as a `struct fleet_item`. */
 #ifndef BATON_CORE_STORE_REMOVALS_H
 #define BATON_CORE_STORE_REMOVALS_H
 
@@ -15,10 +17,11 @@ struct table_removal {
 
 void removals_open(struct lock_table *table);
 void removals_close(struct lock_table *table);
-const struct table_removal *removals_next(struct ordered_cursor *at); /* NULL: no more */
-void removals_put(struct lock_table *table,
-                  const struct removal_image *image);           /* drops the oldest if there is no room */
-bool removals_drop(struct lock_table *table, struct slice job); /* false: there was none */
-bool removals_load(struct lock_table *table, const struct removal_image *image); /* false: it is refused */
+const struct table_removal *removals_next(struct ordered_cursor *at); /* NULL at the end */
+/* Stores the removal, replacing the job's previous one. If there are LIMIT_REMOVALS already, the oldest is dropped. */
+void removals_put(struct lock_table *table, const struct removal_image *image);
+bool removals_drop(struct lock_table *table, struct slice job); /* false if the job had no removal */
+/* Loads a removal from a snapshot. Returns false if it is invalid, is a duplicate or exceeds the limit. */
+bool removals_load(struct lock_table *table, const struct removal_image *image);
 
 #endif

@@ -2,9 +2,10 @@
  * their own ordered set, apart from the deadline heap, so that the next expiry of a lock is found at once. Every change
  * of a schedule passes through table_keep, which maintains that set.
  *
- * An element is one number: the low 40 bits of the time above the slot. Times are compared with wrap-around arithmetic.
- * That is safe because all lie within LIMIT_FORGET_MS of each other: lock_table_advance removes those that are due
- * before a command adds another. */
+ * An element of the set is one number. Its high bits hold the time at which the schedule is to be forgotten, truncated
+ * to 40 bits, and its low 24 bits hold the schedule's slot number. Times are compared with wrap-around arithmetic. That
+ * is safe because all lie within LIMIT_FORGET_MS of each other: lock_table_advance removes those that are due before a
+ * command adds another. */
 #include "core/store/retention.h"
 
 #include <assert.h>
@@ -89,8 +90,9 @@ bool forgetting_has(const struct lock_table *table, const struct table_handle *h
     return ordered_find(&table->forgetting, &waiting, &waiting);
 }
 
-/* Nothing refuses a command for the sake of a ledger. So a ledger takes only the room that the rest of its schedule
- * leaves, and once the state is half full it grows only up to LIMIT_FIRINGS_ASSURED records. */
+/* Drops ledger records that don't fit, because a command is never refused for the size of a ledger. A ledger may grow
+ * only into the room that is left in the state after the rest of its schedule. Once the state is half full, it grows
+ * only up to LIMIT_FIRINGS_ASSURED records. */
 static void trim_ledger(const struct lock_table *table, const struct table_handle *handle, struct schedule_draft *draft)
 {
     const struct ledger_size before = draft->ledger_before;

@@ -10,7 +10,7 @@
 #include "core/store/pools.h"
 #include "core/store/table.h"
 
-/* ---- what was replaced ---- */
+/* ---- deferred freeing ---- */
 
 static void bury_schedule(struct table_graveyard *graveyard, struct schedule *schedule)
 {
@@ -86,7 +86,7 @@ static void discard_schedule(struct lock_table *table, struct schedule *schedule
     }
 }
 
-/* ---- blocks of groups and freezes ---- */
+/* ---- blocks other than schedules ---- */
 
 void *table_block_new(const struct lock_table *table, size_t size)
 {
@@ -108,7 +108,8 @@ void table_block_discard(struct lock_table *table, struct table_block *block)
 
 /* ---- slots ---- */
 
-/* Puts `schedule` (NULL: nothing) where images made from now on find it. */
+/* Stores `schedule` in the slot, or empties the slot if it is NULL. If the current snapshot shares the slot's chunk,
+ * the chunk is copied first, so that only later snapshots see the change. */
 static void set_slot(struct lock_table *table, uint32_t slot, struct schedule *schedule)
 {
     struct table_chunk **at = &table->chunks[slot / TABLE_CHUNK_SLOTS];
@@ -222,7 +223,7 @@ void table_remove(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule *schedule = table_schedule(table, handle);
     pools_remove(table, schedule_id(schedule));
-    index_remove(table, handle); /* so it has no grant, and isn't in the heap */
+    index_remove(table, handle); /* also checks that the schedule has no grant, so it is not in the heap */
     set_slot(table, handle->slot, NULL);
     table->state_bytes -= schedule->counted_bytes;
     table->n_schedules--;

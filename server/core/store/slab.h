@@ -10,7 +10,7 @@ static inline struct table_handle *table_handle(const struct lock_table *table, 
     return &table->handles[slot / TABLE_CHUNK_SLOTS][slot % TABLE_CHUNK_SLOTS];
 }
 
-/* NULL: the slot is free. */
+/* Returns NULL if the slot is free. */
 static inline struct schedule *table_schedule_at(const struct lock_table *table, uint32_t slot)
 {
     return table->chunks[slot / TABLE_CHUNK_SLOTS]->schedules[slot % TABLE_CHUNK_SLOTS];
@@ -25,16 +25,20 @@ static inline struct schedule *table_schedule(const struct lock_table *table, co
  * heap. This is a change in memory, unrelated to a Raft commit. Afterwards the draft's slices point into the table,
  * until its next change. The caller maintains table->held. */
 struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
-struct table_handle *table_add(struct lock_table *table, struct schedule_draft *draft); /* a new one */
-/* The same, but no index has it yet: index_load is to follow. */
+/* Stores `draft` as a new schedule, and adds it to the indexes and the deadline heap, but not to the pools. */
+struct table_handle *table_add(struct lock_table *table, struct schedule_draft *draft);
+/* Like `table_add`, but leaves out the indexes. For loading a snapshot, after which `index_load` builds them. */
 struct table_handle *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft);
 void table_remove(struct lock_table *table, struct table_handle *handle);
-/* Makes room in the snapshot for all chunks that there can be before the list of chunks grows again. */
+/* Grows the snapshot's list of chunks to the capacity of the table's list, so that taking a snapshot need not
+ * allocate. */
 void table_reserve_snapshot(struct lock_table *table);
 void table_sweep(struct lock_table *table, size_t budget);
-/* A new block of `size` bytes, and the end of one that nothing points to any more but a snapshot. */
+/* Allocate and discard a block that begins with a `struct table_block`. Discard a block once nothing but a snapshot
+ * refers to it. It is freed at once, or after the snapshot's release if the snapshot may read it. */
 void *table_block_new(const struct lock_table *table, size_t size);
 void table_block_discard(struct lock_table *table, struct table_block *block);
-void graveyard_append(struct table_graveyard *dead, struct table_graveyard *doomed); /* which is empty afterwards */
+/* Moves everything in `doomed` to `dead`, and leaves `doomed` empty. */
+void graveyard_append(struct table_graveyard *dead, struct table_graveyard *doomed);
 
 #endif

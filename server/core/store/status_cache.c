@@ -3,7 +3,9 @@
 #include "core/store/fleet.h"
 #include "core/store/index.h"
 
-/* Bounds the work in apply when many hosts change at once: dropping all entries takes no time. */
+/* A change of an agent or its host drops the cache entry of each job that the agent lists. After this many such drops
+ * since the last read, the whole cache is cleared instead, which takes constant time. That bounds the work in apply
+ * when many hosts change at once. */
 #define DROPS_MAX (2 * (size_t)LIMIT_AGENT_JOBS)
 
 void status_cache_drop_slot(struct status_cache *cache, uint32_t slot)

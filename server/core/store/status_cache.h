@@ -1,6 +1,8 @@
-/* status_cache: the cached state of the job in each slot, which core/status fills. It is part of no result.
+/* status_cache: caches the job state that core/status derives for the schedule in each slot. The cache only saves time,
+ * and affects no result.
  *
- * An entry is dropped when its schedule changes, or a host that lists it. */
+ * An entry is dropped when its schedule changes, or when an agent that lists the schedule or that agent's host
+ * changes. */
 #ifndef BATON_CORE_STORE_STATUS_CACHE_H
 #define BATON_CORE_STORE_STATUS_CACHE_H
 
@@ -9,22 +11,23 @@
 #define STATUS_UNTIL_BITS 28u
 
 struct __attribute__((packed)) status_entry {
-    uint32_t until_s : STATUS_UNTIL_BITS; /* cluster time; 0: it is empty */
+    uint32_t until_s : STATUS_UNTIL_BITS; /* the cluster time at which the entry expires; 0: the entry is empty */
     uint32_t state : 3;
     uint32_t is_declared : 1;
     uint32_t problem_s; /* Unix time of the last problem; 0: none */
-    uint8_t job_len;    /* of the rolling job that the schedule names; 0: none */
-    uint8_t flags;      /* PART_* of status/derive.h */
+    uint8_t job_len;    /* length of the name of the schedule's rolling job; 0: it has none */
+    uint8_t flags;      /* the PART_* flags of status/derive.h */
     bool may_have_notes;
-    uint32_t fingerprint; /* of what the participants of a job should agree on; 0: it is no participant that counts */
+    /* A hash of the settings that all participants of a job should share, or 0 if this is not an active participant. */
+    uint32_t fingerprint;
 };
 
 struct status_cache {
-    struct buffer entries; /* of the first slots */
-    int64_t offset_ms;     /* of the wall clock over cluster time */
-    uint64_t outage_ms;    /* when the last recorded outage began */
+    struct buffer entries; /* an array of `struct status_entry` by slot, which may end before the last slot */
+    int64_t offset_ms;     /* wall clock minus cluster time; the cache is cleared when that shifts */
+    uint64_t outage_ms;    /* when the last recorded outage began; the cache is cleared when that changes */
     uint64_t n_reads;
-    size_t n_dropped; /* for changes of hosts, since the last read */
+    size_t n_dropped; /* entries dropped for changes of hosts since the last read */
 };
 
 struct table_agent;

@@ -5,7 +5,7 @@
  *                 ▼
  *               schedule (packed, immutable)
  *                 ▲
- *                 │ the same
+ *                 │ likewise by slot
  *   heap: (deadline, slot), the earliest at [0]; forgetting: (time, slot), in order
  *                 ▲
  *                 │ handles[slot / 64][slot % 64]: a slot's position in the heap
@@ -23,8 +23,8 @@
  * of the other blocks, and increments `epoch`. Another thread may then be reading any chunk or block with an older
  * epoch. So a chunk is copied before its first change, and replaced memory goes to the `doomed` lists instead of
  * free(). Releasing the snapshot moves it to the `dead` lists, of which each later entry frees a bounded part, so that
- * neither step stalls the loop. Taking a snapshot allocates nothing, and chunks are small, because a large allocation
- * makes glibc consolidate all its free small blocks, which has taken 80 ms. */
+ * neither step stalls the loop. Taking a snapshot normally allocates nothing, and chunks are small, because a large
+ * allocation makes glibc consolidate all its free small blocks, which has taken 80 ms. */
 #ifndef BATON_CORE_STORE_TABLE_H
 #define BATON_CORE_STORE_TABLE_H
 
@@ -38,9 +38,10 @@
 #define TABLE_CHUNK_SLOTS      64u
 #define TABLE_NO_SLOT          UINT32_MAX
 #define TABLE_NOT_DUE          UINT32_MAX
-#define TABLE_SWEEP            256u /* dead blocks freed with one entry */
-/* Dead blocks freed with each one that is doomed (and perhaps its chunk): so those of one snapshot are gone before the next
- * has doomed as many, however few and large the entries are. */
+#define TABLE_SWEEP            256u /* how many dead blocks each log entry frees */
+/* How many blocks on the `dead` lists are freed each time that a block, and perhaps its chunk, is put on the `doomed`
+ * lists. So the memory that one snapshot leaves behind is freed before the next snapshot has held back as much, even if
+ * the log entries are few and large. */
 #define TABLE_SWEEP_PER_DOOMED 4u
 
 /* Times are clamped to these values, so that adding a duration cannot overflow. */
@@ -55,7 +56,7 @@ static inline bool table_wall_is_sound(int64_t wall_ms)
 struct table_handle {
     uint32_t slot;
     union {
-        uint32_t heap_position; /* TABLE_NOT_DUE: it has no live grant that ends */
+        uint32_t heap_position; /* TABLE_NOT_DUE if the schedule has no live grant with a deadline */
         uint32_t next_free;     /* while the slot is free: the next free one or TABLE_NO_SLOT */
     };
 };
@@ -68,8 +69,8 @@ struct table_chunk {
     struct schedule *schedules[TABLE_CHUNK_SLOTS];
 };
 
-/* Replaced blocks and chunks, newest first; the last ones let all that is doomed be put before what is dead at once, and of
- * the dead they say nothing. */
+/* Lists of replaced schedules, chunks and other blocks that have not been freed yet, newest first. The `last_` pointers
+ * let the `doomed` lists be joined to the `dead` lists in constant time, and are meaningful only in `doomed`. */
 struct table_graveyard {
     struct schedule *schedules;
     struct schedule *last_schedule;
@@ -79,14 +80,15 @@ struct table_graveyard {
     struct table_block *last_block;
 };
 
-/* Kept in the table and used again; `chunks` has room for n_chunks at least. */
+/* The copy-on-write snapshot. It is embedded in the table, and reused for each new snapshot. `chunks` has room for at
+ * least `n_chunks`. */
 struct lock_table_snapshot {
     struct table_image numbers;
     uint64_t n_schedules;
     struct table_chunk **chunks;
     size_t chunks_capacity;
     size_t n_chunks;
-    uint32_t next_slot; /* where the reader is, and so below */
+    uint32_t next_slot; /* the reader's position, like `next_group` and `next_freeze` */
     struct schedule_draft draft;
     const struct table_group *groups[LIMIT_GROUPS];
     size_t n_groups;
@@ -97,27 +99,34 @@ struct lock_table_snapshot {
     struct fleet_snapshot fleet;
 };
 
-/* When a live grant ends, and below that its slot; see deadline_heap.c. */
+/* An entry of the deadline heap. `at_and_slot` has a schedule's earliest deadline in its high bits, and the schedule's
+ * slot in its low bits; see deadline_heap.c. */
 struct heap_entry {
     uint64_t at_and_slot;
     uint64_t token;
 };
 
-/* What is kept in order. `by_id`, `live` and `policies` have the slots of all schedules, of those with a live grant (one
- * that is being revoked lives), and of those with a policy, by schedule id. `holdings` has the hash of the holder
- * and the slot of each live grant, by hash and then by schedule id. `timetables` and
- * `triggered` (with an open or running trigger) have slots by schedule id, too; `due` has each timetable's due_s and slot. */
+/* The indexes over the schedules. These sets hold slots, ordered by schedule id:
+ * - `by_id`: all schedules.
+ * - `live`: those with a live grant, which includes a grant that is being revoked.
+ * - `policies` and `timetables`: those with a policy, and those with a timetable.
+ * - `triggered`: those with a timetable and an open or running trigger.
+ *
+ * `due` holds the `due_s` and the slot of each timetable. `holdings` holds the hash of the holder and the slot of each
+ * live grant, ordered by hash and then by schedule id. */
 struct table_index {
     struct ordered by_id;
     struct ordered live;
     struct ordered policies;
     struct ordered timetables;
     struct ordered triggered;
-    struct ordered notifiers; /* the schedules that have stored a notifier's state, also if they no longer have one */
+    struct ordered notifiers; /* slots of the schedules that have ever stored a notifier's state, by id */
     struct ordered due;
     struct ordered holdings;
-    uint32_t *recent;     /* a cache of `by_id`: slot + 1 by the hash of an id; may be stale */
-    uint64_t holder_seed; /* the table's address, so that clients can't choose colliding names; affects no result */
+    uint32_t *recent; /* a cache of `by_id`, indexed by the hash of an id; holds slot + 1, and may be stale */
+    /* Seeds the hash of holders' names with the table's address, so that clients can't choose colliding names. It
+     * affects no result. */
+    uint64_t holder_seed;
 };
 
 /* Addresses of struct pool_entry, by schedule id, and of their marks; see pools.h. */
@@ -133,25 +142,28 @@ struct table_listener {
     uint32_t next_number;
 };
 
-/* What was deleted last, or isn't there, for the answer. */
+/* Copies of texts that an outcome shows but that the table does not store, usually because the command has deleted
+ * them. */
 struct table_deleted {
-    uint8_t id[LIMIT_NAME_BYTES]; /* name, scope */
+    uint8_t id[LIMIT_NAME_BYTES]; /* a schedule id, a group's name or a freeze's scope */
     uint8_t text[LIMIT_REASON_BYTES];
-    uint8_t name[LIMIT_NAME_BYTES]; /* of a policy's group, of who froze */
-    struct buffer schedule;         /* a copy of the block whose timetable was deleted */
+    uint8_t name[LIMIT_NAME_BYTES]; /* the name of a policy's group, or the actor of a freeze or drain */
+    struct buffer schedule;         /* a copy of the packed schedule whose timetable was deleted */
 };
 
-/* The answers of one batch of renewals; their texts are copied, since one schedule may change several times. */
+/* A `struct table_batch` holds the outcomes of one batch of renewals. Their texts are copied into it, because a later
+ * renewal in the batch may change the same schedule. These sizes bound the texts of one grant and of one run. */
 #define BATCH_GRANT_BYTES (2u * LIMIT_NAME_BYTES + LIMIT_OCCURRENCE_BYTES)
 #define BATCH_RUN_BYTES   (BATCH_GRANT_BYTES + LIMIT_NAME_BYTES + 2u * LIMIT_REASON_BYTES)
 struct table_batch {
     struct outcome results[LIMIT_RENEWALS];
-    struct grant_view holders[LIMIT_RENEWALS]; /* one for each at most */
+    struct grant_view holders[LIMIT_RENEWALS]; /* at most one holder for each outcome */
     uint8_t texts[LIMIT_RENEWALS * (BATCH_GRANT_BYTES + BATCH_RUN_BYTES)];
     size_t texts_len;
 };
 
-/* `draft` holds the schedule of the command that is applied, and is valid until the next one. */
+/* `draft` holds the unpacked schedule that the current command or read works on. The next command or read overwrites
+ * it. */
 struct lock_table {
     struct table_image numbers;
     uint64_t n_schedules;
@@ -164,28 +176,28 @@ struct lock_table {
     struct table_freezes freezes;
     struct table_fleet fleet;
     struct table_pools pools;
-    struct table_handle **handles; /* arrays of TABLE_CHUNK_SLOTS, as many as there are chunks */
+    struct table_handle **handles; /* one array of TABLE_CHUNK_SLOTS handles for each chunk */
     struct table_chunk **chunks;
     size_t n_chunks;
     size_t chunks_capacity;
-    uint32_t n_slots; /* used or free */
+    uint32_t n_slots; /* slots that are in use or on the free list */
     uint32_t free_slot;
 
-    struct heap_entry **heap; /* blocks; one entry for each schedule with a live grant that ends */
+    struct heap_entry **heap; /* the deadline heap, in blocks; one entry per schedule with a grant that expires */
     size_t heap_len;
     size_t heap_blocks;
-    size_t heap_capacity;  /* of the list of blocks */
-    uint64_t heap_base_ms; /* the state's time when all that was due had ended */
+    size_t heap_capacity;  /* the capacity of the array `heap`, in blocks */
+    uint64_t heap_base_ms; /* the state time up to which all deadlines have been processed */
     struct ordered forgetting;
 
-    uint32_t epoch; /* of the newest snapshot */
+    uint32_t epoch; /* incremented when a snapshot is taken; new blocks and chunks record it */
     bool has_snapshot;
     struct lock_table_snapshot snapshot;
-    struct table_graveyard doomed; /* replaced since the current snapshot was taken */
-    struct table_graveyard dead;   /* nobody reads them any more */
+    struct table_graveyard doomed; /* replaced memory that the current snapshot may still read */
+    struct table_graveyard dead;   /* replaced memory that nothing reads, and that is freed gradually */
 
     struct schedule_draft draft;
-    struct schedule_draft other; /* what that was before, or whose grants a full group shows: when it is needed whole */
+    struct schedule_draft other; /* a second draft, to read another schedule or the old version of this one */
     struct buffer scratch;
     struct grant_view outcome_holders[LIMIT_SLOTS];
     struct run_view outcome_runs[LIMIT_SLOTS];
@@ -194,7 +206,7 @@ struct lock_table {
     struct timetable_view outcome_timetable;
     struct firing_view outcome_firing;
     struct table_deleted deleted;
-    struct table_batch *batch; /* its memory is touched as far as batches go */
+    struct table_batch *batch; /* allocated in full, but its pages are touched only as far as a batch needs */
     struct table_listener listener;
     struct status_cache status;
 };

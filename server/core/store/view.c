@@ -1,5 +1,6 @@
 /* Builds the views that outcomes, events and reads show of a schedule. A view is made from the draft, but its slices
- * point into the packed block. So a view outlives the draft, and is valid until the table's next change. */
+ * point into the table's memory, usually the packed block. So a view outlives the draft, and is valid until the table's
+ * next change. */
 #include "core/store/view.h"
 
 #include <stdlib.h>
@@ -61,7 +62,8 @@ struct run_view run_view_of(const struct schedule_draft *draft, const struct run
     return view;
 }
 
-/* Before anything succeeded it counts from the policy's creation, and so it does for a success that came earlier. */
+/* The state time at which the schedule becomes overdue, or UINT64_MAX if its policy has no `expected_every_ms`. The
+ * interval counts from the last success, or from the policy's creation if there has been no success since then. */
 static uint64_t overdue_ms_of(const struct table_image *numbers, const struct schedule_image *image)
 {
     uint64_t since_ms = image->policy.created_ms;
@@ -163,7 +165,8 @@ void outcome_refuse_field(struct outcome *outcome, const char *field)
     outcome->field = field;
 }
 
-/* Runs stand in the order of their grants; the newest that ended is the one that ended last. */
+/* Returns the run that ended last, or NULL. Runs are stored in the order of their grants, which need not be the order
+ * in which they ended. */
 static const struct run_image *last_ended(const struct schedule_image *image)
 {
     const struct run_image *last = NULL;
@@ -214,7 +217,7 @@ size_t lock_table_runs(struct lock_table *table, struct slice schedule_id, size_
     return n;
 }
 
-/* ---- how long a job takes ---- */
+/* ---- statistics of runs ---- */
 
 static bool run_says_how_long(const struct run_image *run)
 {
@@ -229,13 +232,15 @@ static int compare_durations(const void *left, const void *right)
     return (*a > *b) - (*a < *b);
 }
 
-/* The smallest duration that is at least as long as so many in a hundred. */
+/* The nearest-rank percentile: the smallest duration that is at least as long as `percent` % of all durations. */
 static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
 {
     return sorted[(n * percent + 99) / 100 - 1];
 }
 
-/* What was abandoned, revoked or `ended`, or still runs, is neither a failure nor a success. */
+/* Counts the failed and expired runs since the last success, and finds the latest expiry. A run that is still running,
+ * or was abandoned, revoked or released as `ended`, is no failure. Nor does it end the count, unless a success was
+ * reported for it late. */
 static void count_failures(const struct schedule_image *image, struct schedule_statistics *statistics)
 {
     for (size_t i = image->n_runs; i-- > 0 && !run_is_success(&image->runs[i]);) {
