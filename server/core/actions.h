@@ -7,7 +7,8 @@
 #include "core/model/permit.h"
 
 struct action_query {
-    /* Actions on hosts and on members of the cluster are shown only to a permit that covers everything. */
+    /* The reader's access rights. Actions on hosts and on members of the cluster are shown only if the permit covers
+     * all schedules. */
     const struct permit *permit;
     /* Selects the actions on this job, on its hosts' schedules, and on scopes that cover it. Absent: all actions. */
     struct slice job;

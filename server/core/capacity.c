@@ -29,7 +29,8 @@ static bool command_adds_schedule(const struct command *command)
            command->kind == COMMAND_PUT_TIMETABLE || command->kind == COMMAND_PUT_NOTIFIER;
 }
 
-/* These commands may use the state's reserve, and each has a limit of its own, which a merely full state must not hide. */
+/* True for the commands that may use the reserved bytes of the state. Each of them has a limit of its own, so a state
+ * that is full except for its reserve must not be named as the reason for their refusal. */
 static bool command_uses_reserve(const struct command *command)
 {
     return command->kind == COMMAND_PUT_GROUP || command->kind == COMMAND_PUT_FREEZE ||
@@ -46,7 +47,8 @@ const char *capacity_find_reached(const struct lock_table *table, const struct c
     if (command->kind == COMMAND_PUT_FREEZE && table->freezes.by_scope.count >= LIMIT_FREEZES) {
         return "pauses";
     }
-    /* A follower's table may be a few entries behind the leader's, so the fullest limit that the command needs is the one. */
+    /* This may run on a follower, whose table can be a few entries behind the leader's and so not show the limit as
+     * reached exactly. Of the limits that apply to the command and count as full, the fullest is therefore named. */
     const struct {
         const char *name;
         bool is_needed;

@@ -1,10 +1,14 @@
-/* The digest of the logical state: a chain over the schedules in the order of their ids, each link the checksum of the link
- * before it and of the schedule's canonical bytes; before them, under rules 2, over the groups and the freezes.
+/* Computes the digest of the table's logical state, as a hash chain. Each link is the checksum of the previous link
+ * followed by the canonical bytes of one item. The table's numbers come first; then, from feature version 2 on, the
+ * groups, freezes and fleet items; then the schedules in the order of their ids.
  *
- * The canonical bytes are what the state's rules_version says: every field of every image in a fixed order, numbers and flags as eight bytes (least significant first), strings behind one such number that is 0 when
- * they are absent and else their length + 1. They have nothing to do with the packed form, which every build may change:
- * members of different builds compare digests. So what stands here never changes for a version that was released; a field
- * that a later version adds is added for states of that version only. */
+ * An item's canonical bytes are the fields of its image in a fixed order, and the state's feature version decides which
+ * fields are included. Numbers and flags take eight bytes, little-endian. A string is preceded by such a number: 0 if
+ * the string is absent, and otherwise its length + 1.
+ *
+ * Members that run different builds compare their digests. So the canonical bytes are independent of the packed form,
+ * which any build may change, and they must never change for a released feature version. A field that a later version
+ * adds may be hashed only in states of that version or above. */
 #include <string.h>
 
 #include "core/model/feature_version.h"
@@ -229,7 +233,8 @@ static void add_firings(struct buffer *bytes, const struct schedule_image *image
     }
 }
 
-/* Nothing for a schedule that rules 4 could hold. */
+/* Adds the notifier and timetable fields of feature version 5 and later. Unset fields add no bytes, so a schedule that
+ * uses only version 4 keeps its digest. */
 static void add_presence(struct buffer *bytes, const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
@@ -351,9 +356,10 @@ static void add_schedule(struct buffer *bytes, const struct lock_table *table, c
     }
 }
 
-/* ---- the chain ---- */
+/* ---- the hash chain ---- */
 
-/* `bytes` begins with the link before; it begins with the new one afterwards. */
+/* Finishes one link of the chain. `bytes` holds the previous link followed by an item's bytes, and is replaced by their
+ * checksum, which is the new link. */
 static void close_link(struct buffer *bytes)
 {
     struct digest128 digest = checksum_128(bytes->base, bytes->len);
@@ -374,7 +380,8 @@ static void chain_groups(struct buffer *bytes, const struct lock_table *table)
     }
 }
 
-/* State without such an end keeps the hash that it had before feature version 8. */
+/* Adds the wall-clock end of a freeze or drain only if there is one, so that a state without such ends keeps the digest
+ * that it had before feature version 8. */
 static void add_wall_end(struct buffer *bytes, int64_t end_wall_ms)
 {
     if (end_wall_ms != WALL_END_NONE) {

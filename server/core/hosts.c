@@ -5,11 +5,11 @@
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
-/* Agents and drains, merged by host. */
+/* Iterates over the hosts in name order, by merging the sorted sets of agents and of drains. */
 struct host_cursor {
     struct ordered_cursor agents;
     struct ordered_cursor drains;
-    const struct table_agent *agent; /* the next of each; NULL: no more */
+    const struct table_agent *agent; /* this and `drain`: the next unread item; NULL: none is left */
     const struct table_drain *drain;
 };
 
@@ -81,7 +81,8 @@ size_t lock_table_job_agents(const struct lock_table *table, struct slice schedu
     return n;
 }
 
-/* Each side skips to the other's next id, so the cost follows the shorter one. */
+/* Intersects two sorted sets: the job list, and the index of triggered timetables. Each skips ahead to the other's next
+ * id, so the cost depends on the smaller set. */
 bool lock_table_next_triggered_job(struct lock_table *table, const struct job_list *list, struct slice after_id,
                                    struct timetable_view *view)
 {

@@ -1,12 +1,12 @@
 /* hosts: read-only access to the lock table's agents and drains, grouped by host. A host is known if it has an agent or
- * a drain. service uses this for the host routes, and replica for heartbeats and boot ids. Results point into the
- * table, and are valid until its next change. */
+ * a drain. server/service uses this for the host routes, and server/replica for heartbeats and boot ids. Results point
+ * into the table, and are valid until its next change. */
 #ifndef BATON_CORE_HOSTS_H
 #define BATON_CORE_HOSTS_H
 
 #include "core/lock_table.h"
 
-/* Schedule ids in ascending order. */
+/* The schedule ids of the jobs that an agent has, in ascending order. */
 struct job_list;
 size_t job_list_size(const struct job_list *list);
 struct slice job_list_at(const struct job_list *list, size_t position);
@@ -20,28 +20,32 @@ struct agent_view {
 
 struct host_view {
     struct slice name;
-    struct agent_view agents[LIMIT_HOST_AGENTS]; /* by name; empty for a host with only a drain */
+    struct agent_view agents[LIMIT_HOST_AGENTS]; /* sorted by name; empty for a host with only a drain */
     size_t n_agents;
     bool is_drained;
     struct freeze_view drain;
-    enum grant_phase phase; /* of its reboot; PHASE_NONE: it is not rebooting */
+    enum grant_phase phase; /* the phase of the grant that reboots the host; PHASE_NONE: it is not rebooting */
     int64_t phase_wall_ms;
 };
 
-bool lock_table_host(const struct lock_table *table, struct slice name, struct host_view *view); /* false: unknown */
+/* Fills `view`, or returns false if the host is unknown. */
+bool lock_table_host(const struct lock_table *table, struct slice name, struct host_view *view);
 /* Visits the hosts after `after` (absent: all) in name order, until `visit` returns false. O(log n) for each. */
 void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
                             bool (*visit)(void *arg, const struct host_view *host), void *arg);
-/* The host on which a batond node runs: the host with the node's name, or else the only host with its boot id, unless
- * that host has another node's name. Absent: none. The result may be the slice `node` itself. */
+/* Returns the host on which a batond node runs. That is the host with the node's name, if there is one. Otherwise it is
+ * the only host with the node's boot id, unless that host has another node's name. The result is absent if there is no
+ * such host, and may be the slice `node` itself. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node);
-bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node); /* a job is rebooting its host */
-/* Iterates over the nodes that have a boot id. Absent: `position` is past the end. */
+/* True if a job is rebooting the node's host. */
+bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node);
+/* Returns the name at `position` among the nodes that have reported a boot id; absent if `position` is past the end. */
 struct slice lock_table_node_at(const struct lock_table *table, size_t position);
 bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command);
-/* A host whose reboot waits for a missing node; absent: none. */
+/* Returns a host that is waiting to reboot because the cluster's majority would need a node that is missing. The result
+ * is absent if there is no such host. */
 struct slice lock_table_host_awaiting_majority(const struct lock_table *table);
-/* Up to `max` of the agents that list the job, in no particular order. Returns how many. */
+/* Fills `agents` with up to `max` of the agents that list the job, in no particular order, and returns their number. */
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
                              struct agent_view *agents);
 /* Finds the first job in `list` after `after_id` (absent: from the start) whose timetable has an open or running

@@ -1,5 +1,6 @@
-/* The invariants of the whole table, for tests and the simulator: every schedule is sound, and slots, heap,
- * forgetting, indexes, groups and sums agree about it; and so are groups and freezes. */
+/* Checks the invariants of the whole table, for tests and the simulator. Every schedule, group and freeze must be
+ * valid, and the slots, the deadline heap, the queue of schedules to forget, the indexes and the counters must agree
+ * with them. */
 #include <stdlib.h>
 
 #include "core/commands/apply.h"

@@ -1,8 +1,9 @@
-/* Filling a table from an image, and what makes an image sound. The same predicate holds for every schedule in a live
- * table after each command, and lock_table_check says so: what apply makes is what load takes, and nothing else.
+/* Fills a table from the images in a snapshot, and validates them. An image is *sound* if apply could have produced it.
+ * lock_table_check tests the schedules of a live table with the same predicate, so the loader accepts all that apply
+ * produces, and should accept nothing else.
  *
- * One thing isn't looked at, since it would take an index that nothing else needs: that no token stands in two
- * schedules, unless both take slots of one group. */
+ * One rule is not checked in general, because it would take an index that nothing else needs: that no fencing token
+ * appears in two schedules. Such a duplicate is detected only if both grants take slots of the same group. */
 #include "core/load.h"
 
 #include "core/commands/apply.h"
@@ -18,8 +19,8 @@
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
-/* As many as the newest grant may leave: one live one counts towards the limit, the others go beyond it; and when they
- * are revoked none of them is forgotten yet. */
+/* The most runs that a schedule can have. It keeps LIMIT_RUNS_PER_SCHEDULE runs, which include one live run, and up to
+ * LIMIT_SLOTS - 1 further live runs beyond that limit. A revocation can end all live runs without dropping any. */
 #define SOUND_RUNS (LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS - 1)
 
 static bool is_within(struct slice slice, size_t limit)
@@ -37,7 +38,7 @@ static bool has_firings(const struct table_image *numbers)
     return numbers->rules_version >= RULES_VERSION_FIRINGS;
 }
 
-/* Whether it is there is another question. */
+/* Checks only the form of the group's name. groups_are_there checks that the group exists. */
 static bool group_is_sound(struct slice group, const struct table_image *numbers)
 {
     return !slice_is_present(group) ||
@@ -50,7 +51,8 @@ static bool endless_is_sound(const struct grant_image *grant, const struct table
            grant->granted_ttl_ms == 0 && grant->estimate_ms == 0 && grant->margin_ms <= grant->max_ttl_ms;
 }
 
-/* The terms that a renewal is held to, and the deadline that they give. */
+/* Checks that the grant's TTLs, estimate and margin, which limit its renewals, agree with each other and with its
+ * deadline. */
 static bool terms_are_sound(const struct grant_image *grant, bool is_provisional, const struct table_image *numbers)
 {
     if (grant->ttl_ms > grant->max_ttl_ms || grant->granted_ttl_ms > grant->max_ttl_ms ||
@@ -105,8 +107,8 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
            phase_is_sound(image, grant, numbers) && reboot_is_sound(grant, numbers);
 }
 
-/* What can have been reported after the end of a run: anything while a revoked one still had its slot, later on, before rules 4,
- * only success. */
+/* Checks the outcome that a holder reported after its run had ended. If the run was revoked and still had its slot, any
+ * reportable outcome is valid. If the lock was already gone, then before feature version 4 only a success is. */
 static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, const struct table_image *numbers)
 {
     int late = run->late_outcome;
@@ -128,7 +130,7 @@ static bool planned_expiry_is_sound(const struct run_image *run, const struct ta
            (numbers->rules_version >= RULES_VERSION_PLANNED_EXPIRY && is_unreleased && !run->is_unconfirmed);
 }
 
-/* What rules 4 and later add to a run. */
+/* Checks the run's report, and the flags that feature version 4 and later have added to a run. */
 static bool report_is_sound(const struct run_image *run, const struct table_image *numbers)
 {
     if (run->may_overlap && numbers->rules_version < RULES_VERSION_OVERLAP) {
@@ -154,7 +156,7 @@ static bool report_is_sound(const struct run_image *run, const struct table_imag
            run_report_field_out_of_range(&run->report, has_failed) == NULL;
 }
 
-/* Who revoked it and why are kept both, or neither when there was no room. */
+/* A revoked run has both an actor and a reason, or neither if the state had no room for them. */
 static bool revocation_is_sound(const struct run_image *run)
 {
     if (!slice_is_present(run->actor)) {
@@ -195,7 +197,7 @@ static bool run_is_sound(const struct schedule_image *image, const struct run_im
         !is_absent_or_within(run->occurrence, LIMIT_OCCURRENCE_BYTES)) {
         return false;
     }
-    if (run->attempt >= numbers->next_token) { /* each attempt has a token */
+    if (run->attempt >= numbers->next_token) { /* each attempt has used up a fencing token */
         return false;
     }
     return slice_is_present(run->occurrence) == (run->attempt > 0) && run_end_is_sound(image, run, numbers);
@@ -231,7 +233,8 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
         (occurrence->is_stopped && numbers->rules_version < RULES_VERSION_ROLLING)) {
         return false;
     }
-    /* A string may have been stored under any earlier rules. */
+    /* An occurrence that is stored as a plain string may date from any earlier feature version, so it is parsed as
+     * under the first, which recognizes the fewest forms of instants. */
     struct occurrence_key key =
         occurrence_key_of(occurrence->name, occurrence->is_instant ? numbers->rules_version : RULES_VERSION_FIRST);
     if (key.is_instant != occurrence->is_instant || occurrence->instant_s != key.instant.seconds ||
@@ -245,7 +248,7 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
 
 static bool occurrences_are_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
-    /* An occurrence is remembered with its first grant, and each grant takes a token. */
+    /* Each new occurrence uses up a fencing token, so `next_order` cannot exceed `next_token`. */
     size_t most = LIMIT_OCCURRENCES_PER_SCHEDULE + LIMIT_SLOTS - (numbers->rules_version == RULES_VERSION_FIRST);
     if (image->n_occurrences > (has_firings(numbers) ? OCCURRENCES_MAX : most) ||
         image->next_order > numbers->next_token) {
@@ -256,7 +259,7 @@ static bool occurrences_are_sound(const struct schedule_image *image, const stru
         if (!occurrence_is_sound(image, occurrence, numbers) || (i > 0 && occurrence->order <= occurrence[-1].order)) {
             return false;
         }
-        struct occurrence_key key = occurrence_key_of_image(occurrence, RULES_VERSION_FIRST); /* as stored */
+        struct occurrence_key key = occurrence_key_of_image(occurrence, RULES_VERSION_FIRST); /* without reparsing */
         for (size_t j = 0; j < i; j++) {
             struct occurrence_key other = occurrence_key_of_image(&image->occurrences[j], RULES_VERSION_FIRST);
             if (occurrence_key_equal(&key, &other)) {
@@ -267,7 +270,9 @@ static bool occurrences_are_sound(const struct schedule_image *image, const stru
     return true;
 }
 
-/* The occurrence of a live grant is remembered and knows its run. Since rules 4 a late success may have closed it. */
+/* If a live grant has an occurrence, the schedule must have a record of that occurrence that names the grant's run. The
+ * record can be marked as succeeded only from feature version 4 on, where an earlier run can report its success
+ * late. */
 static bool live_occurrence_is_sound(const struct schedule_image *image, const struct grant_image *grant,
                                      uint32_t rules_version)
 {
@@ -298,7 +303,8 @@ static bool holder_is_twice(const struct schedule_image *image, size_t position)
     return false;
 }
 
-/* There may be more grants than slots: the policy was lowered, or is gone. */
+/* The number of grants may exceed the policy's `slots`, because the policy may have been lowered or deleted since they
+ * were granted. */
 static bool grants_are_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     if (image->n_grants > LIMIT_SLOTS) {
@@ -333,8 +339,10 @@ static bool success_is_sound(const struct schedule_image *image, const struct ta
     return image->last_success_ms <= numbers->now_ms && table_wall_is_sound(image->last_success_wall_ms);
 }
 
-/* Nobody ever locked it: all that there is is its policy, timetable, ledger, notifier or constraints. A schedule that was locked keeps its
- * last runs. Since rules 5 a stop may have marked its occurrences, and a participant dated its success. */
+/* Checks a schedule without runs. It was never locked, since a schedule always keeps its last runs. So it must exist
+ * for its policy, timetable, ledger, notifier or constraints, and can have no grant or halt. It can have occurrences or
+ * a last success only from feature version 5 on, where a stop marks occurrences, and a participant's success is also
+ * recorded in the schedule that has the job's policy. */
 static bool is_untouched(const struct schedule_image *image, const struct table_image *numbers)
 {
     bool has_memory = image->n_occurrences > 0 || image->has_success || image->has_floor || image->next_order != 1;
@@ -344,7 +352,8 @@ static bool is_untouched(const struct schedule_image *image, const struct table_
            (!has_memory || numbers->rules_version >= RULES_VERSION_ROLLING);
 }
 
-/* Forty days after lock, policy and timetable went, which was when its last run ended or later. */
+/* Checks `forget_ms`. It is 0 while the schedule has a lock, a policy, a timetable or a halt. Otherwise it is
+ * LIMIT_FORGET_MS (40 days) after the last of these went away, which cannot have been before the last run ended. */
 static bool forgetting_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     if (image->n_grants > 0 || image->has_policy || image->has_timetable || image->rolling.halt.token != 0) {
@@ -363,7 +372,8 @@ static bool floor_is_sound(const struct schedule_image *image)
     if (!image->has_floor) {
         return image->floor_s == 0 && image->floor_ns == 0;
     }
-    /* From the first to the last instant that an occurrence can name: year 0 and year 9999, with offsets of up to a day. */
+    /* The floor must be an instant that an occurrence can name: in the years 0 to 9999, with a UTC offset of up to a
+     * day. */
     return image->floor_s >= -62167219200 - 86400 && image->floor_s < 253402300800 + 86400 &&
            image->floor_ns < 1000000000u;
 }
@@ -402,7 +412,8 @@ enum error lock_table_load_table(struct lock_table *table, const struct table_im
     return ERROR_NONE;
 }
 
-/* Groups and freezes come before all schedules, and there is always room for them alone (group.c, freezes.c). */
+/* This function and the next need no check of the state's size: groups and freezes are loaded before all schedules, and
+ * always fit by themselves (store/group.c, store/freezes.c). */
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image)
 {
     if (table->numbers.rules_version < (image->is_implicit ? RULES_VERSION_ROLLING : RULES_VERSION_GROUPS) ||
@@ -430,7 +441,9 @@ enum error lock_table_load_schedule(struct lock_table *table, const struct sched
         return ERROR_CORRUPT;
     }
     struct table_growth growth = {.bytes = schedule_image_count_bytes(image), .is_new = true, .has_policy = true};
-    if (!table_has_room(table, growth)) { /* a schedule keeps its place in the reserve when its policy goes */
+    /* Only a schedule with a policy may be added to the table's reserved capacity, but it stays there if the policy is
+     * deleted. So the loader allows the reserve for every schedule. */
+    if (!table_has_room(table, growth)) {
         return ERROR_CORRUPT;
     }
     schedule_draft_copy(&table->draft, image);

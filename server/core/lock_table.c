@@ -35,7 +35,8 @@ struct lock_table *lock_table_open(void)
     table->numbers.rules_version = RULES_VERSION_FIRST;
     table->free_slot = TABLE_NO_SLOT;
     table->epoch = 1;
-    table->batch = malloc(sizeof *table->batch); /* now, because so large an allocation could stall an apply */
+    /* Allocated in advance, because so large an allocation could stall an apply. */
+    table->batch = malloc(sizeof *table->batch);
     CHECK(table->batch != NULL);
     index_open(table);
     groups_open(table);
@@ -231,7 +232,8 @@ static void apply_leader(struct lock_table *table, const struct leader_command *
     downtime_note_leader(&table->numbers);
 }
 
-/* The codec has rejected any version that this build cannot apply (law 9). The feature version never decreases. */
+/* Raises the feature version, which never decreases. The codec has already rejected any version that this build cannot
+ * apply (law 9). */
 static void apply_rules(struct lock_table *table, const struct rules_command *command)
 {
     CHECK(command->version <= rules_version_newest());

@@ -67,10 +67,10 @@ uint64_t lock_table_portion_ms(const struct lock_table *table, uint64_t until_ms
 struct lock_table_counts {
     uint64_t now_ms; /* state time */
     int64_t wall_ms; /* wall clock of the last entry */
-    uint64_t index;  /* of the last entry applied */
+    uint64_t index;  /* log index of the last entry applied */
     uint64_t next_token;
     uint64_t next_member_id;
-    uint64_t schedules; /* all that the table stores */
+    uint64_t schedules; /* all schedules that the table stores */
     uint64_t policies;  /* schedules that have a policy */
     uint64_t held;      /* live grants, those that are being revoked included */
     uint64_t ending;    /* schedules with a lock that has a deadline */
@@ -80,10 +80,10 @@ struct lock_table_counts {
     uint64_t agents;
     uint64_t agents_up;
     uint64_t drains;
-    uint64_t state_bytes; /* counted the same on every node */
+    uint64_t state_bytes; /* the size of the state, counted the same way on every node */
     uint64_t expirations; /* locks that ended by their deadline, since this process loaded the table */
     uint32_t rules_version;
-    bool wall_is_agreed; /* of the last entry */
+    bool wall_is_agreed; /* a majority of voters agreed on the last entry's wall clock */
 };
 void lock_table_count(const struct lock_table *table, struct lock_table_counts *counts);
 
@@ -118,10 +118,10 @@ bool schedule_estimate_is_risky(const struct policy *policy, const struct schedu
 
 /* Selects one page of a list. A page costs O(limit + log n) for n items in the table, however few of them match. */
 struct list_query {
-    struct slice prefix;   /* of the schedule id, name or scope; absent: all */
-    struct slice holder;   /* locks only; absent: any */
+    struct slice prefix;   /* what the schedule id, name or scope must begin with; absent: anything */
+    struct slice holder;   /* only for lists of locks: their holder; absent: any */
     struct slice after_id; /* the page begins after this id; absent: at the first */
-    uint64_t after_token;  /* not 0: it begins with after_id's own grants above this fencing token */
+    uint64_t after_token;  /* if not 0, the page begins with after_id's own grants above this fencing token */
     size_t limit;          /* 1 … LIMIT_LIST */
 };
 /* Look up one group or freeze (false: there is none), or list a page of them in the order of names or scopes. The list
@@ -148,41 +148,44 @@ const struct member_change *lock_table_member_change(const struct lock_table *ta
  * the probe says DONE. */
 struct probe {
     enum outcome_code code; /* DONE: a new grant, or a repeat of an idempotency key */
-    uint64_t remaining_ms;  /* with outcome_is_delay */
+    uint64_t remaining_ms;  /* if outcome_is_delay(code): the time until the refusal ends */
     uint64_t free_slots;    /* DONE: how many grants the schedule and its group have room for */
     bool is_repeat;         /* DONE: the key's grant is still live, so no slot is needed */
     bool is_full;           /* LOCK_HELD: every slot is taken, so any holder would be refused */
-    bool is_own_turn_pause; /* TURN_PAUSE: it holds back only this participant, and not the whole job */
+    bool is_own_turn_pause; /* TURN_PAUSE: the pause holds back only this participant, and not the whole job */
     /* How many grants the whole job has room for, given `parallel`, its group and the turn pauses. UINT64_MAX: the job
      * is not rolling. */
     uint64_t free_job_slots;
-    struct slice group; /* in force; absent: none; valid until the table's next change */
-    /* Even a refusal would change the state, and so needs a log entry: it stores a declaration, a firing's reason or a
-     * mismatch. The other fields describe the state without that declaration. */
+    struct slice group; /* the group in force; absent: none; valid until the table's next change */
+    /* True if even a refusal would change the state, and so needs a log entry. It would store the request's timetable,
+     * constraints or stage report, the reason why the firing didn't start, or an occurrence that the timetable doesn't
+     * plan. The other fields describe the state without the request's timetable. */
     bool needs_entry;
-    /* A participant's round (0: it has none), and its place in it: the lowest rank goes first. */
+    /* For a participant of a rolling job: the round that it asks for (0: none), and its place in that round. The lowest
+     * rank goes first. */
     uint64_t round;
     uint64_t rank;
-    int64_t round_s; /* its planned instant, or that of its trigger */
+    int64_t round_s; /* the round's planned instant, or the time of its trigger */
 };
 void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe);
 
-/* The wait queue that an acquire belongs to: that of its job, within the group in force (absent: none). Valid until the
- * table's next change. */
+/* Identifies the wait queue that an acquire belongs to, by its job and the group in force (absent: none). The names are
+ * valid until the table's next change. */
 struct queue_names {
     struct slice job;
     struct slice group;
 };
 struct queue_names lock_table_queue_of(struct lock_table *table, const struct acquire_command *command);
 
-/* What the leader needs for struct parent_facts. A parent without a timetable has a plan whose hash is 0. */
+/* The timetables of an acquire's parents (the jobs in its `after`). From these, the leader computes which firing of
+ * each parent the acquire depends on (struct parent_facts). A parent without a timetable has a plan whose hash is 0. */
 struct parent_query {
-    uint64_t hash; /* of the parents' ids and timetables; never 0 */
-    int64_t at_s;  /* the reference; 0: the acquire names no instant or trigger */
+    uint64_t hash; /* a hash of the parents' ids and timetables; never 0 */
+    int64_t at_s;  /* the instant at which the parents are judged; 0: the acquire names no instant or trigger */
     size_t n_parents;
     struct timetable_plan plans[LIMIT_PARENTS];
 };
-/* False: the acquire has no parents. */
+/* Fills `query`, or returns false if the acquire has no parents. */
 bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query);
 
 /* Lets the leader refuse an acquire without a log entry. Returns true if an entry with this context's time and only
@@ -192,7 +195,8 @@ bool lock_table_parents(struct lock_table *table, const struct acquire_command *
 bool lock_table_refuses(struct lock_table *table, const struct apply_context *context,
                         const struct acquire_command *command, struct outcome *outcome);
 
-/* The policy; false when the schedule has none. `view` points into the table, valid until its next change. */
+/* Reads the schedule's policy, or returns false if it has none. `view` points into the table, and is valid until its
+ * next change. */
 bool lock_table_policy(struct lock_table *table, struct slice schedule_id, struct policy_view *view);
 
 /* Fills `runs` with the newest `max` kept runs, newest first, and returns their number. `runs` must have room for
@@ -202,14 +206,14 @@ size_t lock_table_runs(struct lock_table *table, struct slice schedule_id, size_
 /* What follows the last item of a page. */
 enum list_rest {
     LIST_REST_NONE,
-    LIST_REST_OTHERS, /* the next item is of another schedule */
-    LIST_REST_SAME,   /* the next item is of the same schedule: the next page needs after_token */
+    LIST_REST_OTHERS, /* the next item belongs to another schedule */
+    LIST_REST_SAME,   /* the next item belongs to the same schedule, so the next page needs after_token */
 };
-/* Live grants in the order of schedule ids, then tokens. Fills at most `limit` views, and returns how many. Views are valid
- * until the table's next change. */
+/* Lists a page of live grants, ordered by schedule id and then by fencing token. Fills at most `query->limit` views,
+ * and returns their number. The views are valid until the table's next change. */
 size_t lock_table_list_locks(struct lock_table *table, const struct list_query *query, struct grant_view *views,
                              enum list_rest *rest);
-/* Policies in the order of schedule ids. */
+/* Lists a page of policies in the same way, ordered by schedule id. */
 size_t lock_table_list_policies(struct lock_table *table, const struct list_query *query, struct policy_view *views,
                                 bool *more);
 
@@ -222,13 +226,15 @@ bool lock_table_timetable(struct lock_table *table, struct slice schedule_id,
  * it must have an open or running trigger. False: there is none. O(log n). */
 bool lock_table_next_timetable(struct lock_table *table, const struct list_query *query, bool only_triggered,
                                struct timetable_view *view);
-/* The newest `max` records of the ledger, newest first. Returns how many: FIRINGS_MAX at most. */
+/* Fills `views` with the newest `max` records of the schedule's ledger, newest first. Returns their number, which is at
+ * most FIRINGS_MAX. */
 size_t lock_table_firings(struct lock_table *table, struct slice schedule_id, size_t max, struct firing_view *views);
 
-/* The leader uses the next three functions to plan ticks. They unpack no schedule and cost O(log n) for n timetables.
- * False: there is no such plan. */
+/* The next three functions read a timetable's plan, from which the leader builds ticks. They unpack no schedule, and
+ * cost O(log n) for n timetables. They return false if there is no such timetable. */
 bool lock_table_plan(const struct lock_table *table, struct slice schedule_id, struct timetable_plan *plan);
-/* In the order of schedule ids, for a sweep; `after_id` absent: the first. */
+/* Finds the next timetable after `after_id` (absent: the first) in the order of schedule ids, for a sweep over all
+ * timetables. */
 bool lock_table_plan_after(const struct lock_table *table, struct slice after_id, struct timetable_plan *plan);
 /* Iterates in the order of due_s. Set `*position` to 0 for the first plan; each call moves it past the plan that it
  * returns. A position survives changes of the table, but is meaningless in another table. */
@@ -258,9 +264,9 @@ struct digest128 lock_table_digest(struct lock_table *table);
 void lock_table_check(const struct lock_table *table);
 
 /* ---- snapshots ----
- * lock_table_take_snapshot costs well under a millisecond at a million locks (copy-on-write); the snapshot may be read on
- * another thread while the table goes on. There is one snapshot at a time. Release it on the loop's thread after the
- * reader is done. */
+ * A snapshot is copy-on-write, so lock_table_take_snapshot costs well under a millisecond at a million locks. Another
+ * thread may read the snapshot while the table continues to change. There can be only one snapshot at a time. Release
+ * it on the event loop's thread after the reader is done. */
 
 struct lock_table_snapshot;
 struct lock_table_snapshot *lock_table_take_snapshot(struct lock_table *table);
@@ -302,11 +308,11 @@ enum error lock_table_load_end(struct lock_table *table) MUST_CHECK;
  * The old cluster may have granted locks that this state lacks. So a freeze of "*" blocks all grants for LIMIT_TTL_MS,
  * the longest that such a lock can live, or until an existing freeze of "*" ends if that is later. If there are already
  * LIMIT_FREEZES, it replaces the freeze that would end first. */
-#define REVIVAL_ACTOR "batond" /* a put can extend a freeze of this actor, but not shorten it */
+#define REVIVAL_ACTOR "batond" /* the actor of that freeze, which a later freeze can extend but not shorten */
 struct revival {
     uint64_t next_token; /* a lower bound for fencing tokens; 0: only `wall_ms` decides */
     int64_t wall_ms;     /* the current time, from which a fencing token above all earlier ones is derived */
-    struct slice reason; /* of the freeze */
+    struct slice reason; /* the reason to store in the freeze */
 };
 void lock_table_revive(struct lock_table *table, const struct revival *revival);
 

@@ -5,8 +5,11 @@
 #include "core/lock_table.h"
 #include "core/model/permit.h"
 
-/* Lists the pauses that can affect a schedule of `permit` (NULL: any), ordered by start and then by scope. The page begins after
- * the pause with the scope `after_id` and the start `after_token`, in seconds. Views are valid until the table's next change. */
+/* Lists a page of the planned pauses whose scope overlaps `permit` (NULL: all), ordered by start and then by scope.
+ * Returns the number of views, which are valid until the table's next change.
+ *
+ * The page begins after the pause that the query identifies: `after_id` is its scope, and `after_token` is its start in
+ * seconds. */
 size_t lock_table_list_planned_pauses(const struct lock_table *table, const struct permit *permit,
                                       const struct list_query *query, struct freeze_view *views, bool *more);
 

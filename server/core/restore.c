@@ -1,7 +1,9 @@
-/* A saved state goes on in another cluster. It isn't apply: it happens once, before the first entry of the new cluster.
+/* Turns a saved state into the first state of a new cluster. This is not part of apply: it runs once, before the new
+ * cluster's first log entry.
  *
- * Nobody knows here what the old cluster granted after the state was saved. So tokens go on above all that it can have given,
- * and everything is frozen until a lock that is missing here must have ended. */
+ * The old cluster may have granted locks after the state was saved, and these are unknown here. So fencing tokens
+ * continue above any that it can have issued, and a freeze blocks all new grants until such a lock must have
+ * expired. */
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
 #include "core/store/fleet.h"
@@ -11,16 +13,22 @@
 
 #define TOKENS_PER_S (1ull << 20) /* more than any cluster ever grants in a second */
 
-/* More than are granted in that time; 0 when there is none. */
+/* Returns an upper bound for the fencing tokens that a cluster issues in `span_ms`, or 0 if the span is not
+ * positive. */
 static uint64_t tokens_in(int64_t span_ms)
 {
     uint64_t ms = span_ms > 0 ? (uint64_t)span_ms : 0;
     return ms / 1000 * TOKENS_PER_S + ms % 1000 * TOKENS_PER_S / 1000;
 }
 
-/* Above what was granted after the state was saved. It may have been revived before, and have become several clusters. Only the
- * clock is ahead of them all: each began with the number of its first instant, and none grants as fast as the numbers pass.
- * When the clock is behind the state, as that of a machine without a battery is, the time since still counts. */
+/* Returns a fencing token above all that can have been issued since the state was saved.
+ *
+ * The same state may have been restored before, even into several clusters, so the saved counter gives no bound. The
+ * wall clock does: each restored cluster began with the token tokens_in(the Unix time of its restore), and no cluster
+ * issues tokens as fast as that number grows.
+ *
+ * The clock is of no use if it is behind the saved time or counter, as on a machine without a clock battery. The result
+ * is then the saved counter plus 2^40, plus the tokens for any time that has passed since the state was saved. */
 static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
 {
     uint64_t by_clock = tokens_in(now_ms);
@@ -30,10 +38,11 @@ static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
     return saved->next_token + (1ull << 40) + tokens_in(now_ms - saved->wall_ms);
 }
 
-/* The new cluster has the newest feature version, since every node that joins it knows that version.
+/* Gives the new cluster the newest feature version, which every node that joins it supports.
  *
- * Pauses and drains of an older version have only a deadline in state time, so the age of the saved state would be
- * added to them. They get the end that they showed when the state was saved, by the best clock that the state has. */
+ * Pauses and drains from before feature version 8 have only a deadline in state time, so they would be extended by the
+ * age of the saved state. They therefore get the wall-clock end that they showed when the state was saved, computed
+ * from the state's best estimate of the wall clock. */
 static void raise_feature_version(struct lock_table *table)
 {
     bool has_wall_ends = table->numbers.rules_version >= RULES_VERSION_WALL_END;
@@ -54,14 +63,15 @@ void lock_table_revive(struct lock_table *table, const struct revival *revival)
     raise_feature_version(table);
     uint64_t above = tokens_above(numbers, revival->wall_ms);
     numbers->next_token = revival->next_token > above ? revival->next_token : above;
-    /* When there aren't as many left, none is granted any more. */
+    /* If that exceeds the largest token, the counter is left exhausted, and no lock is granted any more. */
     numbers->next_token = numbers->next_token <= LIMIT_NUMBER_MAX ? numbers->next_token : LIMIT_NUMBER_MAX + 1;
-    downtime_end_entry(numbers); /* the first leader counts the time since the state was saved */
+    downtime_end_entry(numbers); /* lets the first leader record the time since the save as an outage */
     numbers->wall_ms = revival->wall_ms;
     numbers->next_member_id++;
-    numbers->change = (struct member_change){0}; /* it was wanted of other members */
+    numbers->change = (struct member_change){0}; /* a pending change concerned the old cluster's members */
     nodes_clear(table);
-    /* Lifting the restore's freeze begins the plans of its scope again, which must not undo an earlier resume. */
+    /* When the restore's freeze is lifted, the planned pauses of "*" that had begun take effect again. Drop those that
+     * an admin has already resumed, so that they don't return. */
     planned_pauses_drop_resumed(table, slice_of("*"));
     freezes_force(table, &(struct freeze_image){.scope = slice_of("*"),
                                                 .actor = slice_of(REVIVAL_ACTOR),

@@ -1,5 +1,5 @@
-/* rounds: reads the rounds of a rolling job from its hosts' ledgers, for the status routes of service. A round is one
- * firing on all hosts of the job, and a turn is one host's part in it. docs/reference/status.md has the rules.
+/* rounds: reads the rounds of a rolling job from its hosts' ledgers, for the status routes of server/service. A round
+ * is one firing on all hosts of the job, and a turn is one host's part in it. docs/reference/status.md has the rules.
  *
  * A job may have thousands of hosts, so it is read in steps, and the table may change between them. The caller owns the
  * reader, which copies what it needs and never points into the table. */
@@ -9,7 +9,7 @@
 #include "core/lock_table.h"
 #include "core/model/permit.h"
 
-#define ROUND_NOTES 3u /* hosts that a round's text names */
+#define ROUND_NOTES 3u /* the most hosts that the description of a round names */
 
 struct name_copy {
     size_t len;
@@ -37,13 +37,14 @@ struct participant_walk {
     bool is_done;
 };
 
-/* Rounds are ordered like the records of a ledger. All zero: none. */
+/* Identifies a round. Keys are ordered like the records of a ledger: by instant, and then by trigger number. All zero:
+ * no round. */
 struct round_key {
     int64_t planned_s;
     uint64_t trigger;
 };
 
-/* The candidates for the round to show. Retries are excluded. */
+/* The two candidates for the round that a job's status shows. Retries are not candidates. */
 struct round_choice {
     struct round_key newest;
     struct round_key running; /* the newest round that is running */
@@ -58,46 +59,50 @@ enum turn_step {
     TURN_VERIFYING,
     TURN_WAITING_TO_REBOOT,
     TURN_REBOOTING,
-    TURN_UNRETURNED, /* from its reboot */
+    TURN_UNRETURNED, /* failed: the host did not return from its reboot */
     TURN_OWES_REPORT,
     TURN_AWAITS_STAGE,
     TURN_AWAITS_REPORT,
-    TURN_AWAITS_REBOOT, /* for another job */
+    TURN_AWAITS_REBOOT, /* waiting for a host that another job is rebooting */
 };
 
+/* One host's result in a round. A name in capitals beside a field is the `step` with which that field is set. */
 struct round_note {
     struct name_copy host;
     enum round_result result;
     enum firing_reason reason;
-    bool has_left; /* the host is no longer one of the job's */
+    bool has_left; /* the host no longer takes part in the job */
     bool has_exit_code;
     int32_t exit_code;
     bool has_stage;
     uint32_t stage;
     enum turn_step step;
-    int64_t step_wall_ms;               /* VERIFYING, WAITING_TO_REBOOT, REBOOTING: since when */
-    enum reboot_obstacle_kind obstacle; /* WAITING_TO_REBOOT, REBOOTING */
-    uint32_t awaited_stage;             /* AWAITS_STAGE */
-    struct name_copy awaited;           /* AWAITS_REPORT, AWAITS_REBOOT: a host. Otherwise the obstacle's name */
+    int64_t step_wall_ms;               /* VERIFYING, WAITING_TO_REBOOT, REBOOTING: when that step began */
+    enum reboot_obstacle_kind obstacle; /* WAITING_TO_REBOOT, REBOOTING: what the reboot waits for */
+    uint32_t awaited_stage;             /* AWAITS_STAGE: the earlier stage that the host waits for */
+    /* AWAITS_REPORT, AWAITS_REBOOT: the host that is waited for. Otherwise the name of the `obstacle`. */
+    struct name_copy awaited;
 };
 
 struct round {
     struct round_key key;
-    /* A retry is a trigger for one host, or for the remaining ones. It belongs to the last round for all hosts before it. */
-    bool counts_retries; /* a host's newest retry takes the place of its turn */
+    /* A retry is a trigger for one host, or for the remaining hosts. It belongs to the last *whole* round before it,
+     * which is a round for all hosts. */
+    bool counts_retries; /* if set, a host's newest retry is counted instead of its original turn */
     size_t n_retried;
-    int64_t rerun_of_s; /* 0: none */
-    size_t n_hosts;     /* 0: there is no such round */
+    int64_t rerun_of_s; /* the instant of the firing that this round reruns; 0: it is no rerun */
+    size_t n_hosts;     /* hosts with a turn in the round; 0: there is no such round */
     size_t counts[ROUND_RESULTS];
     size_t n_rebooted;
-    size_t n_notable;                     /* hosts that neither have succeeded nor just wait for their turn */
-    struct round_note notes[ROUND_NOTES]; /* the worst of them, worst first */
-    /* Participants that joined after it began, and have no part in it. */
+    size_t n_notable;                     /* hosts that have not succeeded and are not just waiting for their turn */
+    struct round_note notes[ROUND_NOTES]; /* the worst of these hosts, worst first */
+    /* The participants that joined the job after the round began and have no turn in it: their number, and the first
+     * names. */
     size_t n_late;
     struct name_copy late[ROUND_NOTES];
-    bool is_whole;            /* it is no retry */
-    int64_t superseded_s;     /* by the next whole round; 0: unknown */
-    struct round_note latest; /* of the host that was added last */
+    bool is_whole;            /* the round is for all hosts, and not a retry */
+    int64_t superseded_s;     /* the instant of the next whole round; 0: unknown */
+    struct round_note latest; /* the note of the host that was added last */
 };
 enum firing_state round_state(const struct round *round);
 
@@ -105,18 +110,19 @@ enum firing_state round_state(const struct round *round);
 struct round_reader {
     struct participant_walk walk;
     const struct permit *permit;
-    struct slice occurrence; /* only this round; absent: all */
-    struct slice before;     /* otherwise only those older than this one; absent: all */
+    struct slice occurrence; /* read only the round of this occurrence; absent: all rounds */
+    struct slice before;     /* without `occurrence`: read only rounds older than this one; absent: all */
     bool counts_retries;
     void (*on_host)(void *arg, struct slice host, const struct firing_view *firing);
     void *arg;
     struct round round;
     struct round_key next;
-    struct round_key bound; /* of `before`, once a walk has found it */
-    size_t n_read;          /* schedules */
+    struct round_key bound; /* the key of the round `before`, once a walk has found it */
+    size_t n_read;          /* schedules read so far */
     bool is_done;
 };
-/* Reads up to about a hundred schedules. True: `round` is complete, and `on_host` has been called for each of its hosts. */
+/* Reads up to about a hundred schedules. Returns true when `reader->round` is complete, and `on_host` has been called
+ * for each of its hosts. */
 bool round_reader_step(struct lock_table *table, struct round_reader *reader);
 
 #endif

@@ -1,9 +1,12 @@
 /* status: derives the state of each job (ok, failing, stuck, …) and its cause from the lock table.
  * docs/reference/status.md has the rules, and core/status the implementation.
  *
- * service calls it for the status routes, and metrics for each scrape. Long reads are split into steps, so that they
- * don't stall the event loop; the caller owns the struct that holds their progress. Nothing here changes replicated
- * state, and the current time is an argument. Slices are valid until the table's next change. */
+ * server/service calls it for the status routes, and server/metrics for each scrape. Long reads are split into steps,
+ * so that they don't stall the event loop; the caller owns the struct that holds their progress. Nothing here changes
+ * replicated state, and the current time is an argument. Slices are valid until the table's next change.
+ *
+ * In a job's history, a *problem* is a firing or run that failed or was missed. A *note* is a warning that leaves the
+ * job's state unchanged. */
 #ifndef BATON_CORE_STATUS_H
 #define BATON_CORE_STATUS_H
 
@@ -11,19 +14,20 @@
 #include "core/model/permit.h"
 #include "core/rounds.h"
 
-#define STATUS_NO_HOST_MS 120000 /* without an available agent */
-#define STATUS_STOPPED_MS 30000  /* for the agent of a participant to restart */
-#define STATUS_OVERRUN_MS 60000  /* added to the multiple of the expected duration */
-#define STATUS_START_MS   30000  /* for another host to start a firing that one could not */
-#define STATUS_RETRY_MS   90000  /* for the next attempt to begin, after the retry delay */
-#define STATUS_DETAILS    20u    /* recent firings, upcoming ones, and hosts */
-#define STATUS_NAMED      3u     /* hosts in a note */
-#define STATUS_RECENT     100u   /* recent firings of all hosts of a rolling job */
+#define STATUS_NO_HOST_MS 120000 /* a job becomes `no_host` after this long without an available agent */
+#define STATUS_STOPPED_MS 30000  /* how long a participant's stopped agent may take to restart */
+#define STATUS_OVERRUN_MS 60000  /* a run overruns after a multiple of its expected duration, plus this */
+#define STATUS_START_MS   30000  /* how long other hosts get to start a firing after a failed start */
+#define STATUS_RETRY_MS   90000  /* how long the next attempt may take to begin after the retry delay */
+#define STATUS_DETAILS    20u    /* the limit on one job's lists of recent firings, upcoming firings and hosts */
+#define STATUS_NAMED      3u     /* the most hosts that a note names */
+#define STATUS_RECENT     100u   /* the limit on the recent firings of all hosts of a rolling job together */
 
-/* The limit for a run without an expected duration. A long first backup fits, and a hang is reported the same day. */
+/* In a job with a timetable, a run without an expected duration overruns after this long. That is enough for a long
+ * first backup, and a hang is still reported the same day. */
 #define STATUS_FIRST_RUN_MS (11 * 3600000LL)
 
-/* In the order of precedence. */
+/* A job has the first of these states that applies. */
 enum job_state { JOB_PAUSED, JOB_NO_HOST, JOB_STUCK, JOB_FAILING, JOB_NEW, JOB_OK };
 #define JOB_STATES         (JOB_OK + 1)
 #define JOB_STATE_BIT(s)   (1u << (s))
@@ -32,7 +36,7 @@ enum job_state { JOB_PAUSED, JOB_NO_HOST, JOB_STUCK, JOB_FAILING, JOB_NEW, JOB_O
 extern const char *const job_state_names[JOB_STATES]; /* "paused", … */
 
 struct status_time {
-    uint64_t now_ms; /* cluster time; not before the table's */
+    uint64_t now_ms; /* cluster time; must not be earlier than the table's state time */
     int64_t wall_ms;
 };
 
@@ -44,11 +48,11 @@ enum job_cause_kind {
     CAUSE_NO_HOST,
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
-    CAUSE_HALT,             /* the last problem counts towards max_failures */
-    CAUSE_PARTICIPANT_DOWN, /* or, with `on_error: stop`, its agent has stopped */
+    CAUSE_HALT,             /* a host has failed with `on_error: stop`, which counts towards max_failures */
+    CAUSE_PARTICIPANT_DOWN, /* a participant's agent is down or, with `on_error: stop`, has stopped */
     CAUSE_LAST_PROBLEM,
     CAUSE_OVERDUE,
-    CAUSE_CANNOT_START, /* a warning in the states new and ok: every available agent says so */
+    CAUSE_CANNOT_START, /* no available agent can start the job; in the states new and ok, only a warning */
 };
 
 /* What the limit of an overrun is derived from. */
@@ -62,114 +66,118 @@ static inline bool freeze_is_in_force(const struct freeze_view *freeze)
 
 #define STATUS_ANCESTORS LIMIT_PARENTS
 
-/* Each job comes after those that it waits for. */
+/* The jobs that keep a child job from starting (status_find_ancestors). Each job is listed after the jobs that it waits
+ * for. */
 struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
-        bool has_round;           /* it is rolling, and its newest round is that of its last planned instant */
+        bool has_round;           /* the job is rolling, and its newest round is the one that the child depends on */
         bool is_scripted;         /* as in struct job_status */
-        bool is_pending;          /* it is running or may be waiting to run, so it gets no trigger */
-        bool lacks_host;          /* a host that has a stage is absent */
-        struct freeze_view pause; /* hidden if the permit does not cover the job */
+        bool is_pending;          /* the job is running or may be waiting to run, so no trigger is advised */
+        bool lacks_host;          /* one of the job's hosts that has a stage is absent */
+        struct freeze_view pause; /* the pause over the job; hidden if the permit does not cover the job */
     } list[STATUS_ANCESTORS];
     size_t count;
 };
 
 /* A firing of a child job. These fields decide which firings of its parents it waits for. */
 struct waiting_firing {
-    int64_t at_s;     /* its instant, or the one that it repeats; 0: a trigger that is opened now */
-    uint64_t trigger; /* 0: it is planned */
+    int64_t at_s;     /* its instant, or for a rerun the original's; 0: assume a trigger that is opened now */
+    uint64_t trigger; /* its trigger number; 0: it is a planned firing */
     bool is_rerun;
 };
 
 /* Whether a schedule is running, or will run without another trigger. */
 struct pending_run {
-    bool is_running;              /* and no newer firing has ended */
+    bool is_running;              /* a firing is running, and no newer firing has ended */
     bool is_waiting;              /* a host is expected to ask for an open firing */
-    struct waiting_firing firing; /* the newest such firing; else zero */
+    struct waiting_firing firing; /* the newest such open firing; zero unless `is_waiting` */
     bool may_be_waiting;          /* a retry is late for no visible reason, so the hosts may have dropped it */
 };
 
 /* The state of the retry that followed a problem. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
-/* What decides whether to advise a trigger. A job that is not rolling has only the fields up to `job`. */
+/* The facts that decide whether status advises a trigger. For a job that is not rolling, only the fields up to `job`
+ * are set. */
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
-    bool awaits_parent;   /* an open firing was last refused as `dependency` */
-    bool has_open_firing; /* that a request for the current firing would get */
+    bool awaits_parent;   /* an open firing was last refused because of a parent (`dependency`) */
+    bool has_open_firing; /* an open firing exists that an acquire for `@firing` would get */
     struct slice job;
     struct slice host;
-    bool has_agent; /* that takes a trigger of JOB@HOST while it is up */
+    bool has_agent; /* `host` has an agent that would run a trigger of JOB@HOST when it is up */
     bool is_away;   /* that agent is down or has stopped, and the host is not rebooting */
     struct freeze_view drain;
     struct freeze_view pause;
     bool is_unfinished;           /* the host's last turn has failed, or still has its lock */
-    bool is_unfinished_elsewhere; /* the same in another job, if the host is away */
+    bool is_unfinished_elsewhere; /* the host is away, and has such a turn in another job */
     bool has_stage;
     bool has_other_failures;     /* other hosts of the job have failed too */
-    struct slice missing_canary; /* an absent host of an earlier stage; absent: none */
+    struct slice missing_canary; /* a host of an earlier stage that is away; absent: none */
 };
 
 struct job_cause {
     enum job_cause_kind kind;
-    struct slice holder;  /* absent: none */
+    struct slice holder;  /* the host that the cause is about; absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     enum overrun_basis basis;
-    size_t n_others;               /* OVERDUE: hosts beside `holder` */
-    int64_t certificate_expired_s; /* added by service, if an expired certificate may explain the absence */
-    uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
-    bool is_revoked;               /* that lock is revoked, but stays until its release or expiry */
-    int64_t absent_wall_ms;        /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is absent; else 0 */
-    /* Only status_of_job fills these. */
-    enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
+    size_t n_others; /* OVERDUE: the number of overdue hosts besides `holder` */
+    /* If a certificate of this node was expired when the job's hosts stopped reaching the service: its expiry in Unix
+     * seconds. Otherwise 0. server/service sets this field. */
+    int64_t certificate_expired_s;
+    uint64_t token;         /* HOST_DOWN, OVERRUN: the lock's fencing token */
+    bool is_revoked;        /* that lock is revoked, but stays until its release or expiry */
+    int64_t absent_wall_ms; /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is absent; else 0 */
+    /* Only status_of_job fills the following fields. */
+    enum agent_state agent; /* in a rolling job, that of `holder`'s agent; AGENT_UP without one, or during a reboot */
     struct retry_facts retry;
-    bool is_unlisted;     /* that host has agents, and none lists the job */
-    struct slice message; /* CANNOT_START: what that host reports */
-    /* service adds these for an overdue job, after a miss with the reason `dependency`, and with `retry.awaits_parent`.
-     * The list may be empty. */
+    bool is_unlisted;     /* `holder` has agents, but none of them lists the job */
+    struct slice message; /* CANNOT_START: the error that `holder` reports */
+    /* server/service fills this for an overdue job, after a miss with the reason `dependency`, and if
+     * `retry.awaits_parent` is set. The list may be empty even then. */
     struct ancestors ancestors;
 };
 
-/* The next attempt at a firing that is a problem although it has attempts left. NONE also if no host will request
- * one. */
+/* The state of the next attempt at a firing that counts as a problem although it has attempts left. NEXT_ATTEMPT_NONE
+ * also means that no host will request another attempt. */
 enum next_attempt { NEXT_ATTEMPT_NONE, NEXT_ATTEMPT_LATE, NEXT_ATTEMPT_RUNNING };
 
-/* A lock with release=no. The table forgets the TTL when the lock expires. The time for which the lock was held is then
- * all that is known, and exceeds the TTL after a renewal or if the leader was frozen. */
+/* The length of a lock that was acquired with release=no. The table forgets the TTL when the lock expires, and then
+ * knows only how long the lock was held. That time exceeds the TTL if the lock was renewed or the leader was frozen. */
 struct expiring_lock {
-    uint64_t length_ms; /* the TTL, or once it has expired, the time for which it was held; 0: there is no such lock */
+    uint64_t length_ms; /* the TTL or, after the expiry, how long the lock was held; 0: there is no such lock */
     bool has_expired;
 };
 
-/* A firing, or a run that is shown as one. */
+/* A firing as status shows it. Where there is no ledger record, a run is shown as a firing (`is_run`). */
 struct job_firing {
     struct firing_view view;
-    struct slice host; /* among the recent firings of a rolling job; else absent */
+    struct slice host; /* set only in the list of a rolling job's recent firings */
     bool is_run;
-    bool is_open;            /* of a problem: the ledger has yet to close it, or a rerun of it */
-    bool is_awaited;         /* a problem that could not start, and that agents try again */
-    bool has_expired;        /* of a run */
-    bool is_unreturned;      /* of a problem: its lock expired during a reboot */
-    struct slice occurrence; /* of a run; absent: none */
+    bool is_open;            /* for a problem: the ledger has not yet closed this firing, or a rerun of it */
+    bool is_awaited;         /* for a problem: the job could not start, and agents are trying again */
+    bool has_expired;        /* for a run: its lock expired */
+    bool is_unreturned;      /* for a problem: its lock expired during a reboot */
+    struct slice occurrence; /* for a run: its occurrence; absent: none */
     enum next_attempt next_attempt;
-    struct expiring_lock blocking_lock; /* of a problem: the lock that made it a miss */
+    struct expiring_lock blocking_lock; /* for a problem: the release=no lock that caused the miss */
 };
 
-/* The participant has declined because its stage command failed. */
+/* True if the participant has declined the firing because its stage command failed. */
 static inline bool firing_lacks_stage(const struct firing_view *view)
 {
     return view->record.reason == FIRING_REASON_DECLINED && view->cause.has_stage_failed;
 }
 
 struct job_history {
-    uint64_t n_problems; /* since the last success; the job is failing unless 0 */
+    uint64_t n_problems; /* problems since the last success; the job is failing unless this is 0 */
     int64_t since_wall_ms;
     bool has_finished;
     uint64_t success_ms;     /* duration of the ledger's newest success; 0: none */
-    int64_t problem_wall_ms; /* when `problem` became one; 0: there is none */
+    int64_t problem_wall_ms; /* when the firing in `problem` became a problem; 0: there is none */
     struct job_firing problem;
 };
 
@@ -183,137 +191,146 @@ struct job_holder {
 };
 
 struct halt_status {
-    struct slice host; /* absent: there is none */
+    struct slice host; /* the host that causes the halt; absent: there is no halt */
     struct slice job;
     struct slice group;
-    enum firing_reason reason; /* NONE: the host is absent */
+    enum firing_reason reason; /* why the host failed; NONE: the halt is due to its absence */
     int64_t since_wall_ms;
-    enum agent_state agent; /* as in a cause */
+    enum agent_state agent; /* the state of the host's agent, as in struct job_cause */
     struct retry_facts retry;
 };
 
 struct job_host {
     struct slice name;
-    enum agent_state state; /* of its agents that list the job */
-    bool has_agent;         /* a participant may have none, and then no state */
+    enum agent_state state; /* the state of the host's agents that list the job (agent_deciding) */
+    bool has_agent;         /* false for a participant without an agent; `state` is then meaningless */
     bool is_drained;
     bool is_rebooting;
-    struct slice cannot_start; /* the message; absent: it can */
+    struct slice cannot_start; /* the agent's reason why it can't start the job; absent: it can */
 };
 
 struct overdue {
-    int64_t since_wall_ms; /* 0: it is not overdue */
-    uint64_t expected_ms;  /* 0: a pause has cost an `@at` job its firing */
+    int64_t since_wall_ms; /* 0: the job is not overdue */
+    uint64_t expected_ms;  /* expected_every_ms; 0: an `@at` job has missed its only firing during a pause */
 };
 
 /* The overdue hosts of a rolling job. `longest`, `id` and `host` describe the host that has been overdue longest. */
 struct overdue_hosts {
     size_t n;
     struct overdue longest;
-    int64_t all_since_wall_ms; /* since when all of them have been */
+    int64_t all_since_wall_ms; /* since when all `n` hosts have been overdue */
     struct name_copy id;
     struct name_copy host;
 };
 
 struct slow_run {
-    uint64_t duration_ms; /* 0: there is none */
+    uint64_t duration_ms; /* 0: there is no slow run */
     uint64_t usual_ms;
     int64_t ended_wall_ms;
     struct name_copy holder;
 };
 
-/* A lock with release=no that lasts until the next firing. */
+/* A lock with release=no whose TTL is so long that it is still held when the next firing is due. */
 struct long_lock {
     struct expiring_lock newest;
     uint64_t gap_ms; /* the shortest time between two firings that such a lock has covered */
 };
 
 struct job_notes {
-    size_t n_differing;                   /* hosts with a conflict, or whose definition is not that of the majority */
-    struct slice differing[STATUS_NAMED]; /* the first of them; the rest are absent */
+    size_t n_differing; /* hosts with a conflict, or whose job definition differs from the majority's */
+    struct slice differing[STATUS_NAMED]; /* the first of these hosts; unused elements are absent */
     struct slice reference;               /* a host whose definition they differ from; may be absent */
-    /* Overdue hosts that skip the job while others succeed. It points into the summary; NULL: none. */
+    /* The hosts that are overdue because they skip the job, while other hosts succeed. It points into the summary;
+     * NULL: there are none. */
     const struct overdue_hosts *skipping;
-    struct slow_run slow_run; /* the newest success; of a rolling job the slowest of these */
-    int64_t closed_s;         /* the first coming firing that is already closed; 0: none */
+    /* The newest successful run, if it was unusually slow. In a rolling job, the slowest of the hosts' such runs. */
+    struct slow_run slow_run;
+    int64_t closed_s; /* the first future firing that is already closed; 0: none */
     struct long_lock long_lock;
-    uint64_t early_lead_ms; /* its script keeps asking this long before a firing is due; 0: it does not */
+    uint64_t early_lead_ms; /* the job's script keeps asking this long before a firing is due; 0: it does not */
 };
 
-/* What an acknowledgement covers: a hash of each cause with its host. A rolling job has one for each host with a problem. */
+/* The causes of a job's problems, in the form that an acknowledgement stores: each is a hash of the cause and its host.
+ * A rolling job has a cause for each host with a problem. */
 struct job_causes {
     uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
     size_t n;
-    bool is_for_new_ack;  /* with the earlier attempts of a failed firing */
+    bool is_for_new_ack;  /* collected for a new acknowledgement, so a failed firing's earlier attempts count too */
     bool has_more;        /* there are more causes than fit */
     bool has_new_failure; /* a failure has occurred that the stored acknowledgement does not cover */
-    uint64_t success_ms;  /* cluster time of the newest success where there is a problem now; 0: none */
+    uint64_t success_ms;  /* cluster time of the newest success among the schedules with a problem; 0: none */
 };
 
 /* The status of one job, as status_of_job fills it. */
 struct job_status {
     struct slice id;
     enum job_state state;
-    int64_t since_wall_ms; /* 0: unknown */
+    int64_t since_wall_ms; /* when the state began; 0: unknown */
     struct job_cause cause;
     struct job_history history;
-    int64_t success_wall_ms;  /* 0: never */
-    bool is_unreported;       /* that success is only presumed, after a planned expiry */
-    int64_t hostless_wall_ms; /* since when the rule of the state no_host has applied; 0: it does not */
-    bool is_policy_overdue;   /* even if another cause is shown */
+    int64_t success_wall_ms;  /* the time of the last success; 0: never */
+    bool is_unreported;       /* that success is only presumed, because a lock with release=no expired */
+    int64_t hostless_wall_ms; /* since when the job has met the condition for `no_host`; 0: it does not */
+    bool is_policy_overdue;   /* overdue by the policy's expected_every_ms, even if another cause is shown */
     bool has_timetable;
     struct timetable_definition definition;
-    int64_t next_s; /* 0: none */
+    int64_t next_s; /* the next planned firing; 0: none */
     size_t n_conflicts;
     struct job_info info;
     struct slice group;
-    int64_t usual_ms;               /* -1: unknown */
-    struct constraints constraints; /* in force */
+    /* The median duration of a successful run, in a rolling job on its slowest host; -1: unknown. */
+    int64_t usual_ms;
+    struct constraints constraints; /* the constraints in force */
     struct halt_status halt;
-    bool is_halted; /* by its own hosts */
-    /* These three point into the summary. */
-    const struct round *round;       /* the newest that is running, or else the newest; it may be a retry */
-    const struct round *whole_round; /* the same among those for all hosts, with its retries counted */
+    bool is_halted; /* halted by one of its own hosts, rather than through its group */
+    /* The next three pointers point into the summary. */
+    const struct round *round;       /* the newest running round, or else the newest; it may be a retry */
+    const struct round *whole_round; /* the same among the rounds for all hosts, with its retries counted */
     const struct round *problem_round;
-    struct freeze_view freeze;   /* while it is paused, or overdue in a pause; else its scope is absent */
-    bool is_participant;         /* its id is JOB@HOST */
-    bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
+    struct freeze_view freeze;   /* the pause, if the job is paused or is overdue in a pause; else zero */
+    bool is_participant;         /* the id is JOB@HOST */
+    bool is_caused_by_plain;     /* the job is rolling, but its state comes from a host that uses plain JOB */
     bool has_agent;              /* an agent would run a trigger */
-    bool is_scripted;            /* it has no agent, and a trigger waits until somebody runs its script */
-    struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
+    bool is_scripted;            /* the job has no agent, so a trigger waits until its script is run */
+    struct job_host absent_host; /* for NO_HOST: a host that is down, or else one that is up but drained */
     struct freeze_view absent_host_drain;
     size_t n_planned_pauses;
     const struct planned_pause *planned_pauses[LIMIT_JOB_PLANNED_PAUSES]; /* earliest first */
     struct job_notes notes;
     struct overdue overdue;
     uint64_t success_ms;            /* cluster time of the last success; 0: never */
-    const struct action_image *ack; /* the acknowledgement that covers all its problems; NULL: none */
-    size_t n_failed_hosts; /* that failed for the shown reason since the last success; none for a rolling job */
+    const struct action_image *ack; /* the acknowledgement that covers all of the job's problems; NULL: none */
+    /* The hosts that have failed for the shown reason since the last success. A rolling job has none. */
+    size_t n_failed_hosts;
     struct slice failed_hosts[STATUS_DETAILS];
     size_t n_holders;
     struct job_holder holders[LIMIT_SLOTS];
 };
 
-/* The parts of a rolling job are its participants, and plain JOB while a host uses that. The job has the worst state among the parts of
- * the highest precedence, so hosts that are paused or left out decide only if there are no others. */
+/* A rolling job's state is derived from its *parts*: its participants JOB@HOST, and the plain schedule JOB while a host
+ * uses that. Each part has a precedence, and the job gets the worst state among the parts with the highest one. So a
+ * host that is drained, skipping or paused decides the state only if no host is PRECEDENCE_COUNTED. A host that has a
+ * halt or is down always has that highest precedence. */
 enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
-    unsigned flags;             /* PART_* of all parts; 0: there is none */
-    enum precedence precedence; /* the highest */
-    enum job_state state;       /* the worst of that precedence */
+    unsigned flags;             /* the union of all parts' PART_* flags (status/derive.h); 0: no part yet */
+    enum precedence precedence; /* the highest precedence of any part */
+    enum job_state state;       /* the worst state among the parts with that precedence */
 };
 
-/* How far a host caused its own problem. A higher value is shown first, because that host needs repair. */
+/* To what degree a host has caused its own problem. A host with a higher value is shown first, because that host needs
+ * repair. */
 enum blame {
     BLAME_OTHERS,  /* a halt, an earlier stage or an admin kept it from starting */
     BLAME_NO_TURN, /* the window closed before its turn */
-    BLAME_MISSED,  /* for any other reason */
+    BLAME_MISSED,  /* it missed its turn for any other reason */
     BLAME_FAILED,
 };
 #define BLAMES (BLAME_FAILED + 1u)
 
-/* Decides which part's problem a rolling job shows: see rank_is_higher. */
+/* The sort key that decides which part's problem a rolling job shows. See rank_is_higher in
+ * status/rolling_summary.c. */
 struct problem_rank {
     unsigned severity;
     bool has_halt;
@@ -338,15 +355,15 @@ struct part_problem {
  * the struct itself. */
 struct job_summary {
     struct participant_walk walk;
-    const struct permit *permit; /* a halt by a job that it doesn't cover is shown without names */
+    const struct permit *permit; /* a halt by a job that the permit doesn't cover is shown without names */
     bool is_rolling;
-    bool wants_causes; /* the job has an acknowledgement, or gets one */
-    bool is_counting;  /* in the second walk */
+    bool wants_causes; /* the job has an acknowledgement, or is about to get one */
+    bool is_counting;  /* the second of the two walks over the job's parts has begun */
     struct part_tally tally;
     /* The part that gives the job its state. */
     struct name_copy worst;
     enum job_state worst_state;
-    uint64_t worst_success_ms; /* 0: none */
+    uint64_t worst_success_ms; /* cluster time of that part's last success; 0: none */
     struct part_problem worst_problem;
     struct job_cause cause;
     uint8_t cause_holder[LIMIT_NAME_BYTES];
@@ -355,16 +372,16 @@ struct job_summary {
     struct part_problem newest_problem;
     struct job_history history;
     struct round problem_round;
-    /* The participant whose definition is shown. */
+    /* A participant with the timetable that most participants have. The job's definition is shown from it. */
     struct name_copy typical;
     uint64_t typical_hash;
     size_t n_votes;
     uint32_t typical_definition;
-    struct name_copy typical_group; /* of the participants with that definition */
+    struct name_copy typical_group; /* the group of the participants with `typical_definition` */
     size_t n_definition_votes;
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;
-    /* Of all parts. */
+    /* The following fields combine the values of all parts. */
     uint64_t n_problems[PRECEDENCE_COUNTED + 1];
     struct job_causes causes;
     uint64_t success_ms;
@@ -374,7 +391,7 @@ struct job_summary {
     int64_t usual_ms;
     size_t n_conflicts;
     struct job_notes notes;
-    struct name_copy differing[STATUS_NAMED]; /* the storage of its hosts */
+    struct name_copy differing[STATUS_NAMED]; /* the storage for `notes.differing` */
     struct name_copy reference;
     struct name_copy unable; /* a host that cannot start the job */
     struct round_key newest;
@@ -390,21 +407,23 @@ struct job_summary {
 void job_summary_begin(struct job_summary *summary, const struct lock_table *table, const struct permit *permit,
                        struct slice id);
 bool job_summary_step(struct job_summary *summary, struct lock_table *table,
-                      struct status_time now); /* true: it is complete */
+                      struct status_time now); /* true: the summary is complete */
 
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status); /* false: the id is not a job */
 
 struct ancestor_query {
     const struct permit *permit;
-    struct slice after; /* the parents */
+    struct slice after; /* the ids of the child's parents, each followed by a newline */
     struct waiting_firing child;
     struct status_time now;
-    /* A timetable's last instant up to `at_s`, which the core can't compute. 0: there is none. */
+    /* Returns a timetable's last instant up to `at_s`, or 0 if there is none. The caller supplies this, because core
+     * does not evaluate cron expressions. */
     int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* The jobs that keep a child from starting: the parents that have not succeeded, and the ancestors that those would wait for. */
+/* Finds the jobs that keep a child job from starting: its parents that have not succeeded, and the ancestors that those
+ * parents would wait for in turn. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
@@ -413,9 +432,10 @@ void job_summary_prepare_ack(struct job_summary *summary);
  * job_summary_prepare_ack must have been called. */
 void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                        const struct job_status *status, struct job_causes *causes);
-bool causes_cover_absence(struct slice hashes, struct slice host); /* of an acknowledgement */
+/* True if an acknowledgement's `hashes` cover the absence of `host`. */
+bool causes_cover_absence(struct slice hashes, struct slice host);
 
-/* The first job after `after` that has an unexpired acknowledgement; absent: none. */
+/* Returns the first job after the id `after` that has an unexpired acknowledgement; absent if there is none. */
 struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now);
 
 /* Fills `firings` with the job's recent firings, or with its runs if it has none, newest first. Returns their number.
@@ -427,18 +447,19 @@ size_t status_recent_firings(struct lock_table *table, const struct job_summary 
  * one that left last. `a` may be NULL. */
 const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b);
 
-/* The first hosts by name that list the job; of a rolling job preferably those with a problem. Returns how many. */
+/* Fills `hosts` with the first hosts, by name, whose agents list the job, and returns their number. For a rolling job,
+ * it lists the participants, and prefers those with a problem. */
 size_t status_job_hosts(struct lock_table *table, const struct job_summary *summary,
                         struct job_host hosts[STATUS_DETAILS]);
 
-bool status_is_restored(const struct lock_table *table); /* the freeze after a restore is in force */
+bool status_is_restored(const struct lock_table *table); /* true while the freeze that a restore has set is in force */
 bool freeze_is_of_restore(const struct freeze_view *freeze);
 
 /* ---- jobs that were removed from all hosts ---- */
 
 #define STATUS_REMOVAL_MS (7 * 86400000LL)
 
-bool status_has_removals(const struct lock_table *table); /* the feature version records them */
+bool status_has_removals(const struct lock_table *table); /* true if the feature version records removals */
 /* Visits the removals of the last STATUS_REMOVAL_MS, oldest first. */
 void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
                            void (*visit)(void *arg, const struct removal_image *removal), void *arg);
@@ -451,11 +472,11 @@ void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
 /* A notifier that can't deliver alerts. */
 struct notifier_fault {
     struct slice id;
-    struct slice holder; /* who has or last had its lock; absent: unknown */
+    struct slice holder; /* the current or last holder of its lock; absent: unknown */
     bool is_held;
-    bool is_silent; /* it has stopped reporting; else a receiver refuses its messages */
+    bool is_silent; /* true: it has stopped reporting; false: a receiver refuses its messages */
     int64_t since_wall_ms;
-    struct slice error; /* of the receiver */
+    struct slice error; /* the error from delivering to the receiver */
 };
 
 /* Calls `visit` for each faulty notifier whose id begins with `prefix`. False: the walk stopped after LIMIT_LIST
@@ -467,10 +488,10 @@ bool status_visit_notifiers(struct lock_table *table, struct slice prefix, struc
 
 /* Which jobs a scan returns. It may be changed between two steps. */
 struct status_filter {
-    unsigned states;         /* JOB_STATE_BITs */
-    struct slice after_id;   /* absent: any */
-    int64_t problem_wall_ms; /* the last problem came later; 0: any */
-    bool only_declared;      /* rolling, or with a policy or a timetable */
+    unsigned states;         /* a mask of JOB_STATE_BIT values */
+    struct slice after_id;   /* only jobs after this id; absent: any */
+    int64_t problem_wall_ms; /* only jobs whose last problem came after this time; 0: any */
+    bool only_declared;      /* only jobs that are rolling, or have a policy or a timetable */
     /* Also return jobs after `after_id` that the fields above don't select, if they have a problem or may have a
      * note. */
     bool wants_problems;
@@ -480,36 +501,37 @@ struct status_filter {
 /* A scan of all jobs in the order of their ids. The table may change or be replaced between steps. Set the first five
  * fields, and zero the rest. */
 struct status_scan {
-    const struct permit *permit; /* these four choose the jobs that are counted */
+    const struct permit *permit; /* this and the next three fields choose the jobs that are counted */
     struct slice prefix;
-    struct slice search;  /* part of the id, in any letter case */
-    bool only_timetabled; /* the scan then never visits a schedule without a timetable, except in a rolling job */
+    struct slice search;  /* a substring of the id, in any letter case */
+    bool only_timetabled; /* skips schedules without a timetable, except within a rolling job */
     struct status_filter filter;
     uint64_t counts[JOB_STATES];
-    int64_t quiet_since_wall_ms; /* no job that was counted has a later last problem; 0: none has one */
+    int64_t quiet_since_wall_ms; /* no counted job has had a problem after this time; 0: none has had one */
     bool is_done;
-    uint32_t slot; /* of status_count_step */
-    size_t range;  /* among the permit's prefixes */
+    uint32_t slot; /* the next table slot that status_count_step reads */
+    size_t range;  /* the index of the permit's prefix that is being scanned */
     struct name_copy last;
-    /* The rolling job that is being counted, unless its id is empty. */
+    /* The rolling job that is being counted. There is none while `walk.job` is empty. */
     struct {
         struct participant_walk walk;
         struct part_tally tally;
         bool has_later_problem;
         bool may_have_notes;
-        uint32_t fingerprint; /* of the first participant */
+        uint32_t fingerprint; /* a hash of the first participant's settings, to compare the others with */
     } rolling;
 };
 
 struct status_match {
     struct slice id;
     enum job_state state;
-    bool is_selected; /* these three say which parts of the filter it matches */
+    bool is_selected; /* this and the next two fields say which parts of the filter the job matches */
     bool has_problem;
     bool may_have_notes;
 };
-/* Counts up to about a hundred schedules; repeat it until scan->is_done. True: the step stopped at a job that the
- * filter selects, or wants for its problem or notes, and filled `match`. */
+/* Advances the scan by about a hundred schedules at most, and adds their jobs to `scan->counts`. Repeat it until
+ * `scan->is_done`. Returns true if it has stopped at a job that the filter selects, or wants for its problem or notes,
+ * and has then filled `match`. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                       struct status_match *match);
 /* Like status_scan_step, but in memory order, and ignoring `prefix` and `only_timetabled`. An unchanged job takes
