@@ -22,7 +22,7 @@
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
-/* ---- the firing ---- */
+/* ---- the ledger's record of the firing ---- */
 
 static struct firing_request request_of(const struct acquisition *acquisition)
 {
@@ -73,8 +73,8 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     }
 }
 
-/* True if the refusal is a halt of another job in the group. That job may be another team's, so the ledger names
- * neither the job nor its host. */
+/* True if the acquire is refused because another job in its group has halted. That job may belong to another team, so
+ * the ledger names neither the job nor its host. */
 static bool is_halted_by_other_job(const struct acquisition *acquisition)
 {
     return outcome_is_halt(acquisition->code) &&

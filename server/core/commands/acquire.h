@@ -12,7 +12,7 @@
 
 /* The trigger that the acquire's occurrence names. All zero: it names none. */
 struct asked_trigger {
-    int64_t planned_s; /* its rerun_of_s, or else its instant */
+    int64_t planned_s; /* for a rerun the original firing's instant, and otherwise `triggered_s` */
     int64_t triggered_s;
     uint64_t number;
     bool is_rerun;
@@ -21,11 +21,12 @@ struct asked_trigger {
 };
 
 /* The caller sets the first three fields, and acquire_decide fills the rest. Fields of checks that were not reached
- * stay zero. */
+ * stay zero. A name in capitals beside a field is the outcome code with which that field is set. */
 struct acquisition {
     struct lock_table *table;
     const struct acquire_command *command;
-    /* Decides as if the command's constraints had been stored. The draft must not be kept then. */
+    /* If set, the acquire is decided as if the command's constraints had been stored. The draft must not be stored
+     * then. */
     bool is_preview;
 
     /* The decision. DONE is a new grant, unless `repeated` is set. */
@@ -35,39 +36,39 @@ struct acquisition {
     /* The run that the outcome shows: that of the idempotency key, or the occurrence's newest. NULL: none is kept. */
     const struct run_image *run;
     const struct table_freeze *freeze; /* FROZEN */
-    const struct planned_pause *pause; /* FROZEN without a freeze */
+    const struct planned_pause *pause; /* FROZEN by a planned pause that has not begun, so `freeze` is NULL */
     const struct table_drain *drain;   /* DRAINED */
-    struct slice blocking_job;         /* both as in struct blocker_view */
+    struct slice blocking_job;         /* this and the next: as in struct blocker_view */
     struct slice blocking_host;
     bool is_own_turn_pause;
-    bool restates;           /* the previewed constraints are invalid, or would change something */
+    bool restates;           /* in a preview: the request's constraints are invalid, or would change the state */
     uint64_t minimum_ms;     /* TTL_TOO_SHORT, TTL_TOO_LONG */
-    uint64_t remaining_ms;   /* with outcome_is_delay */
+    uint64_t remaining_ms;   /* if outcome_is_delay(code): the time until the refusal ends */
     bool is_overlap_skip;    /* LOCK_HELD */
     bool is_retry_delay;     /* COOLING_DOWN */
     bool is_below_floor;     /* OCCURRENCE_DONE */
-    bool is_too_early;       /* OUTSIDE_WINDOW: the client's instant is far ahead */
+    bool is_too_early;       /* OUTSIDE_WINDOW: the requested instant is far in the future */
     int64_t next_s;          /* OUTSIDE_WINDOW */
-    int64_t refused_wall_ms; /* both as in struct acquire_notes */
+    int64_t refused_wall_ms; /* this and the next: as in struct acquire_notes */
     uint64_t start_left_ms;
 
     const struct policy *policy; /* points to `stored_policy`, or to a default */
     struct policy stored_policy;
-    struct constraints in_force; /* with the policy's group, if that has one */
+    struct constraints in_force; /* the constraints in force; a group in the policy replaces theirs */
     bool has_two_groups;
     struct asked_trigger trigger;
     struct turn turn;
-    bool is_retry;       /* a failed host tries again, in a halted job or by a trigger of its own */
+    bool is_retry;       /* a failed host tries again, while its job is halted or by a trigger for it alone */
     bool has_new_report; /* the draft holds a new stage report from this request */
     struct stage_hold hold;
-    const struct table_group *group; /* in force; NULL: none */
+    const struct table_group *group; /* the group in force; NULL: none */
     struct table_handle *handle;     /* NULL: the table doesn't have this schedule */
     struct schedule_draft *draft;
     struct digest128 fingerprint;
     uint64_t estimate_ms;
     uint64_t ttl_ms;
-    struct occurrence_key key;    /* as the client or the service named it; its name is absent without an occurrence */
-    char name[FIRING_NAME_BYTES]; /* holds the key's name if the client didn't send that name */
+    struct occurrence_key key;         /* the occurrence, named by the client or the service; no name: there is none */
+    char name[FIRING_NAME_BYTES];      /* storage for the key's name if the client didn't send that name */
     struct occurrence_history history; /* points into the draft */
 };
 
@@ -83,16 +84,17 @@ uint32_t acquire_count_own_slots(const struct acquisition *acquisition);
  * needs only a schedule id. */
 void acquire_open(struct acquisition *acquisition);
 
-/* ---- acquire.c: shared with previews ---- */
+/* ---- acquire.c: the steps that previews share with apply ---- */
 
 /* Returns the acquire's declaration and constraints as a PUT of a timetable. */
 struct put_timetable_command acquire_as_put(const struct acquire_command *command);
 bool acquire_declares_as_admin(const struct acquire_command *command); /* the command must have a declaration */
 struct acquire_notes acquire_notes_of(const struct acquisition *acquisition);
-void acquire_show(struct acquisition *acquisition, struct outcome *outcome); /* for a refusal or a repeat */
+/* Fills the outcome of a refusal or a repeat. */
+void acquire_show(struct acquisition *acquisition, struct outcome *outcome);
 
-/* What a request has recorded in the draft, whether or not it is granted. If any field is set, the draft must be
- * stored. */
+/* What a request has recorded in the draft, whether or not it is granted: an occurrence that the timetable doesn't
+ * plan, the reason for a refusal, or a stage report. If any field is set, the draft must be stored. */
 struct traces {
     bool is_mismatch;
     bool is_refusal;
@@ -100,7 +102,7 @@ struct traces {
 };
 struct traces acquire_leave_traces(const struct acquisition *acquisition);
 
-/* ---- acquire_constraints.c: each check returns true if it has refused ---- */
+/* ---- acquire_constraints.c: checks, which return true if they refuse ---- */
 
 /* Refuses with `code` if `applies`, and names the request's own job and holder as the blocker. */
 bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum outcome_code code);
@@ -108,30 +110,33 @@ bool acquire_refuses_halt(struct acquisition *acquisition);
 bool acquire_refuses_parents(struct acquisition *acquisition);
 bool acquire_refuses_shared_slots(struct acquisition *acquisition);
 
-/* ---- acquire_window.c: likewise ---- */
+/* ---- acquire_window.c: checks of the start window, which return true if they refuse ---- */
 
 bool acquire_refuses_time(struct acquisition *acquisition);
 bool acquire_refuses_skipped_turn(struct acquisition *acquisition);
 
-/* ---- acquire_turn.c: likewise ---- */
+/* ---- acquire_turn.c: checks of a participant's turn, which return true if they refuse ---- */
 
-void acquire_find_turn(struct acquisition *acquisition); /* once the occurrence is known */
+/* Sets `turn` and `is_retry`. Call it once the occurrence is known. */
+void acquire_find_turn(struct acquisition *acquisition);
 bool acquire_refuses_rebooting_host(struct acquisition *acquisition);
 bool acquire_refuses_stage_report(struct acquisition *acquisition);
 bool acquire_refuses_stage(struct acquisition *acquisition);
 bool acquire_refuses_rollout(struct acquisition *acquisition);
 bool acquire_refuses_order(struct acquisition *acquisition);
-uint64_t acquire_rank(const struct acquisition *acquisition); /* as in struct probe */
+uint64_t acquire_rank(const struct acquisition *acquisition); /* see `rank` in struct probe */
 
-/* ---- acquire_constraints.c: the rest ---- */
+/* ---- acquire_constraints.c: parents, free slots and details of refusals ---- */
 
-bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query); /* false: it has none */
+/* Fills `query`, or returns false if the acquire has no parents. */
+bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query);
 /* Count the free slots of the rolling job, of a group, or the smaller of both ("shared"). UINT64_MAX: the acquire has
  * no job or group that limits it. */
 uint64_t acquire_count_shared_slots(const struct acquisition *acquisition);
 uint64_t acquire_count_job_slots(const struct acquisition *acquisition);
 uint64_t acquire_count_group_slots(const struct lock_table *table, struct slice group);
-struct blocker_view acquire_blocker_view(const struct acquisition *acquisition); /* with outcome_has_blocker */
+/* Requires outcome_has_blocker(acquisition->code). */
+struct blocker_view acquire_blocker_view(const struct acquisition *acquisition);
 void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome);
 
 #endif

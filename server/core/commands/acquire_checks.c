@@ -36,14 +36,15 @@ static bool refuse_if(bool is_refused, struct acquisition *acquisition, enum out
     return is_refused;
 }
 
-/* ---- form ---- */
+/* ---- the form of the request ---- */
 
 static bool is_within(struct slice slice, size_t limit)
 {
     return slice.len >= 1 && slice.len <= limit;
 }
 
-/* api has already refused such values. The table checks again because a command may come from a peer. */
+/* Returns the name of the first invalid field, or NULL. server/api has already refused such values, but the table
+ * checks again because a command may come from a peer. */
 static const char *field_out_of_bounds(const struct acquire_command *command)
 {
     if (!is_within(command->schedule_id, LIMIT_NAME_BYTES)) {
@@ -157,8 +158,8 @@ static struct digest128 fingerprint_of(const struct acquire_command *command, st
     return checksum_128(fingerprint.bytes, fingerprint.len);
 }
 
-/* True when `occurrence` can have come from the same @minute, @hour or @day: it is the start of such a period, or the word
- * itself, which 0.3.0 stored. */
+/* True if the stored `occurrence` can be the result of @minute, @hour or @day with this period. It is then the start of
+ * such a period, or the unexpanded word itself, which version 0.3.0 stored. */
 static bool is_of_period(struct slice occurrence, uint32_t period_s)
 {
     struct instant instant;
@@ -200,7 +201,7 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
     return true;
 }
 
-/* ---- frozen, drained ---- */
+/* ---- freezes and drains ---- */
 
 static bool acquire_refuses_planned_pause(struct acquisition *acquisition)
 {
@@ -235,7 +236,7 @@ static bool acquire_refuses_drain(struct acquisition *acquisition)
     return refuse_if(acquisition->drain != NULL, acquisition, OUTCOME_DRAINED);
 }
 
-/* ---- the repeat without a key ---- */
+/* ---- a repeated acquire of a lock without a deadline ---- */
 
 /* For a lock without a deadline, the holder serves as the idempotency key: a holder that has the lock gets the same
  * grant again. A freeze takes precedence, because a restored state may show a lock that its holder has since released
@@ -256,7 +257,7 @@ static bool acquire_is_held_already(struct acquisition *acquisition)
     return true;
 }
 
-/* ---- ttl_* ---- */
+/* ---- the TTL ---- */
 
 static uint64_t add_saturated(uint64_t a, uint64_t b)
 {
@@ -289,7 +290,7 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
     return refuse(acquisition, acquisition->ttl_ms < minimum_ms ? OUTCOME_TTL_TOO_SHORT : OUTCOME_TTL_TOO_LONG);
 }
 
-/* ---- occurrence_done, running now, attempts_exhausted ---- */
+/* ---- an occurrence that is done, running or out of attempts ---- */
 
 /* Returns the run that completed the occurrence, if it is still kept. The occurrence's record names its newest run,
  * which is a different one if an earlier run reported its success late. */
@@ -337,7 +338,7 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
                      OUTCOME_ATTEMPTS_EXHAUSTED);
 }
 
-/* ---- the service names the firing ---- */
+/* ---- a firing that the service names ---- */
 
 static bool is_enforced(const struct schedule_image *image)
 {
@@ -350,8 +351,8 @@ static bool is_named_by_service(const struct acquire_command *command, const str
            (is_enforced(image) && !command->is_endless && !slice_is_present(command->occurrence));
 }
 
-/* Under different time zone rules, the same firing may already have been granted as another instant. The acquire then
- * asks for that instant instead. */
+/* Checks the occurrence `key`. If the time zone's rules have changed, the same firing may already have been granted
+ * under another instant. The acquire then asks for that instant instead. */
 static bool acquire_refuses_instant(struct acquisition *acquisition, const struct occurrence_key *key)
 {
     const struct acquire_command *command = acquisition->command;
@@ -406,10 +407,11 @@ static bool acquire_refuses_naming(struct acquisition *acquisition)
     return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(trigger, acquisition->name)));
 }
 
-/* ---- the client names the firing ---- */
+/* ---- a firing that the client names ---- */
 
 /* Under an enforced timetable, refuses an instant that is far in the future. Without an agreed wall clock, the leader's
- * own may be behind, and that refusal would skip the firing for good. The client is then told to retry. */
+ * own clock may be behind, and a wrong refusal would skip the firing for good. The refusal is then NOT_READY, so that
+ * the client retries. */
 static bool acquire_refuses_future(struct acquisition *acquisition, const struct occurrence_key *key)
 {
     const struct schedule_image *image = &acquisition->draft->image;
@@ -440,7 +442,7 @@ static bool acquire_refuses_firing(struct acquisition *acquisition)
     return acquire_refuses_future(acquisition, &key) || acquire_refuses_instant(acquisition, &key);
 }
 
-/* ---- lock_held ---- */
+/* ---- a held lock ---- */
 
 static bool holder_has_slot(struct schedule_draft *draft, const struct acquire_command *command)
 {
@@ -473,8 +475,8 @@ static bool acquire_refuses_slot(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_LOCK_HELD);
 }
 
-/* With skips_overlap, a firing is skipped if other runs hold the lock. Its parents and conditions then don't matter, so
- * this check precedes theirs. Triggers and further attempts are never skipped. */
+/* With `skips_overlap`, a firing is skipped if other runs hold the lock. Its parents and other conditions then don't
+ * matter, so this check precedes theirs. Triggers and further attempts are never skipped. */
 static bool acquire_refuses_overlap(struct acquisition *acquisition)
 {
     bool may_skip =
@@ -483,7 +485,7 @@ static bool acquire_refuses_overlap(struct acquisition *acquisition)
     return acquisition->is_overlap_skip;
 }
 
-/* ---- cooling_down ---- */
+/* ---- cool-downs and retry delays ---- */
 
 /* Returns the end of the cool-down after the newest kept run that counts, or 0. Dropped runs don't matter: the newest
  * run is always kept, and even if it never started, it was granted after the cool-downs of all earlier runs. */
@@ -656,8 +658,9 @@ void acquire_open(struct acquisition *acquisition)
     }
 }
 
-/* A decline that skips the firing is deliberate, so it precedes the obstacles that are checked here. Any other decline
- * comes last, because an obstacle is the better reason to record. */
+/* Checks declines, stage reports, overlaps, reboots, halts and parents. A client that declines in order to skip the
+ * firing does so deliberately, so that comes first. Any other decline comes last, because one of the other refusals is
+ * the better reason to record. */
 static bool acquire_refuses_conditions(struct acquisition *acquisition)
 {
     enum firing_reason decline = acquisition->command->decline;

@@ -12,7 +12,8 @@
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-/* The names are copied, since recording the refusal may replace what they point into. */
+/* Refuses with `code`, and records the job and host that block the acquire. Their names are copied, because storing the
+ * refusal may free the memory that they point into. */
 static bool refuse_blocked(struct acquisition *acquisition, enum outcome_code code, struct slice job, struct slice host)
 {
     struct table_deleted *texts = &acquisition->table->deleted;
@@ -37,8 +38,8 @@ bool acquire_refuses_halt(struct acquisition *acquisition)
 
 /* ---- parents ---- */
 
-/* The parents are judged at the instant that is asked for, or at that of the trigger. Without either, `at_s` is 0 and
- * the leader's choice in the facts holds. */
+/* The parents are judged at the instant of the requested firing or trigger. If the acquire names neither, `at_s` is 0,
+ * and the instant that the leader has put into the command's `parents` applies. */
 bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query)
 {
     if (!slice_is_present(acquisition->in_force.after)) {
@@ -58,7 +59,8 @@ static bool is_recorded_as_paused(const struct acquisition *acquisition)
     return position != LEDGER_NONE && acquisition->draft->firings[position].reason == FIRING_REASON_FROZEN;
 }
 
-/* A retry is judged by the parents' firing of the run that failed, and that had succeeded. So a halt never waits for what it blocks. */
+/* Refuses unless all parents have succeeded. A failed host's retry is exempt, because the parents had succeeded for the
+ * run that failed. So the retry that would end a halt never waits for a parent that the same halt blocks. */
 bool acquire_refuses_parents(struct acquisition *acquisition)
 {
     const struct parent_facts *facts = &acquisition->command->parents;
@@ -79,20 +81,22 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
 
 /* ---- slots ---- */
 
-/* A slot of a job or group is occupied by a grant, or by the pause after it. */
+/* The slots of a rolling job or of a group. A slot is occupied by a grant, or by the turn pause that follows the
+ * grant. */
 struct slots {
     uint64_t limit;
     uint64_t held;
     struct pool turn_pauses;
 };
 
-/* Participants that reboot for another job. */
+/* Counts the job's participants whose hosts another job is rebooting. Drained hosts don't count. */
 static uint64_t count_reboots(const struct acquisition *acquisition)
 {
     return pool_count(acquisition->table, pool_of(POOL_REBOOTING, acquisition->in_force.job), 1);
 }
 
-/* A job that halts for an absent participant has no slot while one reboots for another job. Otherwise that participant occupies one. */
+/* A participant whose host another job is rebooting occupies one slot. With `on_error: stop`, under which an absent
+ * participant would halt the job, the job has no slot at all during such a reboot. */
 static struct slots slots_of_job(const struct acquisition *acquisition)
 {
     const struct constraints *in_force = &acquisition->in_force;
@@ -102,7 +106,7 @@ static struct slots slots_of_job(const struct acquisition *acquisition)
                           pool_of(POOL_TURN_PAUSE_END, in_force->job)};
 }
 
-/* A group that doesn't exist yet is created with the grant. */
+/* A group that doesn't exist yet has one free slot, since the grant creates it that way. */
 static struct slots slots_of_group(const struct lock_table *table, struct slice name)
 {
     const struct table_group *group = groups_find(table, name);
@@ -165,7 +169,8 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
                       count_reboots(acquisition) > 0 ? OUTCOME_PARTICIPANT_REBOOTING : OUTCOME_JOB_FULL)) {
         return true;
     }
-    if (acquisition->has_two_groups) { /* of the policy and of the constraints; a grant can take a slot of only one */
+    /* The policy and the constraints name different groups, and a grant can take a slot of only one. */
+    if (acquisition->has_two_groups) {
         acquisition->code = OUTCOME_INVALID_FIELD;
         acquisition->field = "group";
         return true;
@@ -177,7 +182,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
     return refuses_slots(acquisition, slots_of_group(acquisition->table, in_force->group), OUTCOME_GROUP_FULL);
 }
 
-/* ---- what a refusal says ---- */
+/* ---- the details of a refusal ---- */
 
 /* The ledger stores these messages, so their wording can change only under a new feature version. */
 static struct slice blocker_message(const struct acquisition *acquisition)
@@ -213,13 +218,15 @@ struct blocker_view acquire_blocker_view(const struct acquisition *acquisition)
                                  .wall_ms = acquisition->table->numbers.wall_ms};
 }
 
-/* The grants of plain JOB come first, then the oldest. */
+/* Fills the outcome when the acquire is refused because it has to wait for other participants. The outcome shows the
+ * job's slots as if they were a group's, and the grants that hold them: first those of plain JOB, and then the
+ * participants', oldest first. */
 void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome)
 {
     struct lock_table *table = acquisition->table;
     const struct slice job = schedule_job(&acquisition->draft->image);
     struct constraints in_force = acquisition->in_force;
-    in_force.job = job; /* recording the refusal has freed the text that it pointed into */
+    in_force.job = job; /* storing the refusal may have freed the text that `in_force.job` pointed to */
     uint32_t parallel = job_parallel(table, &in_force);
     outcome->has_group = true;
     outcome->group = (struct group_view){.name = job,

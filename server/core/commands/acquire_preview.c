@@ -19,7 +19,7 @@ static uint64_t count_free_slots(const struct acquisition *acquisition)
     return own < shared ? own : shared;
 }
 
-/* The draft is changed, but never kept. */
+/* True if even a refusal of the acquire would change the state. This modifies the draft, but doesn't store it. */
 static bool needs_entry(const struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
@@ -38,7 +38,7 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
                             .remaining_ms = acquisition.remaining_ms,
                             .is_own_turn_pause = acquisition.is_own_turn_pause};
     probe->is_repeat = acquisition.code == OUTCOME_DONE && acquisition.repeated;
-    if (acquisition.policy != NULL) { /* or the form was refused */
+    if (acquisition.policy != NULL) { /* NULL if the request was refused as malformed */
         probe->group = acquisition.in_force.group;
         probe->free_job_slots =
             slice_is_present(acquisition.in_force.job) ? acquire_count_shared_slots(&acquisition) : UINT64_MAX;
@@ -60,7 +60,7 @@ struct queue_names lock_table_queue_of(struct lock_table *table, const struct ac
     return (struct queue_names){slice_is_present(job) ? job : command->schedule_id, acquisition.in_force.group};
 }
 
-/* Spares most acquires a decision. */
+/* A cheap test that rules out parents for most acquires, so that they need no preview. */
 static bool may_have_parents(const struct lock_table *table, const struct acquire_command *command)
 {
     if (slice_is_present(command->constraints.after) || pools_are_empty(table)) {
@@ -83,9 +83,10 @@ bool lock_table_parents(struct lock_table *table, const struct acquire_command *
     return acquire_find_parents(&acquisition, query);
 }
 
-/* ---- a refusal without an entry ---- */
+/* ---- a refusal without a log entry ---- */
 
-/* Spares most grants a second decision: a schedule that is about to be forgotten has no lock, policy or timetable. */
+/* A cheap test for an acquire that will almost certainly be granted, so that most grants aren't decided twice. A
+ * schedule whose `forget_ms` is set has no lock, policy or timetable that could refuse it. */
 static bool is_likely_granted(struct lock_table *table, const struct acquire_command *command)
 {
     if (slice_is_present(command->occurrence) || command->wants_firing || table->freezes.by_scope.count > 0 ||
@@ -96,7 +97,8 @@ static bool is_likely_granted(struct lock_table *table, const struct acquire_com
     return handle == NULL || schedule_forget_ms(table_schedule(table, handle)) != 0;
 }
 
-/* The declaration changes nothing, and the draft is open. */
+/* Adds the status of the acquire's timetable declaration to the outcome. The declaration must be one that changes
+ * nothing, and the draft must be open. */
 static void show_declaration(const struct acquisition *acquisition, struct outcome *outcome)
 {
     const struct put_timetable_command put = acquire_as_put(acquisition->command);

@@ -1,5 +1,5 @@
-/* The checks of an acquire about its turn in a round: stages, their reports, and the order within a stage. ledger/stages.h has the
- * rules. */
+/* The checks that decide whether it is a participant's turn in a round of a rolling job: stages, stage reports, and the
+ * order within a stage. ledger/stages.h has the rules. */
 #include "core/commands/acquire.h"
 #include "core/ledger/rollout.h"
 #include "core/model/feature_version.h"
@@ -34,7 +34,8 @@ void acquire_find_turn(struct acquisition *acquisition)
     if (!slice_is_present(image->rolling.constraints.job) || acquisition->trigger.is_solo) {
         return;
     }
-    /* Others can wait only for a participant that has a ledger. Nobody waits for one without a stage. */
+    /* A participant with a stage joins a planned round only if it has or declares a timetable, because later stages can
+     * wait for it only through its ledger. A participant without a stage needs none, since nobody waits for it. */
     bool may_join = image->has_timetable || acquisition->command->declaration != NULL ||
                     acquisition->in_force.staging == STAGING_NONE;
     if (acquisition->trigger.number != 0) {
@@ -55,7 +56,8 @@ uint64_t acquire_rank(const struct acquisition *acquisition)
     return acquisition->is_retry ? 0 : pool_rank(&acquisition->draft->image, acquisition->turn.stage);
 }
 
-/* A notifier has no job that the reboot could cut short. */
+/* Refuses a new grant to a host that is rebooting. A notifier is exempt, because it runs no job that the reboot could
+ * cut short. */
 bool acquire_refuses_rebooting_host(struct acquisition *acquisition)
 {
     bool is_rebooting = host_is_rebooting(acquisition->table, acquisition->command->holder) &&
@@ -63,7 +65,9 @@ bool acquire_refuses_rebooting_host(struct acquisition *acquisition)
     return acquire_refuses_request(acquisition, is_rebooting, OUTCOME_HOST_REBOOTING);
 }
 
-/* A decline never waits in the queue, so its report is as new as it can be. */
+/* For a participant that reports its stage with each acquire: puts the report into the draft, and refuses the acquire
+ * if its report is outdated or missing. A decline is not refused, and its report always counts as fresh, because a
+ * decline never waits in the queue. */
 bool acquire_refuses_stage_report(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
@@ -84,7 +88,8 @@ bool acquire_refuses_stage_report(struct acquisition *acquisition)
     return acquire_refuses_request(acquisition, is_due && !is_decline, OUTCOME_STAGE_REPORT_DUE);
 }
 
-/* Without a round there are no stages, so a request that asks for one is refused. */
+/* Refuses while an earlier stage holds the participant back. Stages exist only within a round, so a request that has a
+ * stage but belongs to no round is invalid, unless it is for a trigger of this host alone. */
 bool acquire_refuses_stage(struct acquisition *acquisition)
 {
     if (acquisition->command->constraints.staging != STAGING_NONE && acquisition->turn.round == 0 &&
@@ -99,7 +104,9 @@ bool acquire_refuses_stage(struct acquisition *acquisition)
     return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OUTCOME_EARLIER_STAGE);
 }
 
-/* Agents of all releases ask provisionally, and ask again. Another program may not expect this refusal. */
+/* Delays a turn during the first seconds of a new job with stages, until the job's other hosts have joined
+ * (ledger/rollout.h). Only provisional acquires are delayed: the agents of all releases send those, and retry. Another
+ * client may not expect this refusal. */
 bool acquire_refuses_rollout(struct acquisition *acquisition)
 {
     bool may_wait = acquisition->command->is_provisional && follows_stages(acquisition);
@@ -107,8 +114,8 @@ bool acquire_refuses_rollout(struct acquisition *acquisition)
     return acquisition->remaining_ms > 0 && refuse_turn(acquisition, OUTCOME_TURN_PAUSE);
 }
 
-/* Whether the participants that go first need all free slots. One of another group needs none of this group's, and none of the job's
- * while its own group is full. */
+/* True if the participants that come before this one in the order need all free slots of the job or of the group. A
+ * participant in another group needs no slot of this group, and needs none of the job's while its own group is full. */
 static bool are_slots_reserved(const struct acquisition *acquisition)
 {
     const struct lock_table *table = acquisition->table;

@@ -1,8 +1,9 @@
-/* The checks of an acquire with start_within_ms, by which an agent lets the cluster decide whether its firing may start now. */
+/* The checks of an acquire that has `start_within_ms`. An agent sends that field so that the cluster, rather than the
+ * host's own clock, decides whether the firing may start now. */
 #include "core/commands/acquire.h"
 #include "core/ledger/skips.h"
 
-/* `wall_ms` is 0 unless the time is the cause. */
+/* Refuses as OUTSIDE_WINDOW. `wall_ms` is the cluster's time if that is the cause of the refusal, and otherwise 0. */
 static bool refuse_at(struct acquisition *acquisition, int64_t wall_ms)
 {
     acquisition->code = OUTCOME_OUTSIDE_WINDOW;
@@ -11,7 +12,9 @@ static bool refuse_at(struct acquisition *acquisition, int64_t wall_ms)
     return true;
 }
 
-/* Without an agreed clock, the host's decides about a planned firing. It cannot tell the age of a trigger, so that is estimated. */
+/* Refuses a firing that is too late or too early to start. Without an agreed wall clock, a planned firing is not
+ * checked, so the host's clock decides. A host cannot tell the age of a trigger, so a trigger is then checked against
+ * the table's estimate of the time. */
 bool acquire_refuses_time(struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;

@@ -1,15 +1,16 @@
-/* Records an admin's command, and puts and deletes acknowledgements. */
+/* Records admins' commands in the audit log, and applies the commands that put and delete an acknowledgement. */
 #include "core/commands/apply.h"
 
 #include "core/store/actions.h"
 #include "core/store/view.h"
 
-/* Sets kind, subject, host and TTL. False: such a command is not recorded. */
+/* Fills the action's kind, subject, host, start and TTL from the command. Returns false if this kind of command is not
+ * recorded. */
 static bool action_describe(const struct command *command, struct action_image *action)
 {
 #define AT(field) offsetof(struct command, field)
     static const struct {
-        size_t subject_at; /* 0: it is no action */
+        size_t subject_at; /* the offset of the subject in struct command; 0: the command is not recorded */
         enum action_kind kind;
     } rows[] = {
         [COMMAND_TRIGGER] = {AT(trigger.schedule_id), ACTION_TRIGGER},

@@ -1,5 +1,5 @@
-/* Heartbeats, time-outs, and forgetting agents. EVENT_HOST tells when an agent is new, changes its state or is
- * forgotten. */
+/* Applies agents' heartbeats and time-outs, and forgets agents and hosts. An EVENT_HOST is emitted when an agent is
+ * new, changes its state or is forgotten. */
 #include "core/commands/apply.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/participants.h"
@@ -25,14 +25,16 @@ static void tell_agent(struct lock_table *table, const struct table_agent *agent
 
 struct heartbeat {
     const struct heartbeat_command *command;
-    struct table_agent *agent; /* NULL: it is new */
+    struct table_agent *agent; /* NULL: the agent is new */
     enum agent_state state;
-    uint64_t jobs_hash; /* of the full form */
+    uint64_t jobs_hash; /* the hash of the reported job list; not set for a short heartbeat */
     bool has_new_report;
-    bool is_failed_start; /* of an agent that is not up, which stays as absent as it was */
+    bool is_failed_start; /* an agent that is not up has failed to start, so its stored state stays */
 };
 
-/* Agents without jobs belong to no prefix. They are limited too, but separately, so that they displace no agent with jobs. */
+/* True if agents with this job list count towards the quota of the heartbeat's API token. Agents without jobs fall
+ * under none of the token's prefixes. They are limited too, but counted separately, so that they never displace an
+ * agent with jobs. */
 static bool quota_counts(const struct job_list *list, const struct heartbeat_command *command)
 {
     if (command->report.jobs.len == 0) {
@@ -54,7 +56,7 @@ static bool quota_is_reached(const struct lock_table *table, const struct heartb
     return n >= command->max_agents;
 }
 
-/* NULL: the token's quotas have room for one more agent. */
+/* Returns the name of the API token's quota that one more agent would exceed, or NULL. */
 static const char *exceeded_quota(const struct lock_table *table, const struct heartbeat_command *command)
 {
     if (quota_is_reached(table, command)) {
@@ -68,7 +70,7 @@ static const char *exceeded_quota(const struct lock_table *table, const struct h
     return command->max_host_agents != 0 && n >= command->max_host_agents ? "max_host_agents" : NULL;
 }
 
-/* NULL: a new agent exceeds none. */
+/* Returns the name of the limit or quota that a new agent would exceed, or NULL. */
 static const char *exceeded_limit(const struct lock_table *table, const struct heartbeat_command *command)
 {
     if (table->fleet.agents.count >= LIMIT_AGENTS) {
@@ -80,7 +82,8 @@ static const char *exceeded_limit(const struct lock_table *table, const struct h
     return exceeded_quota(table, command);
 }
 
-/* The command with the report that it stands for. */
+/* Returns the command with its full report. With `keeps_report`, that is the agent's stored report, in which only the
+ * rejection is replaced. */
 static struct heartbeat_command heartbeat_expand(const struct lock_table *table, const struct heartbeat_command *given)
 {
     struct heartbeat_command command = *given;
@@ -92,13 +95,16 @@ static struct heartbeat_command heartbeat_expand(const struct lock_table *table,
         command.report.rejection = given->report.rejection;
         command.report.rejection_kind = given->report.rejection_kind;
         command.report.rejection_prefixes = given->report.rejection_prefixes;
-        /* It may be a second process beside the one that is up. If that has died instead, it times out. */
+        /* An agent process that has failed to start reports that it is stopping. But it may be a second process beside
+         * an agent that is up, so it must not mark that agent as stopped. If that agent has in fact died, it will time
+         * out. */
         command.is_stopping = given->is_stopping && agent->image.state != AGENT_UP;
     }
     return command;
 }
 
-/* False: it is refused, and changes nothing. */
+/* Validates the heartbeat, and fills the rest of `heartbeat`. Returns false, with the refusal in `outcome`, if the
+ * heartbeat is refused. Changes nothing in the table. */
 static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *heartbeat, struct outcome *outcome)
 {
     const struct heartbeat_command *command = heartbeat->command;
@@ -118,7 +124,8 @@ static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *he
     if (agent != NULL && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
         outcome->code = OUTCOME_FORBIDDEN;
     } else if (command->revision != 0) {
-        /* The short form does not revive an agent that has stopped, since it may have been delayed. */
+        /* A short heartbeat does not bring a stopped agent back up, since it may have been sent before the stop and
+         * delayed. */
         bool is_known = agent != NULL && agent->revision == command->revision &&
                         (agent->image.state != AGENT_STOPPED || command->is_stopping);
         outcome->code = is_known ? OUTCOME_DONE : OUTCOME_UNKNOWN_REVISION;
@@ -162,7 +169,8 @@ bool lock_table_heartbeat_is_unchanged(const struct lock_table *table, const str
     return outcome->repeated;
 }
 
-/* NULL: the job lists have room to grow by so much. Both the new list and the old one lie within the prefixes. */
+/* Returns the name of the quota or limit that `growth` more listed jobs would exceed, or NULL. The agent's old and new
+ * lists both lie within the API token's prefixes, so the whole growth counts towards its quota. */
 static const char *exceeded_listings(const struct lock_table *table, const struct heartbeat_command *command,
                                      size_t growth)
 {
@@ -174,7 +182,8 @@ static const char *exceeded_listings(const struct lock_table *table, const struc
     return listings->count + growth > LIMIT_LISTED_JOBS ? "jobs" : NULL;
 }
 
-/* Whether the agent can become `image`. What it frees counts: its old report, and a list that only it has. */
+/* True if the limits and quotas allow storing `image` as the agent. The memory that this would free is credited: the
+ * agent's old report, and its old job list if no other agent shares that. */
 static bool report_fits(const struct lock_table *table, bool no_growth, const struct heartbeat *heartbeat,
                         const struct agent_image *image, struct outcome *outcome)
 {
@@ -207,7 +216,9 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
            (added <= freed || (!no_growth && table_has_room(table, (struct table_growth){.bytes = added - freed})));
 }
 
-/* Clones keep replacing each other's report. After a restart or a restore only the newer process replaces the older. */
+/* True if the heartbeat shows that two processes run as the same agent. Such clones keep replacing each other's report,
+ * so the older process also replaces the newer. After a restart or a restore, only a newer process replaces an older
+ * one. */
 static bool heartbeat_reveals_clone(const struct heartbeat *heartbeat)
 {
     const struct heartbeat_command *command = heartbeat->command;
@@ -216,7 +227,8 @@ static bool heartbeat_reveals_clone(const struct heartbeat *heartbeat)
            command->report.instance < heartbeat->agent->image.instance;
 }
 
-/* False: there is no room for the report, and `image` stays. */
+/* Copies the heartbeat's report into `image`, and stores its job list if that is new. Returns false, with `image`
+ * unchanged, if there is no room for the report. */
 static bool adopt_report(struct lock_table *table, bool no_growth, const struct heartbeat *heartbeat,
                          struct agent_image *image, struct outcome *outcome)
 {
@@ -251,8 +263,8 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     return true;
 }
 
-/* If there is no room for the new report of a known agent, the outcome is CAPACITY and the old report stays, but its
- * state still changes. */
+/* If there is no room for the new report of a known agent, the outcome is CAPACITY and the old report stays. The agent
+ * is still marked as up or stopped. */
 void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
                      struct outcome *outcome)
 {
@@ -288,18 +300,19 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
     show_agent(table, agent, outcome);
 }
 
-/* ---- forgetting ---- */
+/* ---- forgetting agents and hosts ---- */
 
-/* A host can have 640,000 jobs, and no entry may stall the nodes. So one command forgets one agent or this many participants. */
-#define PORTION_PARTICIPANTS 500u /* part of rules 6 */
+/* A host can have 640,000 jobs, and applying one entry must not stall the nodes. So one command forgets at most one
+ * agent, or this many participants. */
+#define PORTION_PARTICIPANTS 500u /* part of feature version 6, so it must not change */
 
 static bool forgets_in_portions(const struct lock_table *table)
 {
     return table->numbers.rules_version >= RULES_VERSION_HOST_PORTIONS;
 }
 
-/* Withdraws the host as a declarer unless another of its agents lists the job. That never deletes the timetable, so a
- * job that has lost all its hosts still shows as a problem. */
+/* Withdraws the agent's host as a declarer of the job, unless another agent of that host lists the job (`is_shared`).
+ * This never deletes the timetable, so a job that has lost all its hosts still shows as a problem. */
 static void withdraw_job(struct lock_table *table, const struct table_agent *agent, struct slice id, bool is_shared)
 {
     if (is_shared && agent->list->agents.n > 1) {
@@ -325,11 +338,11 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
     }
 }
 
-/* Up to PORTION_PARTICIPANTS of the host's participants that only one agent lists. */
+/* A batch of up to PORTION_PARTICIPANTS participants that the agent lists and no other agent of its host does. */
 struct own_participants {
     struct slice ids[PORTION_PARTICIPANTS];
     size_t n;
-    size_t next; /* the position of a further one in the list, or the list's size */
+    size_t next; /* the position in the job list at which the next batch begins; the list's size if there is none */
 };
 
 static void own_participants_advance(const struct lock_table *table, const struct table_agent *agent,
@@ -349,7 +362,8 @@ static void own_participants_advance(const struct lock_table *table, const struc
     }
 }
 
-/* False: only a portion of its participants was forgotten, and the agent stays. */
+/* Removes the agent, and takes its host out of the jobs that only this agent lists there. Returns false if only a
+ * portion of its participants was forgotten, and the agent is still stored. */
 static bool forget_agent(struct lock_table *table, struct table_agent *agent, bool has_vanished)
 {
     struct job_sharers sharers;
@@ -359,7 +373,8 @@ static bool forget_agent(struct lock_table *table, struct table_agent *agent, bo
     if (forgets_in_portions(table) && participants.next < agent->list->n_jobs) {
         for (size_t i = 0; i < participants.n; i++) {
             participant_forget(table, participants.ids[i], has_vanished);
-            withdraw_job(table, agent, participants.ids[i], false); /* a placeholder keeps its timetable */
+            /* The job's last participant stays as a placeholder with its timetable, so withdraw the host there. */
+            withdraw_job(table, agent, participants.ids[i], false);
         }
         return false;
     }
@@ -377,7 +392,8 @@ static bool forget_agent(struct lock_table *table, struct table_agent *agent, bo
     return true;
 }
 
-/* Of a host without agents. Returns how many. */
+/* Takes a host that has no agent out of its rolling jobs, or out of one portion of them. Returns the number of
+ * participants that were forgotten. */
 static uint32_t forget_participants(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     uint32_t n = 0;
@@ -396,7 +412,9 @@ static uint32_t forget_participants(struct lock_table *table, struct slice host,
     return n;
 }
 
-/* Takes a host whose agents have timed out off the report. Returns the number of its jobs. */
+/* A host whose agents were forgotten after a time-out has *vanished*, and stays in the report on rolling jobs
+ * (core/report.h). This removes the host from that report, one portion at a time, and returns the number of its jobs
+ * that were changed. */
 static uint32_t retire_vanished(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     uint32_t n = 0;
@@ -413,7 +431,8 @@ static uint32_t retire_vanished(struct lock_table *table, struct slice host, str
     return n;
 }
 
-/* A shorter forget_after is for hosts that are meant to come and go, such as containers. */
+/* A host counts as vanished only if its agent's `forget_after` is at least this long. A shorter one is for hosts that
+ * are meant to come and go, such as containers. */
 #define PERMANENT_HOST_MS (24ull * 3600 * 1000)
 
 void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command, struct outcome *outcome)
@@ -422,12 +441,13 @@ void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_co
     int64_t wall_ms = table->numbers.wall_ms;
     if (agent != NULL && command->forgets && agent_may_be_forgotten(&agent->image, wall_ms)) {
         bool has_vanished = agent->image.forget_after_ms >= PERMANENT_HOST_MS;
-        (void)forget_agent(table, agent, has_vanished); /* the leader's next pass forgets any rest */
+        (void)forget_agent(table, agent, has_vanished); /* the leader's next pass forgets any remainder */
     } else if (agent != NULL && !command->forgets && agent->image.state == AGENT_UP) {
         struct agent_image image = agent->image;
         image.state = AGENT_DOWN;
         image.since_wall_ms = wall_ms;
-        /* Notifiers report every later `last_down_at`, also after the host has returned. */
+        /* A planned reboot does not update `last_down_at`, because notifiers report each new value, even after the host
+         * has returned. */
         image.last_down_wall_ms = host_is_rebooting(table, image.host) ? image.last_down_wall_ms : wall_ms;
         if (command->last_seen_wall_ms != 0 && table_wall_is_sound(command->last_seen_wall_ms)) {
             image.seen_wall_ms = command->last_seen_wall_ms;

@@ -1,6 +1,7 @@
 /* apply: one function for each kind of command, called by lock_table_apply. Each applies its command to the table and
- * fills the outcome, whose code is DONE on entry. If a function's `no_growth` is true, it refuses as CAPACITY a command
- * that would enlarge the state. The functions without that parameter ignore the flag. Private to core. */
+ * fills the outcome, whose code is DONE on entry. `no_growth` is true while the leader is short of disk space, and a
+ * command that would enlarge the state is then refused as CAPACITY. A function without that parameter applies its
+ * command regardless. Private to core. */
 #ifndef BATON_CORE_COMMANDS_APPLY_H
 #define BATON_CORE_COMMANDS_APPLY_H
 
@@ -18,8 +19,10 @@ void apply_put_schedule(struct lock_table *table, bool no_growth, const struct p
 void apply_delete_schedule(struct lock_table *table, const struct delete_schedule_command *command,
                            struct outcome *outcome);
 void apply_revoke(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
-const char *revoke_field_out_of_bounds(const struct revoke_command *command); /* NULL: none */
-/* Revokes all grants of the open draft, keeps it, and appends their runs to the outcome's as far as they fit. */
+/* Returns the name of the first invalid field, or NULL. */
+const char *revoke_field_out_of_bounds(const struct revoke_command *command);
+/* Revokes all grants of the open draft, and stores the draft. Appends the revoked runs to `outcome->runs`, as far as
+ * they fit. */
 void revoke_all(struct lock_table *table, struct table_handle *handle, const struct revoke_command *command,
                 struct outcome *outcome);
 void apply_stop(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
@@ -51,25 +54,28 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
 void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
                      struct outcome *outcome);
 void apply_put_node(struct lock_table *table, const struct put_node_command *command);
-void nodes_follow_boot_id(struct lock_table *table, struct slice boot_id); /* after an agent has newly reported it */
-void nodes_follow_removal(struct lock_table *table, const struct agent_image *agent); /* before it is removed */
+/* Matches the nodes with this boot id to hosts again. Call it after an agent has newly reported the id. */
+void nodes_follow_boot_id(struct lock_table *table, struct slice boot_id);
+/* Updates the nodes' hosts for the removal of this agent. Call it before the agent is removed. */
+void nodes_follow_removal(struct lock_table *table, const struct agent_image *agent);
 void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command,
                          struct outcome *outcome);
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome);
 void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_drain_command *command,
                      struct outcome *outcome);
 void apply_delete_drain(struct lock_table *table, struct slice host, struct outcome *outcome);
-/* Whoever holds a notifier's lock keeps the notifiers from working, so its TTL is cut to LIMIT_NOTIFIER_TTL_MS or `minimum_ms`. It
- * is not refused, because clients of earlier versions may ask for more. Both functions are about the table's draft. */
+/* The holder of a notifier's lock keeps all other notifiers from working, even if it has died. So the lock's TTL is cut
+ * to LIMIT_NOTIFIER_TTL_MS, or to `minimum_ms` if that is longer. A longer TTL is not refused, because clients of
+ * earlier versions may ask for one. Both functions refer to the schedule in the table's draft. */
 bool draft_is_limited_notifier(const struct lock_table *table);
 uint64_t notifier_limit_ttl_ms(const struct lock_table *table, uint64_t ttl_ms, uint64_t minimum_ms);
 void apply_put_notifier(struct lock_table *table, bool no_growth, const struct put_notifier_command *command,
                         struct outcome *outcome);
-/* The outcome shows the acknowledgement as a freeze, whose scope is the job. */
 void apply_put_ack(struct lock_table *table, bool no_growth, const struct command *command, struct outcome *outcome);
 void apply_delete_ack(struct lock_table *table, struct slice job, struct outcome *outcome);
-void action_record(struct lock_table *table, const struct command *command,
-                   const struct outcome *outcome); /* after every command */
+/* Call this after every command. It adds an admin's successful command to the audit log, and drops the
+ * acknowledgement of a purged job. */
+void action_record(struct lock_table *table, const struct command *command, const struct outcome *outcome);
 bool member_change_is_sound(const struct table_image *numbers);
 
 #endif

@@ -1,4 +1,5 @@
-/* An admin's repairs: clearing a schedule's occurrence memory, and purging all of a schedule or rolling job. */
+/* Two commands for an admin's repairs: clearing the occurrences that a schedule remembers, and purging a schedule or a
+ * whole rolling job. */
 #include "core/commands/apply.h"
 #include "core/ledger/participants.h"
 #include "core/ledger/view.h"
@@ -59,7 +60,8 @@ static void purge_draft(struct lock_table *table, struct table_handle *handle)
     table_drop(table, handle);
 }
 
-/* Also those that have left the job. False: a lock of the job is held, and nothing has changed. */
+/* Deletes the schedules of all present and former participants of the job. Returns false, and changes nothing, if any
+ * lock of the job is held. */
 static bool purge_participants(struct lock_table *table, struct slice job, struct outcome *outcome)
 {
     for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != NULL;) {

@@ -10,7 +10,8 @@
 #include "core/store/table.h"
 #include "core/store/view.h"
 
-/* What takes no more room than before is let through whatever the table has left. */
+/* True if there is no room for the freeze. A replacement that is no larger than the freeze `before` always fits,
+ * however full the table is. */
 static bool put_refuses_growth(const struct lock_table *table, bool no_growth, const struct freeze_image *image,
                                const struct table_freeze *before)
 {
@@ -25,14 +26,17 @@ static bool put_refuses_growth(const struct lock_table *table, bool no_growth, c
     return bytes > bytes_before && (no_growth || !table_has_room_for(table, bytes - bytes_before));
 }
 
-/* Nobody who freezes everything for ten minutes means to end early what a restore froze for a week: that has to be deleted. */
+/* True if `before` is the freeze of a restore, and ends later than the new freeze, which is then ignored. An admin who
+ * freezes everything for ten minutes does not mean to shorten the week-long freeze of a restore. To end that early, it
+ * has to be deleted. */
 static bool outlasts(const struct table_freeze *before, const struct freeze_image *image)
 {
     return before->deadline_ms > image->deadline_ms &&
            slice_equal(freeze_image_of(before).actor, slice_of(REVIVAL_ACTOR));
 }
 
-/* Shows what is about to be deleted, or was never stored. */
+/* Puts the freeze into the outcome with copies of its texts, for a freeze or planned pause that is about to be deleted
+ * or was never stored. */
 static void show_copy(struct lock_table *table, struct freeze_view view, struct outcome *outcome)
 {
     outcome->has_freeze = true;
@@ -42,7 +46,8 @@ static void show_copy(struct lock_table *table, struct freeze_view view, struct 
     outcome->freeze.reason = text_keep(table->deleted.text, view.reason);
 }
 
-/* A plan that is known or over is no error, so that a list of holidays can be applied all year, and by anyone. */
+/* Stores a planned pause. One that is already stored, even by another actor, or that is already over counts as a repeat
+ * and not as an error. So anyone can apply the same list of holidays again at any time of the year. */
 static void plan_pause(struct lock_table *table, bool no_growth, const struct put_freeze_command *command,
                        struct outcome *outcome)
 {
@@ -101,7 +106,9 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
-    /* A freeze that replaces that of a restore takes over its duty, which a step of the wall clock must not cut short. */
+    /* After a restore, locks that the backup lacks may still be held. The restore's freeze must last until they have
+     * expired, and a step of the wall clock must not cut it short. So it gets no wall-clock end, and neither does a
+     * freeze that replaces it. */
     bool replaces_restore = before != NULL && before == freezes_find_of_restore(table);
     if (!replaces_restore && !freeze_image_is_of_restore(&image)) {
         image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);

@@ -1,9 +1,10 @@
-/* Changes of the members, as far as they are state: which one is wanted. There is one at a time. Who the members are is the
- * consensus library's configuration, which a leader changes step by step until it is as wanted (replica/cluster/reconfigure.c); then it
- * proposes the end. So a leader that dies in between leaves nothing half done that the next one doesn't know of.
+/* The commands that add and remove members of the cluster. The table stores only the pending change, of which there is
+ * at most one. The membership itself is libraft's configuration, which the leader changes step by step
+ * (replica/cluster/reconfigure.c) before it proposes COMMAND_END_CHANGE. The pending change is replicated, so if the
+ * leader dies in between, the next leader can complete it.
  *
- * Ids come from a counter and are never used again: whoever has an id below the counter, is in no configuration and in no
- * wanted change was removed. */
+ * Member ids come from a counter and are never reused. So an id below the counter that is neither in the configuration
+ * nor in the pending change belongs to a member that was removed. */
 #include <string.h>
 
 #include "core/commands/apply.h"
@@ -58,7 +59,8 @@ static void tell(struct lock_table *table, enum member_step step)
     event_tell_member(table, &(struct member_view){.id = change->id, .name = slice_of(change->name), .step = step});
 }
 
-/* Neither longer than its place nor with a zero byte in it: codec has looked, and a text that is cut would be another. */
+/* Copies a text into a zeroed field of the pending change. The codec has checked that it fits and contains no zero
+ * byte, either of which would truncate it to a different text. */
 static void keep(char *to, size_t size, struct slice from)
 {
     CHECK(from.len > 0 && from.len < size && memchr(from.base, 0, from.len) == NULL);
@@ -90,7 +92,7 @@ void apply_add_member(struct lock_table *table, bool no_growth, const struct add
     if (refuse_objection(facts, outcome)) {
         return;
     }
-    if (no_growth) { /* what it would be sent needs space on the leader's disk */
+    if (no_growth) { /* sending the state to a new member needs space on the leader's disk */
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
@@ -113,7 +115,7 @@ void apply_remove_member(struct lock_table *table, const struct remove_member_co
         outcome_set_member(outcome, change);
         return;
     }
-    /* Whoever is being added may be given up: it may never come. */
+    /* Removing the member that is being added cancels that change, since the new node may never join. */
     bool gives_up = is_about(change, MEMBER_CHANGE_ADD, command->name);
     if (change->kind != MEMBER_CHANGE_NONE && !gives_up) {
         outcome->code = OUTCOME_CHANGE_IN_PROGRESS;
@@ -137,7 +139,7 @@ void apply_end_change(struct lock_table *table, const struct end_change_command 
 {
     struct member_change *change = &table->numbers.change;
     if (change->kind != (command->removes ? MEMBER_CHANGE_REMOVE : MEMBER_CHANGE_ADD) || change->id != command->id) {
-        return; /* an earlier leader's word came, too; or who had joined was given up just before */
+        return; /* an earlier leader has already ended this change, or the join was cancelled just before */
     }
     tell(table, change->kind == MEMBER_CHANGE_ADD ? MEMBER_JOINED : MEMBER_REMOVED);
     if (command->removes) {

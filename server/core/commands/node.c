@@ -1,11 +1,13 @@
-/* Matches the cluster's nodes to hosts by their boot ids.
+/* Matches the cluster's nodes to the hosts on which they run, by their boot ids.
  *
- * A node is matched when its boot id changes, and when an agent with that id appears or is forgotten. An agent that reports another id
- * changes nothing, so a node that stays down keeps its host through any number of reboots. */
+ * A node is matched again when its boot id changes, and when an agent with that id appears or is forgotten. The match
+ * does not end when the host's agent reports a new boot id, so a node that stays down keeps its host through any number
+ * of reboots. */
 #include "core/commands/apply.h"
 #include "core/store/fleet.h"
 
-/* Absent: none has it, or several do, as containers on one kernel. `ignored` may be NULL. */
+/* Returns the only host that has an agent with this boot id, not counting the agent `ignored` (may be NULL). The result
+ * is absent if there is no such host, or if there are several, as with containers on one kernel. */
 static struct slice only_host_with(const struct lock_table *table, struct slice boot_id,
                                    const struct agent_image *ignored)
 {
@@ -29,7 +31,8 @@ static void match_node(struct lock_table *table, struct node_image node, const s
     nodes_put(table, &node);
 }
 
-/* After a planned reboot, a node may be up before the agent. Its new id would match no host, so it waits for the end of the turn. */
+/* True if the command's boot id should be stored. After a planned reboot, a node may be up before its host's agent, and
+ * its new boot id would then match no host. So the update waits until the turn that reboots the host has ended. */
 bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command)
 {
     const struct node_image *node = nodes_find(table, command->name);

@@ -1,4 +1,4 @@
-/* Registering a notifier's lock, and storing its state. See struct put_notifier_command. */
+/* Registers a schedule as a notifier's lock, and stores the notifier's state. See struct put_notifier_command. */
 #include "core/commands/apply.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -26,14 +26,15 @@ static bool name_is_in_use(struct lock_table *table)
            (table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && (image->has_policy || is_rolling));
 }
 
-/* A notifier at work goes on when a policy makes its schedule a job. */
+/* True if the draft can hold a notifier's state. A notifier that has already stored a state may continue to, even if a
+ * policy has since turned its schedule into a job. */
 static bool keeps_state(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
     return schedule_is_notifier(table, image) || (image->notifier_state.len > 0 && !image->has_timetable);
 }
 
-/* Both change the draft, and return false if there is nothing to keep. */
+/* This function and the next change only the draft. They return false if there is no change to store. */
 static bool register_lock(struct lock_table *table, const struct table_handle *handle,
                           const struct put_notifier_command *command, struct outcome *outcome)
 {

@@ -1,14 +1,17 @@
-/* The phases of a grant. PHASE_VERIFYING only informs. A holder that wants to reboot repeats a renewal to PHASE_REBOOTING until it is told
- * to go ahead, and the table decides on each:
+/* Applies the phase that a holder states in a renewal. With PHASE_VERIFYING, it reports that it is running its health
+ * check, which needs no permission. With PHASE_REBOOTING, it asks to reboot its host. It repeats that renewal until the
+ * response lets it go ahead, and the table decides anew each time:
  *
  *     WAITING_TO_REBOOT ── no obstacle ──▶ REBOOTING ── no job is left ──▶ the holder reboots ──▶ VERIFYING
  *             ▲─────────── an obstacle ────────┘
  *
- * A waiting host is like any other. A host is *rebooting* from the second step until the grant ends: it gets no new grant, it is not
- * absent, and its other rolling jobs wait for it (acquire_constraints.c). If the grant then expires, its run fails as `unverified`.
+ * In WAITING_TO_REBOOT, the host is treated like any other. From REBOOTING until the grant ends, the host is
+ * *rebooting*: it gets no new grant, it does not count as absent, and its other rolling jobs wait for it
+ * (acquire_constraints.c). If the grant expires in that time, its run fails as `unverified`.
  *
- * A delayed request must not undo a later one. So only a request with a sequence number can take a grant back to waiting, or shorten it
- * to the reboot's deadline. Requests without one, as of 0.6.0, also wait for no job in the first step. */
+ * A delayed request must not undo a later one. So only a request with a sequence number can take a grant back to
+ * WAITING_TO_REBOOT, or shorten it to the reboot's deadline. Clients of version 0.6.0 send no sequence numbers. For
+ * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING. */
 #include "core/commands/phase.h"
 
 #include "core/ledger/reboot_history.h"
@@ -32,7 +35,9 @@ bool phase_fixes_deadline(const struct grant_image *grant)
     return grant->has_reboot && grant->reboot.sequence != 0;
 }
 
-/* A client without sequence numbers expects a refusal for a missing slot, but only until a request has succeeded. */
+/* Refuses a request to reboot if the schedule is not a participant of a rolling job. Also refuses it if too many other
+ * participants are rebooting and the client sends no sequence numbers. Such a client expects that refusal instead of a
+ * wait, but only until one of its requests has succeeded. */
 bool phase_is_refused(struct lock_table *table, const struct grant_image *grant, const struct renew_command *command,
                       struct outcome *outcome)
 {

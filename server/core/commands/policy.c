@@ -1,5 +1,5 @@
-/* Setting and deleting a policy. What was granted keeps the terms that it was granted under, so neither touches a grant:
- * after the number of slots was lowered, more grants than slots may live. */
+/* The commands that set and delete a policy. A live grant keeps the terms under which it was granted, so neither
+ * command changes a grant. After `slots` is lowered, a schedule can therefore have more grants than slots. */
 #include "core/commands/apply.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
@@ -61,7 +61,9 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
     struct schedule_draft *draft = &table->draft;
     struct table_handle *handle = table_open_draft(table, command->schedule_id);
     bool ends_removal = removals_drop(table, command->schedule_id);
-    if (ends_removal && !draft->image.has_policy) { /* the response shows the defaults, which applied */
+    /* If the job has no policy but was recorded as removed from all hosts, deleting that record counts as a success.
+     * The response then shows the default policy, which was in force. */
+    if (ends_removal && !draft->image.has_policy) {
         outcome->has_policy = true;
         outcome->policy = (struct policy_view){.schedule_id = text_keep(table->deleted.id, command->schedule_id),
                                                .policy = *rules_default_policy(table->numbers.rules_version),
@@ -72,7 +74,7 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
-    /* The answer shows what the table is about to free. */
+    /* The outcome shows the deleted policy, so its texts are copied before the table frees them. */
     outcome->has_policy = true;
     outcome->policy = policy_view_of(table, draft);
     struct table_deleted *deleted = &table->deleted;

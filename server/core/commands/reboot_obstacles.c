@@ -1,4 +1,5 @@
-/* What a host waits for before it reboots. The open draft is the participant that asks. */
+/* Finds the obstacles that a host must wait for before it reboots. The table's open draft is the participant that asks
+ * for the reboot. */
 #include "core/commands/phase.h"
 #include "core/hosts.h"
 #include "core/model/feature_version.h"
@@ -15,7 +16,8 @@ static const struct reboot_obstacle no_obstacle = {.kind = REBOOT_AWAITS_NOTHING
 
 /* ---- other jobs of the host ---- */
 
-/* The holder of a lock without an end keeps it for good. */
+/* True if a reboot has to wait for this grant. It doesn't wait for a grant that is itself about to reboot, or for a
+ * lock without a deadline, which its holder may keep forever. */
 static bool grant_is_running_job(const struct grant_image *grant)
 {
     return grant->phase != PHASE_WAITING_TO_REBOOT && grant->phase != PHASE_REBOOTING &&
@@ -55,9 +57,10 @@ bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboot
     return reboots->held >= reboots->slots && !host_is_rebooting(table, participant_host(image->id, job));
 }
 
-/* ---- the majority ---- */
+/* ---- the cluster's majority ---- */
 
-/* A host that verifies is back already. */
+/* True if the host is in PHASE_REBOOTING. Unlike host_is_rebooting, this is false in PHASE_VERIFYING, when the host is
+ * already back. */
 static bool host_may_go_down(const struct lock_table *table, struct slice host)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST_REBOOT, host), 0);
@@ -74,20 +77,21 @@ struct voter_tally {
     struct slice last;
 };
 
-/* The voters that are not on the host that asks. */
+/* The cluster's voters that do not run on the host that wants to reboot. */
 struct other_voters {
     struct voter_tally staying;
     struct voter_tally rebooting;
     struct voter_tally missing;
 };
 
-/* Which hosts a node counts on. Containers have the boot id of their machine, so several hosts can have that of a node. */
+/* How to decide which hosts a node runs on. Containers have the boot id of their machine, so several hosts can share a
+ * node's boot id. */
 enum placement {
-    ON_MATCHED_HOST, /* only on lock_table_node_host */
+    ON_MATCHED_HOST, /* only on the host that lock_table_node_host returns */
     ON_SAME_KERNEL,  /* also on every host with an agent that has the node's boot id */
 };
 
-/* Absent if boot ids don't count, or the node has reported none. */
+/* Returns the node's boot id. The result is absent with ON_MATCHED_HOST, or if the node has reported none. */
 static struct slice counted_boot_id(const struct lock_table *table, struct slice node, enum placement placement)
 {
     const struct node_image *image = placement == ON_SAME_KERNEL ? nodes_find(table, node) : NULL;
@@ -106,7 +110,8 @@ static bool node_is_on(const struct lock_table *table, struct slice node, enum p
     return slice_equal(lock_table_node_host(table, node), host);
 }
 
-/* Whether `holds` is true for one of the node's hosts. Visits all agents. */
+/* True if the predicate `holds` is true for one of the node's hosts. With ON_SAME_KERNEL, this walks through all
+ * agents. */
 static bool node_has_host(const struct lock_table *table, struct slice node, enum placement placement,
                           bool (*holds)(const struct lock_table *table, struct slice host))
 {
@@ -171,8 +176,13 @@ static struct reboot_obstacle check_majority(const struct lock_table *table, str
     return (struct reboot_obstacle){REBOOT_AWAITS_MISSING_NODE, others.missing.last};
 }
 
-/* Boot ids only add reasons to wait. If all nodes run in containers on one kernel, no host can keep the majority by boot id, but the
- * hosts that have the nodes' names still take turns. */
+/* Returns, as an obstacle, a node that must be back before the host can reboot without costing the cluster its
+ * majority.
+ *
+ * The check with ON_SAME_KERNEL may only add reasons to wait, so if it passes, the check with ON_MATCHED_HOST still
+ * follows. This matters if all nodes run in containers on one kernel. The first check then passes, because no waiting
+ * could keep the majority. The second still lets only as many of the nodes' hosts reboot at once as the majority
+ * allows. */
 static struct reboot_obstacle find_needed_node(const struct lock_table *table, struct slice host,
                                                const struct reboot_request *request)
 {
@@ -185,7 +195,7 @@ static struct reboot_obstacle find_needed_node(const struct lock_table *table, s
     return check_majority(table, host, request, ON_MATCHED_HOST);
 }
 
-/* ---- a pause ---- */
+/* ---- pauses ---- */
 
 static bool run_is_forced(struct schedule_draft *draft, const struct run_image *run)
 {
@@ -196,7 +206,7 @@ static bool run_is_forced(struct schedule_draft *draft, const struct run_image *
     return position != LEDGER_NONE && draft->firings[position].is_forced;
 }
 
-/* ---- all of them: those that need an operator come first ---- */
+/* ---- all obstacles, beginning with those that need an operator ---- */
 
 struct reboot_obstacle reboot_find_obstacle(struct lock_table *table, const struct grant_image *grant,
                                             const struct reboot_request *request)

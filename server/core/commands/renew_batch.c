@@ -1,12 +1,14 @@
-/* Many renewals in one entry. Each is applied as if it came alone, and what refuses one leaves the others alone.
+/* Applies several renewals in one command. Each is applied as if it came alone, so a refusal of one does not affect the
+ * others.
  *
- * The table's slices hold until its next change, but here the next change may be the next renewal; so the answers are
- * copied into memory of their own. */
+ * An outcome's slices are valid only until the table's next change, which here can be the next renewal. So the texts of
+ * each outcome are copied into `table->batch`. */
 #include "core/commands/apply.h"
 #include "core/store/table.h"
 #include "core/store/view.h"
 
-/* What one answer may show: the texts of the grant or of the run, and those of who has the lock now. */
+/* Copies a text into the batch's buffer. The buffer has room for all that each outcome can show: the texts of its grant
+ * or run, and those of the lock's current holder. */
 static struct slice keep(struct table_batch *batch, struct slice text)
 {
     CHECK(text.len <= sizeof batch->texts - batch->texts_len);
@@ -42,7 +44,7 @@ static void keep_result(struct table_batch *batch, size_t position)
     if (result->has_run) {
         keep_run(batch, &result->run);
     }
-    if (result->n_holders > 0) { /* one: see outcome_refuse_lost */
+    if (result->n_holders > 0) { /* only one, because outcome_refuse_lost sets no more */
         batch->holders[position] = result->holders[0];
         keep_grant(batch, &batch->holders[position]);
         result->holders = &batch->holders[position];

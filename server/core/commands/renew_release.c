@@ -23,7 +23,7 @@ static bool is_anothers(struct slice bound_holder, const struct run_image *run)
 
 /* ---- renew ---- */
 
-/* What the job may still need: the rest of its estimate, and the margin. */
+/* Returns the shortest TTL that a renewal may ask for: the rest of the job's estimated duration, plus the margin. */
 static uint64_t renewal_minimum_ms(const struct grant_image *grant, uint64_t now_ms)
 {
     uint64_t elapsed_ms = now_ms - grant->granted_ms;
@@ -31,14 +31,15 @@ static uint64_t renewal_minimum_ms(const struct grant_image *grant, uint64_t now
     return rest_ms + grant->margin_ms;
 }
 
-/* A renewal can be delayed and applied after its successors, when the holder already relies on their deadline. So it never
- * moves the deadline earlier; logs of older rules replay as they were applied. */
+/* A delayed renewal can be applied after later ones, when the holder already relies on the deadline that those have
+ * set. So a renewal never moves the deadline earlier. Before feature version 4 it could, and logs of those versions
+ * must replay as they were applied. */
 static bool renewal_moves_deadline(const struct table_image *numbers, const struct grant_image *grant, uint64_t ttl_ms)
 {
     return numbers->rules_version < RULES_VERSION_MONOTONIC_DEADLINE || numbers->now_ms + ttl_ms >= grant->deadline_ms;
 }
 
-/* False: nothing changes. */
+/* Sets the grant's new deadline, and confirms a provisional grant. Returns false if nothing has changed. */
 static bool extend_grant(struct lock_table *table, struct grant_image *grant, struct run_image *run, uint64_t ttl_ms,
                          const struct reboot_request *reboot)
 {
@@ -86,7 +87,7 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome_refuse_lost(outcome, table, draft, draft_find_run(draft, command->token));
         return;
     }
-    if (grant->deadline_ms == SCHEDULE_NEVER_MS) { /* whatever TTL is asked for, it stays as it is */
+    if (grant->deadline_ms == SCHEDULE_NEVER_MS) { /* a lock without a deadline stays so, whatever the TTL */
         outcome_set_grant(outcome, table, draft, grant);
         return;
     }
@@ -137,8 +138,9 @@ static enum run_outcome reported_by(const struct release_command *command)
     return command->has_outcome ? command->outcome : RUN_SUCCEEDED;
 }
 
-/* Whether the outcome was needed depends on the run, but that it is missing is a fault of the request's form. Form goes
- * before everything else in the order of checks, so it is refused whatever became of the run, as long as that is kept. */
+/* Returns the name of the release's first invalid field, or NULL. `outcome` is required if the run has an occurrence,
+ * unless an enforced timetable named that. A missing `outcome` is an error of form, and those come first in the order
+ * of checks. So it is refused even if the run has already ended, as long as the run is kept. */
 static const char *malformed_field(const struct release_command *command, const struct run_image *run)
 {
     bool needs_outcome = run != NULL && slice_is_present(run->occurrence) && !run->is_named;
@@ -168,7 +170,8 @@ static void keep_report(struct lock_table *table, struct run_image *run, const s
     }
 }
 
-/* A revoked run stays revoked, and what its job reports is kept beside that. */
+/* Ends the grant's run with the reported outcome, and frees its slot. A revoked run stays revoked, and the reported
+ * outcome is stored as its late outcome. */
 static void release_grant(struct lock_table *table, struct grant_image *grant, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;
@@ -176,7 +179,8 @@ static void release_grant(struct lock_table *table, struct grant_image *grant, e
     bool counted = run_counts(run);
     run->is_unconfirmed &= reported == RUN_ABANDONED;
     run->lets_expire = false;
-    if (run->report.failure == FIRING_REASON_RETURNED) { /* perhaps because its stage has changed */
+    /* The holder may have returned the grant because its stage has changed, so it must report its stage again. */
+    if (run->report.failure == FIRING_REASON_RETURNED) {
         draft->image.rolling.report.until_s = 0;
     }
     if (!grant->is_revoking) {
@@ -195,7 +199,7 @@ static void release_grant(struct lock_table *table, struct grant_image *grant, e
 static bool is_repeated_release(const struct run_image *run, enum run_outcome reported)
 {
     if (run->is_unconfirmed && run->outcome == RUN_ABANDONED) {
-        return reported == RUN_ABANDONED; /* it may have lapsed without a release */
+        return reported == RUN_ABANDONED; /* the provisional grant may have lapsed without a release */
     }
     return (outcome_can_be_reported((enum run_outcome)run->outcome) && !run_expired_as_planned(run)) ||
            run->is_released;
@@ -213,7 +217,8 @@ static bool takes_late_outcome(const struct lock_table *table, const struct run_
            !run->is_unconfirmed;
 }
 
-/* The occurrence has run, so an attempt that hasn't started yet must not. False: there is none. */
+/* Abandons an unconfirmed grant of an occurrence that an earlier run has turned out to complete, so that the job
+ * doesn't start again. Returns false if there is no such grant. */
 static bool abandon_unconfirmed(struct lock_table *table, struct slice occurrence)
 {
     if (table->numbers.rules_version < RULES_VERSION_FIRINGS || !slice_is_present(occurrence)) {
@@ -228,8 +233,8 @@ static bool abandon_unconfirmed(struct lock_table *table, struct slice occurrenc
     return true;
 }
 
-/* The job reports, but its lock is over: that is kept. The answer is lock_lost all the same, so that the client learns that it
- * ran without a lock. */
+/* Stores the outcome that a holder reports after its lock has ended. The release is still refused as LOCK_LOST, so that
+ * the client learns that its job ran without a lock. */
 static void record_late_outcome(struct lock_table *table, struct run_image *run, const struct release_command *command)
 {
     struct schedule_draft *draft = &table->draft;
@@ -252,8 +257,9 @@ static void record_late_outcome(struct lock_table *table, struct run_image *run,
     }
 }
 
-/* The same when the run is kept no longer, but the occurrence is, and wasn't granted again: it has run all the same. What
- * was given back never ran. */
+/* Handles a late success whose run is no longer kept. If the occurrence is still remembered and has not been granted
+ * again, it is marked as succeeded, since the job did run. An occurrence without a counted attempt is left alone: its
+ * grant was abandoned, so the job never ran. */
 static void record_forgotten_success(struct lock_table *table, struct table_handle *handle,
                                      const struct release_command *command)
 {
@@ -271,7 +277,7 @@ static void record_forgotten_success(struct lock_table *table, struct table_hand
     halt_share_success(table, command->schedule_id, command->token, command->outcome);
 }
 
-/* `run` NULL: it isn't kept. */
+/* Handles a release that arrives after its lock has ended. `run` is NULL if the run is no longer kept. */
 static void release_late(struct lock_table *table, struct table_handle *handle, struct run_image *run,
                          const struct release_command *command)
 {
@@ -285,7 +291,8 @@ static void release_late(struct lock_table *table, struct table_handle *handle, 
     }
 }
 
-/* The holder doesn't know its token, and may have released the lock before: that there is none is no fault. */
+/* Releases the holder's lock without a deadline. The request has no fencing token and may repeat an earlier release, so
+ * finding no such lock counts as a repeat and not as an error. */
 static void release_endless(struct lock_table *table, const struct release_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;

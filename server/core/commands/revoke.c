@@ -1,9 +1,10 @@
-/* revoke: the run ends now, and nothing can be renewed any more; the slot stays taken until the holder releases or the
- * deadline passes, for the job may still run. With force the slot is free at once, and so it is without a deadline to wait for.
+/* Applies a revocation. The run ends at once, and its lock can't be renewed. The slot stays taken until the holder
+ * releases it or the deadline passes, because the job may still be running. The slot is freed at once with `force`, or
+ * if the lock has no deadline to wait for.
  *
- * Like release it is never refused for want of room. Who and why take some, though: when the counted state has none left,
- * the runs are revoked all the same, but that is not kept. And since its answer shows all the runs that it ended, it
- * forgets none: that is left to the next grant or end. */
+ * Like a release, a revocation is never refused for lack of capacity. If the state has no room for the actor and the
+ * reason, the runs are revoked without them. The outcome shows all the runs that were ended, so no old run is dropped
+ * here; the next grant or end of a lock does that. */
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
@@ -15,7 +16,7 @@
 
 struct revoked_grant {
     uint64_t token;
-    bool is_newly_revoked; /* as in struct run_view */
+    bool is_newly_revoked; /* this and the next: as in struct run_view */
     bool is_newly_freed;
 };
 
@@ -23,7 +24,7 @@ struct revocation {
     struct lock_table *table;
     struct schedule_draft *draft;
     const struct revoke_command *command;
-    struct slice actor; /* both absent when there is no room */
+    struct slice actor; /* this and `reason` are absent if the state has no room for them */
     struct slice reason;
     bool has_changed;
     struct revoked_grant grants[LIMIT_SLOTS];
@@ -53,7 +54,7 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
     struct run_image *run = draft_find_run(revocation->draft, revoked->token);
     CHECK(grant != NULL && run != NULL);
     if (grant->is_revoking && !revocation->command->force) {
-        return; /* who was first stays */
+        return; /* already revoked: the first actor and reason stay */
     }
     revocation->has_changed = true;
     revoked->is_newly_revoked = !grant->is_revoking;
@@ -61,7 +62,8 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
     if (revoked->is_newly_revoked) {
         table_end_run(revocation->table, revocation->draft, run, RUN_REVOKED);
     }
-    if (revoked->is_newly_revoked || slice_is_present(revocation->actor)) { /* without room the first ones stay */
+    /* If a forced revocation follows a plain one and has no room for its texts, the earlier actor and reason stay. */
+    if (revoked->is_newly_revoked || slice_is_present(revocation->actor)) {
         run->actor = revocation->actor;
         run->reason = revocation->reason;
     }
@@ -74,7 +76,8 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
     firing_follow(revocation->table, run->occurrence);
 }
 
-/* No live grant has the token. That it was revoked before is an answer; that it ended otherwise is not. */
+/* Fills the outcome when no live grant has the fencing token. If that run was revoked earlier, the command is a repeat.
+ * If it ended in any other way, the command is refused as LOCK_LOST. */
 static void answer_ended(struct revocation *revocation, struct outcome *outcome)
 {
     struct lock_table *table = revocation->table;

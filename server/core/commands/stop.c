@@ -1,8 +1,8 @@
-/* Stopping a job, and ending its halts. Both apply to all schedules of the job.
+/* The commands that stop a job, and that end its halts (resume). Both apply to all schedules of the job.
  *
- * A stop revokes a schedule's live grants, or without any ends its open firings. It also marks their occurrences as
- * stopped, and acquires for those get ATTEMPTS_EXHAUSTED. The mark is in the occurrence memory because the ledger
- * decides no grant. */
+ * A stop revokes a schedule's live grants. If the schedule has none, the stop ends its open firings instead. In both
+ * cases it marks the occurrences as stopped, and later acquires for them get ATTEMPTS_EXHAUSTED. The mark is stored
+ * with the remembered occurrences and not in the ledger, because the ledger never decides a grant. */
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
@@ -21,14 +21,15 @@ static uint32_t stop_running(struct lock_table *table)
         struct occurrence_image *occurrence = draft_find_occurrence(draft, draft->grants[i].token);
         if (occurrence != NULL && !occurrence->is_stopped) {
             occurrence->is_stopped = true;
-            firing_follow(table, occurrence->name); /* its run may have been revoked before */
+            firing_follow(table, occurrence->name); /* revoke_all won't do this if the run is already revoked */
             n++;
         }
     }
     return n;
 }
 
-/* An occurrence that was never granted needs a new entry, which uses up a token. False: there is no room. */
+/* Marks the occurrence as stopped in the draft. An occurrence that was never granted must first be added to the
+ * remembered occurrences, which uses up a fencing token. Returns false if there is no room for that. */
 static bool mark_stopped(struct lock_table *table, const struct occurrence_key *key)
 {
     struct schedule_draft *draft = &table->draft;
@@ -45,7 +46,8 @@ static bool mark_stopped(struct lock_table *table, const struct occurrence_key *
     return true;
 }
 
-/* The occurrence of the job's first live grant that has one; absent: none has. */
+/* Returns the occurrence of the job's first live grant that has one, as a copy in `name`. The result is absent if there
+ * is no such grant. */
 static struct slice find_round(struct lock_table *table, struct slice job, uint8_t name[LIMIT_OCCURRENCE_BYTES])
 {
     struct schedule_draft *draft = &table->draft;
@@ -60,8 +62,9 @@ static struct slice find_round(struct lock_table *table, struct slice job, uint8
     return (struct slice){0};
 }
 
-/* A host must not start the stopped firing even if it has no record of it, or is paused or drained for now. This alone
- * closes no record, and is not counted in the outcome. */
+/* Marks the occurrence of the running round as stopped in the open draft, unless it has succeeded or is running there.
+ * A host must not start the stopped firing later, even if it has no record of the firing yet, or is paused or drained
+ * at present. The mark alone closes no ledger record, and is not counted in the outcome. */
 static void stop_round(struct lock_table *table, struct table_handle *handle, struct slice round)
 {
     const struct occurrence_key key = occurrence_key_of(round, table->numbers.rules_version);
@@ -73,7 +76,8 @@ static void stop_round(struct lock_table *table, struct table_handle *handle, st
     }
 }
 
-/* A planned firing that is left out on purpose stays as it is. */
+/* True if a stop ends this open firing. A planned firing that is left out on purpose, by a skip, a pause or a drain,
+ * stays as it is. */
 static bool is_to_be_stopped(const struct firing_image *record)
 {
     bool is_excused = record->reason == FIRING_REASON_SKIPPED || record->reason == FIRING_REASON_FROZEN ||
@@ -81,7 +85,8 @@ static bool is_to_be_stopped(const struct firing_image *record)
     return firing_is_waiting(record) && !record->is_ahead && (record->trigger != 0 || !is_excused);
 }
 
-/* Stops the oldest open firing, and keeps the draft. False: there is none, or no room. */
+/* Stops the oldest open firing, and stores the draft. Returns false if there is no such firing, or no room to mark
+ * it. */
 static bool stop_oldest_open(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule_draft *draft = &table->draft;
@@ -132,8 +137,12 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
     }
 }
 
-/* The newest run whose failure a resume waives; 0: none. A failure that is no halt still holds the later stages. Without a host, a
- * running attempt stays free to halt the job. */
+/* A resume *waives* failed runs, so that they don't hold back the job's other hosts. Returns the fencing token of the
+ * draft's newest run to waive, or 0.
+ *
+ * A failure needs a waiver even if it has caused no halt, because it still holds back the later stages. A resume that
+ * names `host` also waives that host's running attempt. Without a host, a running attempt can still halt the job if it
+ * fails. */
 static uint64_t token_to_waive(const struct lock_table *table, struct slice host)
 {
     const struct schedule_image *image = &table->draft.image;

@@ -1,8 +1,10 @@
-/* tick: the leader tells one timetable which of its instants have come.
+/* Applies a tick, by which the leader tells one timetable which of its planned instants have come due.
  *
- * A tick opens a record for each of these instants, records a gap of older ones as one range of misses, moves the
- * cursor, and closes the open records whose window ended FIRING_GRACE_MS ago. An instant at or below the floor may have
- * run, so it gets a record only if its occurrence is remembered, and a gap that begins there gets no range.
+ * A tick opens a ledger record for each of these instants, records a *gap* of older ones as one range of misses, and
+ * moves the timetable's cursor. It also closes the open records whose window ended at least FIRING_GRACE_MS ago.
+ *
+ * The schedule's floor is the newest instant that it has forgotten, so an instant at or below the floor may have run.
+ * Such an instant gets a record only if its occurrence is remembered, and a gap that begins there gets no range.
  *
  * A schedule with a timetable is never evicted. Instead, a tick may delete it once nobody has asked for its firings for
  * LIMIT_FORGET_MS. */
@@ -22,7 +24,7 @@
 #include "core/store/job.h"
 #include "core/store/retention.h"
 
-#define DOWN_AT_LEAST_MS 1000 /* after an instant, for the outage to be the reason why it was missed */
+#define DOWN_AT_LEAST_MS 1000 /* an outage explains a miss if it lasts this long after the instant */
 
 static int64_t local_of(const struct tick_command *command, size_t position)
 {
@@ -61,16 +63,18 @@ static bool is_current(const struct lock_table *table, const struct tick_command
            command->hash == timetable_instants_hash(&image->timetable.definition) && is_well_formed(command);
 }
 
-/* ---- closing ---- */
+/* ---- closing records ---- */
 
 struct ticking {
     struct lock_table *table;
     const struct tick_command *command;
     bool has_closed;
-    bool is_abandoned; /* nobody has asked for LIMIT_FORGET_MS */
+    bool is_abandoned; /* no host has asked for a firing for LIMIT_FORGET_MS */
 };
 
-/* Why nobody asked, where that is no fault. */
+/* Returns the reason to record for a firing that no host has asked for. No request is expected from a drained
+ * participant, or for plain JOB if the job runs only on its participants. These two get a reason that status does not
+ * report as a problem. */
 static enum firing_reason reason_of_silence(const struct lock_table *table)
 {
     if (job_participant_is_drained(table)) {
@@ -119,7 +123,7 @@ static void close_due(struct ticking *ticking)
     }
 }
 
-/* ---- opening ---- */
+/* ---- opening records ---- */
 
 static bool was_down(const struct tick_command *command, int64_t from_ms, int64_t to_ms)
 {
@@ -142,8 +146,9 @@ static void note_outage(const struct tick_command *command, struct firing_image 
     }
 }
 
-/* A firing that came due during a pause gets the reason that a refused request would give it, since its hosts may be
- * off. A pause that has ended leaves no trace, so a tick that an outage has delayed may be too late for that. */
+/* Gives the reason `frozen` to a firing that came due during a pause. A refused request would do the same, but the
+ * job's hosts may be off and send none. A pause that has ended leaves no trace, so a tick that an outage has delayed
+ * can miss the pause. */
 static void note_pause(const struct lock_table *table, struct firing_image *record)
 {
     const struct slice id = table->draft.image.id;
@@ -154,7 +159,8 @@ static void note_pause(const struct lock_table *table, struct firing_image *reco
     }
 }
 
-/* Older feature versions record the pause only for an ordinary job whose host is in a planned reboot. */
+/* Before feature version 9, a tick records a pause only for a job that is not rolling and whose host is in a planned
+ * reboot. */
 static void note_pause_during_reboot(const struct lock_table *table, struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -164,7 +170,8 @@ static void note_pause_during_reboot(const struct lock_table *table, struct firi
     }
 }
 
-/* For a record that was made before its tick. If it fails from now on, that is a problem like any other. */
+/* Updates a record that a request created before the tick for its instant. The firing is now known to be planned and
+ * due, so from here on a failure of it counts as a problem like any other. */
 static void mark_due(const struct ticking *ticking, struct firing_image *record)
 {
     if (ticking->table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS && !firing_has_been_missed(record)) {
@@ -175,7 +182,7 @@ static void mark_due(const struct ticking *ticking, struct firing_image *record)
     record->is_ahead = record->is_ahead && firing_is_closed(record);
 }
 
-/* Of `facts` only the instant, the next one and the local time are set. */
+/* Opens the ledger record of one instant. In `facts`, only `instant_s`, `next_s` and `local_s` are set. */
 static void open_instant(const struct ticking *ticking, const struct firing_facts *facts)
 {
     struct schedule_draft *draft = &ticking->table->draft;
@@ -200,7 +207,8 @@ static void open_instant(const struct ticking *ticking, const struct firing_fact
     firing_settle(ticking->table, ledger_insert(draft, &record));
 }
 
-/* How many of the gap's instants have a record. Those that are remembered get one, and are taken to be planned. */
+/* Returns how many instants of the gap have a record of their own, and so are no part of its range of misses. Each
+ * remembered occurrence within the gap gets a record first, and is assumed to be a planned instant. */
 static uint64_t adopt_within_gap(const struct ticking *ticking)
 {
     struct schedule_draft *draft = &ticking->table->draft;

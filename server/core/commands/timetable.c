@@ -1,4 +1,4 @@
-/* Setting and deleting a timetable. */
+/* The commands that set and delete a timetable. */
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"
@@ -34,7 +34,7 @@ static const char *field_out_of_bounds(const struct put_timetable_command *comma
     return field != NULL ? field : job_info_field_out_of_range(&command->declaration.info);
 }
 
-/* Opens the draft. */
+/* Also opens the schedule in the table's draft. */
 static bool put_is_forbidden(struct lock_table *table, const struct put_timetable_command *command)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -74,7 +74,7 @@ static void answer_put(struct lock_table *table, struct declared declared, struc
     }
 }
 
-/* The draft is open. */
+/* The schedule must be open in the table's draft. */
 static void put_timetable(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
                           struct outcome *outcome)
 {
@@ -136,7 +136,8 @@ bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_
     return timetable_judge(table, command->holder, command->declaration) == DECLARATION_DECLARED;
 }
 
-/* From a copy of its block, so that the answer may show what the table frees. */
+/* Opens the draft from a copy of the packed schedule, so that the outcome can still show the timetable after the table
+ * has freed the original. */
 static void open_copy(struct lock_table *table, const struct table_handle *handle)
 {
     const struct schedule *schedule = table_schedule(table, handle);
@@ -146,7 +147,7 @@ static void open_copy(struct lock_table *table, const struct table_handle *handl
     schedule_unpack((const void *)copy->base, &table->draft);
 }
 
-/* False: it does nothing. */
+/* Withdraws the command's holder as a declarer of the draft's timetable. Returns false if the command has no effect. */
 static bool withdraw(struct lock_table *table, const struct delete_timetable_command *command)
 {
     bool is_of_agent = slice_is_present(command->agent);
@@ -157,7 +158,7 @@ static bool withdraw(struct lock_table *table, const struct delete_timetable_com
            (is_of_agent && timetable_is_abandoned(table, command->holder));
 }
 
-/* Remembers the job if this was its last timetable, and an agent has withdrawn it. */
+/* Records the job as removed from all hosts (store/removals.h) if an agent has just withdrawn its last timetable. */
 static void record_removal(struct lock_table *table, const struct delete_timetable_command *command, struct slice job)
 {
     bool is_of_agent = slice_is_present(command->holder) && slice_is_present(command->agent);
@@ -191,7 +192,7 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
     }
     bool was_enforced = timetable->definition.is_enforced;
     bool is_finished = timetable_fires_once(&timetable->definition) && timetable->next_s == FIRING_NEVER_S;
-    const struct slice job = schedule_job(&table->draft.image); /* in the copy */
+    const struct slice job = schedule_job(&table->draft.image); /* points into the copy, so it stays valid */
     outcome->is_timetable_gone = !withdraws || timetable_is_abandoned(table, command->holder);
     if (outcome->is_timetable_gone) {
         timetable_delete(table);

@@ -1,8 +1,9 @@
-/* trigger: an extra firing, planned now. Its number is a token, so no name is given twice, not even after a purge or a
- * restore.
+/* Applies a trigger, which opens an extra firing at the current time. The trigger's number is taken from the fencing
+ * tokens, so its name "trigger-N" is never reused, not even after a purge or a restore.
  *
- * The participants of a rolling job all get the trigger under one number, or none does if one of them refuses it. A trigger for the remaining
- * hosts continues the newest round that was for all of them. */
+ * All participants of a rolling job get the trigger under the same number. If one of them can't take it, none gets it.
+ * A trigger can also be only for the *remaining* hosts (is_remaining). It then continues the newest round that was for
+ * all hosts. */
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/skips.h"
@@ -48,10 +49,11 @@ static bool is_unfinished(const struct schedule_image *image, int64_t instant_s)
             return true;
         }
     }
-    return instant_s != 0 && instant_s == image->timetable.next_s; /* its tick is on the way */
+    return instant_s != 0 && instant_s == image->timetable.next_s; /* due, but its tick is yet to come */
 }
 
-/* For the open draft, which is the `n`th to get the trigger. */
+/* Sets a refusal in `outcome` if the schedule in the open draft cannot take the trigger. It is the `n`th schedule to
+ * get the trigger, so the state needs room for `n` records. */
 static void check_target(const struct lock_table *table, bool no_growth, const struct trigger_command *command,
                          uint64_t n, struct outcome *outcome)
 {
@@ -71,11 +73,11 @@ static void check_target(const struct lock_table *table, bool no_growth, const s
     }
 }
 
-/* ---- the schedules that get it ---- */
+/* ---- the schedules that get the trigger ---- */
 
 struct targets {
     struct job_walk walk;
-    struct firing_image round; /* that a trigger for the remaining hosts continues; else zero */
+    struct firing_image round; /* the round that a trigger for the remaining hosts continues; else zero */
 };
 
 static bool is_newer(const struct firing_image *a, const struct firing_image *b)
@@ -83,7 +85,8 @@ static bool is_newer(const struct firing_image *a, const struct firing_image *b)
     return a->planned_s != b->planned_s ? a->planned_s > b->planned_s : a->trigger > b->trigger;
 }
 
-/* A run must fit into an explicit window. */
+/* True if the open firing can no longer start: a pause has skipped its round, or the timetable has an explicit window
+ * and the estimated run no longer fits into it. */
 static bool is_too_late_to_start(const struct lock_table *table, const struct firing_image *record)
 {
     if (skips_cover_round(table, firing_round(record))) {
@@ -94,7 +97,8 @@ static bool is_too_late_to_start(const struct lock_table *table, const struct fi
            table->numbers.wall_ms > record->window_end_ms - (int64_t)timetable->info.estimate_ms;
 }
 
-/* Whether the draft has neither succeeded since the round began, nor is still going to run. */
+/* True if the schedule in the draft is one of the remaining hosts: it has not succeeded since the round began, and is
+ * neither running nor still going to run. */
 static bool is_remaining(struct lock_table *table, const struct firing_image *round)
 {
     struct schedule_draft *draft = &table->draft;
@@ -109,7 +113,7 @@ static bool is_remaining(struct lock_table *table, const struct firing_image *ro
     return true;
 }
 
-/* Opens the next one. NULL: no more. */
+/* Opens the next schedule that gets the trigger in the table's draft. Returns NULL if there is none left. */
 static struct table_handle *next_target(struct lock_table *table, struct targets *targets)
 {
     struct table_handle *handle = job_walk_next(table, &targets->walk);
@@ -121,7 +125,7 @@ static struct table_handle *next_target(struct lock_table *table, struct targets
     return handle;
 }
 
-/* Zero: there is none. */
+/* Returns the instant and trigger number of the job's newest round that was for all hosts, or zero if there is none. */
 static struct firing_image find_newest_round(struct lock_table *table, struct targets all)
 {
     struct schedule_draft *draft = &table->draft;
@@ -147,8 +151,10 @@ static void show_firing(struct lock_table *table, const struct trigger_command *
     outcome->firing = &table->outcome_firing;
 }
 
-/* Finds the first copy of a repeat, or else the first refusal. A repeat is looked for in all schedules, since the trigger itself changes
- * which ones remain. */
+/* Checks all schedules before any of them gets the trigger. If one already has a trigger with this idempotency key, the
+ * outcome is a repeat that shows the first such record. Otherwise the outcome is the first refusal, if any. The key is
+ * looked for in all of the job's schedules, not only the remaining ones, since the original trigger has changed which
+ * ones remain. */
 static void check_targets(struct lock_table *table, bool no_growth, const struct trigger_command *command, uint64_t key,
                           const struct targets *targets, struct outcome *outcome)
 {
@@ -178,7 +184,8 @@ static void check_targets(struct lock_table *table, bool no_growth, const struct
     outcome->n_affected = is_rolling && outcome->code == OUTCOME_DONE ? n : 0;
 }
 
-/* Tokens can be predicted, and a host may use any name as an occurrence. */
+/* True if the draft already remembers an occurrence with this trigger's name. That can happen because fencing tokens
+ * are predictable, and a client may use any name as an occurrence. */
 static bool name_is_used(struct lock_table *table, uint64_t number)
 {
     char name[FIRING_NAME_BYTES];
@@ -187,7 +194,9 @@ static bool name_is_used(struct lock_table *table, uint64_t number)
            draft_find_history(&table->draft, &key, table->numbers.rules_version).newest != NULL;
 }
 
-/* One pass, so that its cost is bounded. A participant that has used up a later number in advance only loses the trigger itself. */
+/* Takes the next fencing token as the trigger's number, skipping numbers whose names a target has already used. It
+ * makes only one pass over the targets, to bound its cost. So a participant that was checked early may have used the
+ * number that is finally chosen, but then only that participant loses the trigger. */
 static uint64_t choose_number(struct lock_table *table, struct targets targets)
 {
     while (next_target(table, &targets) != NULL) {
