@@ -3,7 +3,8 @@
 #include "core/ledger/settle.h"
 #include "core/model/ledger.h"
 
-/* Otherwise an open one would not be missed, and a closed one would stay the last firing, until the clock got there again. */
+/* Gives a trigger that is dated in the future the current time, after the wall clock went back. Otherwise, until the
+ * clock reached that date again, an open trigger would not be missed, and a closed one would remain the last firing. */
 static void redate_trigger(struct lock_table *table, size_t position, int64_t wall_ms)
 {
     struct schedule_draft *draft = &table->draft;
@@ -14,7 +15,8 @@ static void redate_trigger(struct lock_table *table, size_t position, int64_t wa
     (void)ledger_insert(draft, &record);
 }
 
-/* `future_s` is at least `next_s`. Between the two, only ranges are dropped. */
+/* Sets the cursor to `next_s`, and drops the records of planned firings from there on that were never granted. Before
+ * `future_s`, which is at least `next_s`, only ranges are dropped, and the records of single firings stay. */
 static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s)
 {
     struct schedule_draft *draft = &table->draft;
@@ -53,7 +55,8 @@ void cursor_place(struct lock_table *table, int64_t next_s)
     int64_t future_s = (table->numbers.wall_ms + FIRING_EARLY_MS) / 1000 + 1;
     future_s = future_s > next_s ? future_s : next_s;
     rewind_to(table, next_s, future_s);
-    /* Until a tick opens their instants. A gap would otherwise count them as firings of this timetable that ran. */
+    /* The remaining future records count as unplanned until a tick opens their instants. Otherwise a tick that records
+     * a gap of missed instants would count them as firings of this timetable that ran. */
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= future_s; i++) {
         draft->firings[i].is_unplanned = draft->firings[i].trigger == 0;
     }

@@ -1,19 +1,22 @@
-/* cursor: moves the cursor of the draft's timetable, and keeps the ledger consistent with it. Private to core.
+/* cursor: moves the cursor of the timetable in the table's draft, and keeps the ledger consistent with it. The cursor
+ * (`next_s`) is the first planned instant for which no tick has opened a firing yet. Private to core.
  *
- * Invariant: every range of misses ends before the cursor, once that is placed. A range therefore never stands for a firing that no
- * tick has seen. */
+ * Invariant: once the cursor is set, every record that stands for a range of missed firings ends before the cursor. A
+ * range therefore never covers a firing that no tick has seen. */
 #ifndef BATON_CORE_LEDGER_CURSOR_H
 #define BATON_CORE_LEDGER_CURSOR_H
 
 #include "core/store/table.h"
 
-/* Moves it back after the wall clock was ahead. Planned records from there on are dropped unless they were granted,
- * since ticks will open them again. */
+/* Moves the cursor back to `next_s`, for example after the wall clock was ahead. The records of planned firings from
+ * `next_s` on are dropped unless they were granted, since ticks will open them again. */
 void cursor_rewind(struct lock_table *table, int64_t next_s);
-/* Sets it for the first time under this expression and zone. The ledger may hold records of an earlier timetable, so
- * this is a rewind that spares single records up to FIRING_EARLY_MS ahead, for which hosts may already have asked. */
+/* Sets the cursor for the first time under the current cron expression and time zone. The ledger may hold records of an
+ * earlier timetable, so this drops records as `cursor_rewind` does. But it keeps the records of single firings that are
+ * due within FIRING_EARLY_MS, since hosts may already have requested those firings. */
 void cursor_place(struct lock_table *table, int64_t next_s);
-/* Moves it past instants that have been recorded. */
+/* Moves the cursor forward to `next_s` after a tick has recorded the instants before it. Long series of misses that the
+ * cursor has passed are merged into ranges. */
 void cursor_advance(struct schedule_draft *draft, int64_t next_s);
 
 #endif

@@ -14,7 +14,8 @@
 #include "core/store/removals.h"
 #include "core/store/retention.h"
 
-/* What the declaration says about the schedule in the draft. */
+/* Returns the declared definition. If its time zone differs from that of the draft's timetable only in letter case, the
+ * result has the stored spelling. */
 static struct timetable_definition definition_of(const struct lock_table *table, const struct declaration *declaration)
 {
     return timetable_spelled_like(&declaration->definition, &table->draft.image.timetable.definition,
@@ -28,7 +29,7 @@ static struct declarer_image declarer_of_declaration(const struct lock_table *ta
     return declarer_of(table, holder, timetable_definition_hash(&definition), wall_ms);
 }
 
-/* ---- descriptions ---- */
+/* ---- job information ---- */
 
 static struct slice text_after(struct slice stored, struct slice declared)
 {
@@ -84,7 +85,9 @@ bool timetable_inform(struct lock_table *table, struct table_handle *handle, boo
 
 /* ---- definitions ---- */
 
-/* Whether a host other than `holder` may declare the marker that is in force. A full list doesn't have all hosts. */
+/* Whether a host other than `holder` may have declared the stored definition. That definition has the DST marker, the
+ * prefix `DST=cron` of a cron expression. If the list of declarers is full, it may omit such a host, so the result is
+ * then true unless `holder` itself is listed with the marker. */
 static bool is_marker_shared(const struct timetable_image *timetable, struct slice holder)
 {
     uint64_t hash = timetable_definition_hash(&timetable->definition);
@@ -101,8 +104,9 @@ static bool is_marker_shared(const struct timetable_image *timetable, struct sli
     return timetable->n_declarers == LIMIT_DECLARERS && !retracts;
 }
 
-/* For a host whose definition differs from the one in force only in the DST marker (since rules 5). Such hosts share a
- * timetable, which has the marker while one of them declares it, whatever `keeps_existing` says. */
+/* Decides the declaration of a host whose definition differs from the stored one only in the DST marker (from feature
+ * version 5 on). Such hosts share one timetable, which has the marker as long as one of them declares it, regardless of
+ * `keeps_existing`. */
 static enum declaration_status judge_marker(const struct timetable_image *timetable, struct slice holder)
 {
     bool stays = timetable->definition.is_enforced ||
@@ -131,7 +135,7 @@ enum declaration_status timetable_judge(const struct lock_table *table, struct s
     if (in_force->is_enforced && !declaration->is_admin) {
         return DECLARATION_ENFORCED;
     }
-    /* An agent may replace a definition that no declarer has any more. */
+    /* Despite `keeps_existing`, an agent may replace a definition that none of the declarers uses any more. */
     bool keeps = declaration->keeps_existing &&
                  !(timetable_is_orphaned(&image->timetable) && declarer_of(table, holder, hash, 0).is_agent);
     return keeps ? DECLARATION_DIFFERS : DECLARATION_DECLARED;
@@ -148,7 +152,8 @@ bool timetable_would_change(const struct lock_table *table, struct slice holder,
            declarers_would_record(table, &declarer);
 }
 
-/* Hosts that have the new timetable, or none, will never ask for these. */
+/* Drops the open planned firings that no host has requested and that came due less than FIRING_CHANGE_MS ago. The
+ * timetable is being changed or deleted, and hosts that have the new one, or none, will never request these firings. */
 static void drop_unasked(struct lock_table *table)
 {
     struct schedule_draft *draft = &table->draft;
@@ -173,7 +178,8 @@ static void note_change_of_instants(struct lock_table *table)
     drop_unasked(table);
 }
 
-/* The marker doesn't count: firings that were due before a host was upgraded are still due afterwards. */
+/* Whether two definitions plan different instants. The DST marker (`DST=cron`) is ignored, so that firings that were
+ * due before an upgraded host added the marker are still due afterwards. */
 static bool has_other_times(const struct timetable_definition *a, const struct timetable_definition *b)
 {
     const struct timetable_definition plain_a = timetable_without_marker(a);
@@ -203,7 +209,7 @@ bool timetable_install(struct lock_table *table, const struct table_handle *hand
     if (has_other_instants && command->facts.declared_next_s != 0) {
         cursor_place(table, command->facts.declared_next_s);
     } else if (has_other_instants) {
-        image->timetable.next_s = 0; /* the first tick places it */
+        image->timetable.next_s = 0; /* the first tick sets the cursor */
     }
     if (is_first || is_change) {
         local_time_forget_all(&table->draft);
@@ -225,7 +231,8 @@ static const char *invalid_field(const struct put_timetable_command *command)
     if (field != NULL) {
         return field;
     }
-    /* The node that received it has parsed it, so what the leader lacks is the zone. */
+    /* The node that received the request has already parsed the expression. So if the leader could not compute the
+     * instants, the reason is that the leader lacks the time zone. */
     bool is_resolved = facts->declared_hash == timetable_instants_hash(definition) && facts->declared_next_s >= 0 &&
                        facts->declared_next_s <= FIRING_NEVER_S;
     return is_resolved ? NULL : "timezone";

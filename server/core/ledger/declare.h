@@ -1,46 +1,56 @@
 /* declare: installs, replaces and deletes timetables. Private to core.
  *
- * A declaration comes with a PUT_TIMETABLE, or with an acquire before that is decided. The latest one wins, unless it
- * asks to keep an existing timetable, or the timetable is enforced and the declarer is no admin. Even then the declarer
- * is recorded, so that the conflict shows. EVENT_TIMETABLE precedes the EVENT_MISMATCH of a conflict. */
+ * A declaration is a timetable that a client sends, either with a PUT_TIMETABLE or with an acquire. An acquire's
+ * declaration is applied before the acquire is decided. The latest declaration replaces the stored timetable, unless it
+ * asks to keep an existing one, or the timetable is enforced and the client is not an admin. Even then the client is
+ * recorded as a declarer, so that the conflict is visible. If a declaration causes both events, EVENT_TIMETABLE
+ * precedes the EVENT_MISMATCH that reports the conflict. */
 #ifndef BATON_CORE_LEDGER_DECLARE_H
 #define BATON_CORE_LEDGER_DECLARE_H
 
 #include "core/store/table.h"
 
 struct declared {
-    enum declaration_status status; /* NONE: the command needs a policy, and there is none */
-    const char *field;              /* INVALID; and CAPACITY, when it is a quota's */
+    enum declaration_status status; /* NONE: the command requires a policy, and the schedule has none */
+    const char *field;              /* the invalid field for INVALID, or the quota that was reached for CAPACITY */
     bool has_changed;
-    bool is_rejected; /* before it was compared with the timetable in force */
+    bool is_rejected; /* the command was refused before it was compared with the stored timetable */
 };
-/* Opens the table's draft, and keeps it if anything changes. Schedule id and holder are within their bounds. */
+/* Applies the command's declaration: opens the schedule in the table's draft, and stores the draft if anything changes.
+ * The caller must have checked the lengths of the schedule id and the holder. */
 struct declared timetable_declare(struct lock_table *table, bool no_growth,
                                   const struct put_timetable_command *command);
 
-/* The same for the open draft, which is `handle` (NULL: new), without a change and room aside. */
+/* Predicts the result of `timetable_declare` without changing anything, and without checking whether the table has
+ * room. The schedule must be open in the draft. `handle` is its handle, or NULL if the schedule is new. */
 struct declared timetable_judge_command(struct lock_table *table, const struct table_handle *handle,
                                         const struct put_timetable_command *command);
 
-/* Whether the command needs a policy, and neither the open draft nor its job has one. */
+/* Whether the command requires a policy, and neither the schedule in the draft nor its rolling job has one. */
 bool timetable_lacks_policy(const struct lock_table *table, const struct put_timetable_command *command);
 
-/* What a declaration within its ranges comes to in the open draft, room aside; and whether it or its declarer would be stored. */
+/* Compares a valid declaration with the timetable in the draft, and returns the status that it would get. Changes
+ * nothing, and does not check whether the table has room. */
 enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
                                         const struct declaration *declaration);
+/* Whether the declaration would change the timetable in the draft, or its declarers. Does not check for room either. */
 bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
                             int64_t wall_ms);
 
-/* Whether the declaration changes the job's description in the open draft; and doing so, if there is room, and keeping the draft. */
+/* Whether the declaration would change the `job_info` (description, estimate and so on) of the timetable in the
+ * draft. */
 bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration);
+/* Makes that change and stores the draft. Returns false if there is no change, or the table has no room for it. */
 bool timetable_inform(struct lock_table *table, struct table_handle *handle, bool no_growth,
                       const struct declaration *declaration);
 
-/* These work on the table's draft, and leave it to the caller to keep it. */
-/* Installs the command's definition in `handle` (NULL: new). False: there is no room, and the draft must not be kept. */
+/* The following functions change the table's draft, and the caller must store it. */
+/* Makes the command's definition the timetable of the draft. `handle` is the schedule's handle, or NULL if the schedule
+ * is new. Returns false if the table has no room, and the draft must then not be stored. */
 bool timetable_install(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                        const struct put_timetable_command *command);
-/* Drops the recent firings that nobody has asked for, and closes the other open ones. */
+/* Deletes the draft's timetable. Open firings that came due recently and that no host has requested are dropped, and
+ * the other open firings without a grant are closed. */
 void timetable_delete(struct lock_table *table);
 void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, enum declaration_status status);
 

@@ -10,7 +10,7 @@
 #define DAY_MS        (24 * 3600 * 1000LL)
 #define STALE_MS      (2 * DAY_MS)
 #define NO_DECLARER   SIZE_MAX
-#define UNLISTED_REST 0u /* the hash of those beyond LIMIT_UNLISTED */
+#define UNLISTED_REST 0u /* the hash that all unlisted declarers beyond LIMIT_UNLISTED share */
 
 static bool follows_presence(const struct lock_table *table)
 {
@@ -47,7 +47,8 @@ const struct declarer_image *declarers_find(const struct timetable_image *timeta
     return NULL;
 }
 
-/* By firings rather than by the clock: `baton run` declares a monthly job once a month. */
+/* Staleness is measured from the newest closed firing rather than from the current time, because `baton run` declares a
+ * monthly job only once a month. */
 static bool is_stale(const struct timetable_image *timetable, int64_t seen_wall_ms)
 {
     return timetable->last_closed_s != 0 && seen_wall_ms < timetable->last_closed_s * 1000 - STALE_MS;
@@ -65,11 +66,11 @@ static bool is_active(const struct lock_table *table, const struct schedule_imag
                               : !declarer_is_stale(&image->timetable, declarer);
 }
 
-/* ---- the unlisted ---- */
+/* ---- unlisted declarers ---- */
 
-/* A declarer that is no agent and finds no place in the list is unlisted: only the hash of its name and the day are
- * kept, so that it still keeps the timetable from being deleted. Those beyond LIMIT_UNLISTED share one hash, which
- * nobody can withdraw. */
+/* A declarer that is not an agent and doesn't fit into the list of declarers is *unlisted*. Only the hash of its name
+ * and the day of its last declaration are stored, which is enough to keep the timetable from being deleted. Declarers
+ * beyond LIMIT_UNLISTED share one entry, which none of them can withdraw. */
 struct unlisted {
     uint32_t hash;
     uint32_t day;
@@ -111,7 +112,8 @@ static size_t unlisted_count_fresh(const struct timetable_image *timetable)
     return n;
 }
 
-/* The entry for a declarer. False: it is there already. */
+/* Fills `entry` with the unlisted entry for `declarer`. Returns false if that entry is already stored and up to
+ * date. */
 static bool unlisted_needs(const struct timetable_image *timetable, const struct declarer_image *declarer,
                            struct unlisted *entry)
 {
@@ -167,14 +169,15 @@ static bool unlisted_remove(struct schedule_draft *draft, struct slice name)
 
 /* ---- recording ---- */
 
-/* Also when the clock has gone back by as much. */
+/* Whether the declarer was last seen at least a day before `wall_ms`, or a day after it because the clock went back. */
 static bool was_seen_long_ago(const struct declarer_image *declarer, int64_t wall_ms)
 {
     return llabs(wall_ms - declarer->seen_wall_ms) >= DAY_MS;
 }
 
-/* The entry that a full list gives up for `declarer`. The last one with the definition in force is not given up for
- * another definition, which would orphan the timetable. */
+/* Chooses the entry of a full list that `declarer` may replace: the one that was seen least recently. If `declarer` has
+ * another definition than the stored one, the only entry with the stored definition is never chosen, because losing it
+ * would orphan the timetable. */
 static size_t longest_unseen(const struct lock_table *table, const struct declarer_image *declarer)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
@@ -196,7 +199,8 @@ static size_t longest_unseen(const struct lock_table *table, const struct declar
     return place;
 }
 
-/* Where the declarer is to be written; NO_DECLARER: nowhere. */
+/* Returns the index in the list at which to write the declarer. NO_DECLARER: its entry is up to date, or the list is
+ * full and no entry may be replaced. */
 static size_t place_of(const struct lock_table *table, const struct declarer_image *declarer, bool is_author)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
@@ -213,7 +217,8 @@ static size_t place_of(const struct lock_table *table, const struct declarer_ima
     return is_author || was_seen_long_ago(&timetable->declarers[place], declarer->seen_wall_ms) ? place : NO_DECLARER;
 }
 
-/* For a declarer that gets no entry. An agent is found through its job list, and leaves the unlisted. */
+/* Whether recording a declarer that has no entry in the list would change the unlisted entries. An agent needs no
+ * unlisted entry, since it is found through its job list, so any entry that its host has there is removed. */
 static bool changes_unlisted(const struct lock_table *table, const struct declarer_image *declarer)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
@@ -250,8 +255,9 @@ static enum recorded write_declarer(struct lock_table *table, size_t place, cons
     return is_own && before.hash == declarer->hash && !before.is_superseded ? RECORDED_SEEN : RECORDED_DEFINITION;
 }
 
-/* A host that changes its definition supersedes the declarers that are no agents, until they declare again. So a change
- * that is being rolled out is no conflict, but two hosts that keep overwriting each other are. */
+/* When `author` installs a definition that it has not declared before, marks the other declarers that are not agents as
+ * superseded until they declare again. So a change that is being rolled out is not a conflict, but two hosts that keep
+ * overwriting each other's definition are. */
 static void supersede_others(struct schedule_draft *draft, const struct declarer_image *author)
 {
     const struct declarer_image *own = declarers_find(&draft->image.timetable, author->name);
@@ -283,7 +289,7 @@ enum recorded declarers_record(struct lock_table *table, const struct table_hand
         recorded = RECORDED_SEEN;
     }
     if (recorded != RECORDED_NOTHING && !table_draft_fits(table, handle, no_growth)) {
-        *timetable = before; /* its unlisted are still those of the packed block */
+        *timetable = before; /* `before.unlisted` is intact: it points into the stored schedule */
         if (place != NO_DECLARER) {
             draft->declarers[place] = replaced;
         }
@@ -303,7 +309,8 @@ static void remove_declarer(struct schedule_draft *draft, size_t place)
     memmove(&draft->declarers[place], &draft->declarers[place + 1], after * sizeof draft->declarers[0]);
 }
 
-/* Whether no active declarer has the definition of this hash, and an active agent has another. */
+/* Whether no active declarer uses the definition with this hash any more, while an active agent has declared
+ * another. */
 static bool is_outlived(const struct lock_table *table, uint64_t hash)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -321,8 +328,8 @@ static bool is_outlived(const struct lock_table *table, uint64_t hash)
     return has_successor;
 }
 
-/* If only inactive declarers are left with the definition in force, their entries go too, so that an active agent can
- * replace it. */
+/* If the withdrawal leaves only inactive declarers with the stored definition, and an active agent has another, their
+ * entries are removed too. That orphans the timetable, so that the agent can replace it. */
 bool declarers_withdraw(struct lock_table *table, struct slice holder)
 {
     struct schedule_draft *draft = &table->draft;
@@ -358,7 +365,7 @@ bool timetable_is_abandoned(const struct lock_table *table, struct slice holder)
     for (const struct job_list *list; n_up <= n_own && (list = job_lists_next(&at)) != NULL;) {
         n_up += list->n_up;
     }
-    /* A participant may withdraw its copy of the job's enforced timetable. */
+    /* An enforced timetable stays, unless it is only a participant's copy of its rolling job's timetable. */
     bool stays = image->timetable.definition.is_enforced && image->rolling.participation == PARTICIPATION_NONE;
     return !stays && n_up == n_own && unlisted_count_fresh(&image->timetable) == 0;
 }
@@ -451,7 +458,7 @@ void declarers_view(const struct lock_table *table, const struct schedule_image 
 
 /* ---- jobs without a host ---- */
 
-/* The admin who enforces a timetable is no host. */
+/* The anonymous declarer of an enforced timetable is the admin who set it, so it does not count as a host. */
 bool timetable_depends_on_agents(const struct lock_table *table, const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
@@ -474,7 +481,9 @@ bool timetable_depends_on_agents(const struct lock_table *table, const struct sc
     return job_lists_next(&at) != NULL;
 }
 
-/* An agent drops a job from its list just before it withdraws it. Until then the job was lost when the list changed. */
+/* Returns when `host` dropped the schedule from its agents' job lists, taken to be the newest logged heartbeat of these
+ * agents. An agent drops a job just before it withdraws the timetable, and in between, the job counts as having lost
+ * the host at this time. Returns 1 (long ago) if the host has no agent or still lists the job. */
 static int64_t dropped_wall_ms(const struct lock_table *table, struct slice host, struct slice schedule_id)
 {
     int64_t wall_ms = 1;

@@ -26,7 +26,8 @@ bool halt_end_by_run(struct lock_table *table, const struct run_image *run)
     return ends;
 }
 
-/* A schedule stores one halt. A further failure of that host updates it, and another host's is not stored. */
+/* Records the failed `run` as the schedule's halt. A schedule stores only one halt: a further failure of the same host
+ * updates it, and a failure of another host is ignored. */
 static void halt_begin(struct lock_table *table, const struct run_image *run, struct slice group)
 {
     struct halt_image *halt = &table->draft.image.rolling.halt;
@@ -46,7 +47,8 @@ static void halt_begin(struct lock_table *table, const struct run_image *run, st
     }
 }
 
-/* The pause is the longest that the job has in force, or that any participant declares together with the grant's group. */
+/* Begins the turn pause after an attempt, and begins or ends the halt. The pause is the job's own, or the longest that
+ * any participant with the grant's `group` has declared, whichever is longer. */
 static void end_attempt(struct lock_table *table, const struct run_image *run, struct slice group)
 {
     struct rolling_image *rolling = &table->draft.image.rolling;
@@ -75,15 +77,17 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
     table_free_slot(table, &table->draft, grant);
 }
 
-/* A host moves between JOB and JOB@HOST when its file gains or loses `hosts: each`, so a success in one ends its halt
- * in the other. A participant's success also counts as the last success of JOB, if that has a policy. */
+/* A host moves between the schedules JOB and JOB@HOST when its job file gains or loses `hosts: each`, so its success in
+ * one of them ends its halt in the other. A participant's success also counts as the last success of JOB, if JOB has a
+ * policy. */
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;
     if (pools_are_empty(table) || pool_first(table, pool_of(POOL_NAMED, schedule_job(&draft->image)), 0) == NULL) {
         return;
     }
-    (void)table_open_draft(table, schedule_id); /* so that the slices below outlive the next change */
+    /* Unpack the stored schedule again, so that the slices below stay valid when the other schedule is stored. */
+    (void)table_open_draft(table, schedule_id);
     const struct run_image *retained = draft_find_run(draft, token);
     const struct run_image run = retained != NULL ? *retained : (struct run_image){.holder = slice_of("")};
     const struct slice job = schedule_job(&draft->image);

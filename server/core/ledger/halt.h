@@ -1,27 +1,32 @@
-/* halt: the pause and the halt that a run leaves behind. Private to core.
+/* halt: begins the turn pause and the halt that can follow a run, and ends halts. Private to core.
  *
- * A run that counts as an attempt keeps its slot of the job and of the group occupied for the pause. With `on_error:
- * stop`, one that does not succeed also halts the other hosts of both. The halt ends when that host succeeds in the
- * same or a later run, even if it reports late, or by a resume or a purge. A halted schedule is never evicted.
- * store/job_halt.h says how many such failures a job tolerates.
+ * After a run that counts as an attempt, its slots in the job and in the group stay occupied for the turn pause (the
+ * job key `pause`). With `on_error: stop`, an attempt that does not succeed also halts the other hosts of the job and
+ * the group. The halt ends when the failed host succeeds in the same or a later run, even if it reports that late, or
+ * when an admin resumes or purges the job. A schedule with a halt is never evicted. store/job_halt.h describes how many
+ * such failures a job tolerates.
  *
- * EVENT_HALT follows the event of the run and precedes those of its firing. For the host's other schedule of the job it
- * comes last.
+ * EVENT_HALT is sent after the event of the run, and before the events of its firing. If `halt_share_success` ends a
+ * halt in the host's other schedule, that EVENT_HALT comes last.
  *
- * All but the last function work on the table's draft, and leave it to the caller to keep it. */
+ * All functions except `halt_share_success` change the table's draft, and the caller must store it. */
 #ifndef BATON_CORE_LEDGER_HALT_H
 #define BATON_CORE_LEDGER_HALT_H
 
 #include "core/store/table.h"
 
-/* Frees the slot of a grant whose run has ended. */
+/* Frees the slot of a grant whose run has ended. If the run counts as an attempt, this also begins the turn pause, and
+ * begins or ends the halt. */
 void halt_free_slot(struct lock_table *table, struct grant_image *grant);
-/* Ends the halt if this run's outcome does. Returns whether it did. */
+/* Ends the schedule's halt if `run` is a success of the failed host, in the failed run or a later one. Returns whether
+ * the halt has ended. */
 bool halt_end_by_run(struct lock_table *table, const struct run_image *run);
-void halt_end(struct lock_table *table); /* there is one */
+void halt_end(struct lock_table *table); /* the schedule must have a halt */
 
-/* After the outcome of this run was kept: applies a success to the holder's other schedule of the job. The draft is opened anew.
- * A run that is no longer retained ends no halt. */
+/* If the run `token` has succeeded, applies that success to the other schedule of the same job and host: to JOB for a
+ * run of JOB@HOST, and the other way round. Call it after the draft with the run's outcome has been stored, whatever
+ * that outcome is. It may overwrite the draft, and then opens `schedule_id` in it again. A run that the schedule no
+ * longer retains ends no halt. */
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported);
 
 #endif

@@ -1,7 +1,8 @@
 #include "core/ledger/last_request.h"
 
-/* When a host first declined the firing, which may be long after its instant if it had to wait; 0: unknown. A later note may have
- * replaced the record's. */
+/* Returns when a host first declined the firing, or 0 if that is unknown. That may be long after the planned instant if
+ * the host had to wait. The time comes from the timetable's `note`, which describes only the newest recorded refusal.
+ * If that refusal concerns another firing, the planned instant is returned instead. */
 static int64_t declined_wall_ms(const struct schedule_image *image, const struct firing_image *record)
 {
     const struct refusal_note *note = &image->timetable.note;
@@ -12,7 +13,8 @@ static int64_t declined_wall_ms(const struct schedule_image *image, const struct
                                                                                     : record->planned_s * 1000;
 }
 
-/* Whether its hosts keep asking until the window ends, even if the job has no explicit one. */
+/* Whether hosts keep requesting the firing until its window ends, even if the job has no explicit `window`. That
+ * depends on the reason for which the firing is still open. */
 static bool hosts_persist(const struct schedule_image *image, const struct firing_image *record)
 {
     const struct constraints *constraints = &image->rolling.constraints;

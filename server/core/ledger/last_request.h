@@ -1,12 +1,14 @@
-/* last_request: until when hosts ask for an open firing, unless a reboot delays them. Private to core.
+/* last_request: predicts until when hosts keep requesting an open firing, if no reboot delays them. Private to core.
  *
- * Agents declare for how long they ask; client/run/firing/wait_table.c has their side of these rules. */
+ * Agents declare these time limits with the timetable, in `struct job_info`. client/run/firing/wait_table.c has the
+ * agent's side of the rules. */
 #ifndef BATON_CORE_LEDGER_LAST_REQUEST_H
 #define BATON_CORE_LEDGER_LAST_REQUEST_H
 
 #include "core/model/schedule.h"
 
-/* For how long, and until when. 0 from both: until the window ends. */
+/* The first function returns for how long hosts keep requesting the firing, and the second the time at which they stop.
+ * Both return 0 if hosts keep requesting it until its window ends. */
 uint64_t firing_request_within_ms(const struct schedule_image *image, const struct firing_image *record);
 int64_t firing_last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record);
 

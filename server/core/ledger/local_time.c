@@ -2,8 +2,9 @@
 
 #include "core/model/ledger.h"
 
-/* The first record from `position` on that is about another instant, and about the same local time or a later one. Local times
- * descend with the ledger, so the search ends at an older firing and leaves the rest packed. */
+/* Returns the first record from `position` on whose instant differs from that of `facts`, and whose local time is the
+ * same or later. The ledger is sorted newest first and its local times descend too, so the search stops at an older
+ * firing, and does not unpack the remaining records. */
 static size_t find_next(struct schedule_draft *draft, const struct firing_facts *facts, size_t position)
 {
     for (; facts->local_s != 0 && ledger_reach(draft, position); position++) {
@@ -25,7 +26,10 @@ size_t local_time_find_twin(struct schedule_draft *draft, const struct firing_fa
 {
     for (size_t i = 0; (i = find_next(draft, facts, i)) != LEDGER_NONE; i++) {
         const struct firing_image *record = &draft->firings[i];
-        /* The local time that the record's rules give the instant, as an instant by the leader's rules. */
+        /* Under the zone rules with which the record was made, the requested instant has a different local time.
+         * `reread_s` is the instant of that local time under the leader's rules. If it lies strictly between the
+         * previous and the next planned instant, it is not planned, so the record's rules don't plan the requested
+         * instant either. */
         int64_t reread_s = facts->instant_s + (facts->instant_s - record->planned_s);
         if (record->local_s == facts->local_s && facts->previous_s < reread_s && reread_s < facts->next_s) {
             return i;

@@ -1,28 +1,34 @@
-/* local_time: finds the records of a firing that other rules of its time zone have put at another instant. Private to
- * core. Since rules 5.
+/* local_time: finds the ledger record of a firing that was recorded at another instant, because a different version of
+ * the time zone's rules was in use then. Private to core. Since feature version 5.
  *
- * The local time of a firing is the date and time of day that the expression matched, counted like Unix time. It stays
- * the same when new zone rules move the instant. A record gets it from the leader, with the tick or acquire that
- * creates the record or with a later tick, and loses it when it is merged into a range. Under one set of zone rules
- * these searches find nothing. */
+ * The *local time* of a firing is the date and time of day that the cron expression matched, in seconds like Unix time.
+ * It stays the same when new zone rules move the firing's instant. The leader supplies it with the tick or acquire that
+ * creates the record, or with a later tick. A record loses it when it is merged into a range. As long as the zone rules
+ * stay the same, these searches find nothing. */
 #ifndef BATON_CORE_LEDGER_LOCAL_TIME_H
 #define BATON_CORE_LEDGER_LOCAL_TIME_H
 
 #include "core/model/schedule.h"
 
-/* Both searches return a position in the ledger, or LEDGER_NONE. Of the facts they use the instant, its local time and its neighbors. */
+/* Both searches return a position in the ledger, or LEDGER_NONE. From `facts` they use the instant, its local time, and
+ * the planned instants before and after it. */
 
-/* The twin of an instant has the same local time, and its zone rules cannot plan the instant too: the shift between the
- * two, applied once more, stays between the instant's neighbors. An acquire that names the instant asks for the twin if
- * that was granted. Otherwise, while the instant has no record, a refusal is recorded in the twin and a grant takes the
- * twin over. */
+/* Finds the *twin* of the instant in `facts`: a record of the same firing, with the same local time but another
+ * instant. For example, after a zone's offset has changed by an hour, today's 03:00 is a different instant than the one
+ * that was recorded for it. A record is not a twin if its zone rules may plan the requested instant too, as a separate
+ * firing, as they would for an hourly job.
+ *
+ * If the twin was granted, an acquire that names the instant is treated as a request for the twin. Otherwise, as long
+ * as the instant has no record, a refusal is recorded in the twin, and a grant replaces the twin by a new record. */
 size_t local_time_find_twin(struct schedule_draft *draft, const struct firing_facts *facts);
-/* A record supersedes an instant if it has the same local time, or a later one although it lies before the next
- * instant. A tick opens no such instant, and an acquire that the service names asks for the first such record that was
- * granted. */
+/* Finds the first record that *supersedes* the instant in `facts`. That is a record of another instant that has the
+ * same local time, or that has a later local time although it lies before the next planned instant. A tick opens no
+ * firing for a superseded instant. An acquire that lets the service name the occurrence is treated as a request for the
+ * first such record that was granted, which `only_granted` selects. */
 size_t local_time_find_superseding(struct schedule_draft *draft, const struct firing_facts *facts, bool only_granted);
 
-/* For a new expression or zone, whose local times are other firings. */
+/* Clears the local times of all records. Call it when the cron expression or the time zone changes, since the same
+ * local time then stands for a different firing. */
 void local_time_forget_all(struct schedule_draft *draft);
 
 #endif

@@ -25,7 +25,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
 
 struct judgement {
     enum parent_verdict verdict;
-    struct slice schedule_id; /* the first by id that has it */
+    struct slice schedule_id; /* the parent's first schedule, by id, that has this verdict */
 };
 
 static bool has_corrections(const struct lock_table *table)
@@ -39,7 +39,9 @@ static enum parent_verdict verdict_of_slot(struct lock_table *table, uint32_t sl
     return has_corrections(table) ? verdict_on_firing(&table->other, query) : verdict_on_instant(&table->other, query);
 }
 
-/* The index has verdicts for a planned child, and for one whose trigger is newer than all of the parent's. */
+/* The index POOL_PROGRESS holds a precomputed verdict for each participant of the parent `job`. Returns whether these
+ * verdicts are valid for the child's firing in `query`. From feature version 6 on, they are valid for a planned firing,
+ * and for a trigger that is newer than all of the parent's triggers and is not a rerun. */
 static bool index_applies(const struct lock_table *table, struct slice job, const struct verdict_query *query)
 {
     const struct pool_mark *newest = pool_first(table, pool_of(POOL_TRIGGERED, job), 0);
@@ -47,7 +49,8 @@ static bool index_applies(const struct lock_table *table, struct slice job, cons
     return has_corrections(table) && (query->trigger == 0 || follows_all);
 }
 
-/* The index has each participant's verdict on its newest firing, so only participants with another newest firing are unpacked. */
+/* Combines the verdicts of a rolling parent's participants. POOL_PROGRESS has each participant's verdict on its newest
+ * firing. Where those verdicts apply, only participants whose newest firing is not the queried one are unpacked. */
 static struct judgement judge_participants(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     const struct pool progress = {POOL_PROGRESS, job, query.trigger != 0};
@@ -85,13 +88,16 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
     if (pool_first(table, pool_of(POOL_PARTICIPANT, plan->schedule_id), 0) == NULL) {
         return (struct judgement){verdict_of_slot(table, plain->slot, &query), plan->schedule_id};
     }
-    query.is_excused = true; /* plain JOB counts only while it holds a lock */
+    query.is_excused = true; /* with participants, plain JOB counts only while it holds a lock */
     bool plain_runs =
         has_corrections(table) && plain != NULL && verdict_of_slot(table, plain->slot, &query) == PARENT_PENDING;
     return plain_runs ? pending : judge_participants(table, plan->schedule_id, query);
 }
 
-/* An ended freeze leaves no trace, so after it only the child's own record tells that it came due during one. */
+/* Whether the child came due during the pause that kept its parent `paused_id` from running. Before feature version 6,
+ * that is always assumed. While the pause lasts, its start time decides. A pause that has ended leaves no trace in the
+ * table, so the only evidence is then the reason in the child's own record, or that the child has the same instant as
+ * the parent's firing. */
 static bool pause_excuses(const struct lock_table *table, const struct child_firing *child, int64_t instant_s,
                           struct slice paused_id)
 {

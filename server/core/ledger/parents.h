@@ -1,25 +1,30 @@
-/* parents: whether the jobs that a job runs after have succeeded. Private to core.
+/* parents: decides whether a job's parents, the jobs in its `after` key, have succeeded. Private to core.
  *
- * Each parent is judged by its last planned firing up to the instant of the child's firing. The leader resolves that
- * firing (struct parent_facts) from the timetable of the parent's first participant that has one, or else from the parent's
- * own. */
+ * Each parent is judged by its last planned firing at or before the instant of the child's firing. The leader computes
+ * that firing's instant (`struct parent_facts`). It uses the timetable of the parent's first participant that has one,
+ * or else the parent's own timetable. */
 #ifndef BATON_CORE_LEDGER_PARENTS_H
 #define BATON_CORE_LEDGER_PARENTS_H
 
 #include "core/store/table.h"
 
-/* Fills all but `at_s`. Each plan has the id of its parent. */
+/* Looks up the timetable of each parent in `after`, and fills all of `query` except `at_s`. The `schedule_id` of each
+ * plan is the parent's id, even if the timetable is that of a participant. */
 void parents_find_plans(const struct lock_table *table, struct slice after, struct parent_query *query);
 /* The firing that waits for its parents. */
 struct child_firing {
     const struct parent_facts *facts;
-    uint64_t trigger; /* 0: it is planned */
+    uint64_t trigger; /* the trigger's number; 0: a planned firing */
     bool is_rerun;
     bool is_paused; /* its record has the reason `frozen` */
 };
-/* DONE: all have succeeded. Otherwise `parent` names the first one that may still succeed (PARENT_PENDING), or else the
- * first that was skipped or frozen. A parent without a timetable, or with only drained participants, may still succeed.
- * From feature version 6 on, a pause excuses only a child that came due during it. Overwrites table->other. */
+/* Decides whether `child` may start, and returns OUTCOME_DONE if all its parents have succeeded. Otherwise it returns
+ * OUTCOME_PARENT_PENDING for the first parent that may still succeed, or else OUTCOME_PARENT_SKIPPED or
+ * OUTCOME_PARENT_FROZEN for the first that was skipped or paused, and sets `parent` to that parent's id.
+ *
+ * A parent without a timetable, or with only drained participants, may still succeed. From feature version 6 on, a
+ * parent counts as paused only if the child came due during that pause, and otherwise as pending. Overwrites
+ * `table->other`. */
 enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
                                 const struct child_firing *child, struct slice *parent);
 

@@ -19,7 +19,8 @@ static bool find_enforced(const struct lock_table *table, struct slice job, stru
     return slice_is_present(job) && lock_table_plan(table, job, plan) && plan->definition.is_enforced;
 }
 
-/* Whether `job` has an enforced timetable that the draft lacks. If so, `copy` installs it. */
+/* Whether `job` has an enforced timetable that the participant in the draft lacks. If so, `copy` is filled with the
+ * command that installs it. */
 static bool needs_copy(const struct lock_table *table, struct slice job, struct put_timetable_command *copy)
 {
     struct timetable_plan plan;
@@ -57,7 +58,7 @@ void participants_follow_timetable(struct lock_table *table, bool no_growth, str
     }
 }
 
-/* ---- leaving ---- */
+/* ---- removal from a job ---- */
 
 static void leave(struct lock_table *table, struct table_handle *handle)
 {
@@ -97,9 +98,10 @@ bool participants_drop_placeholder(struct lock_table *table, struct slice job)
     return true;
 }
 
-/* ---- stating ---- */
+/* ---- statements of constraints ---- */
 
-/* The holder's entry if it has another hash than the command's constraints; else NULL. */
+/* Returns the holder's declarer entry if its stored hash differs from that of the command's constraints, or else
+ * NULL. */
 static const struct declarer_image *outdated_declarer(const struct lock_table *table,
                                                       const struct put_timetable_command *command)
 {
@@ -129,7 +131,8 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
         return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
     const char *field = constraints_field_out_of_range(&stated, command->schedule_id, command->holder);
-    /* A participant ignores empty constraints, and refuses others that don't name its job. */
+    /* A schedule stays with the rolling job that it has named. It ignores empty constraints, and refuses any others
+     * that don't name this job. */
     bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
     if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
         return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
@@ -137,7 +140,7 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     if (statement_is_private(table, command, source)) {
         return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
-    /* A host that lacks a group or parents does not lift those that another active host has stated. */
+    /* A host that declares no group or no parents does not remove those that another active host has declared. */
     if (declarers_want_other_constraints(table, command->holder, constraints_hash(&stated)) &&
         !slice_is_present(stated.job)) {
         stated.group = slice_is_present(stated.group) ? stated.group : stored->group;
@@ -153,7 +156,8 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     return statement;
 }
 
-/* NULL: the constraints in the draft exceed none. */
+/* Returns the name of the limit that storing the draft with its new constraints would exceed, or NULL if there is
+ * none. */
 static const char *exceeded_limit(const struct lock_table *table, const struct table_handle *handle,
                                   const struct put_timetable_command *command)
 {
@@ -170,8 +174,8 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
     return needs_group && table->groups.by_name.count >= LIMIT_GROUPS ? "groups" : NULL;
 }
 
-/* Provides the group and the timetable that the draft's constraints need. A missing group gets one slot, and no event
- * tells of it. False: there is no room. */
+/* Creates the group that the draft's constraints name, and copies the job's enforced timetable into the draft, where
+ * these are missing. A new group gets one slot, and no event announces it. Returns false if the table has no room. */
 static bool provide(struct lock_table *table, const struct table_handle *handle, bool no_growth)
 {
     const struct constraints *constraints = &table->draft.image.rolling.constraints;

@@ -1,11 +1,13 @@
 /* participants: stores constraints, and lets schedules join and leave rolling jobs. Private to core.
  *
- * An acquire or a PUT_TIMETABLE may carry constraints, which are stored before its declaration is applied. If they
- * cannot be stored, the whole command is refused, so that no host runs without them. A schedule joins a job by naming
- * it, and can never name another.
+ * An acquire or a PUT_TIMETABLE may carry constraints, which this module calls the command's *statement*. They are
+ * stored before the command's timetable is applied. If they cannot be stored, the whole command is refused, so that no
+ * host runs without them. A schedule joins a rolling job by naming it in its constraints, and can never name another
+ * job afterwards.
  *
- * From feature version 6 on, while an agent that is up lists a schedule, only the declarations of such agents and those without a holder
- * change its constraints. Those of an acquire bind only that acquire, unless the schedule joins a job by them. */
+ * From feature version 6 on, while an agent that is up lists a schedule, only a PUT_TIMETABLE from such an agent's host
+ * or without a holder changes the schedule's constraints. The constraints of an acquire then apply only to that
+ * acquire, unless they make the schedule join a job. */
 #ifndef BATON_CORE_LEDGER_PARTICIPANTS_H
 #define BATON_CORE_LEDGER_PARTICIPANTS_H
 
@@ -14,21 +16,24 @@
 enum statement_source { STATED_BY_PUT, STATED_BY_ACQUIRE };
 
 struct statement {
-    const char *bad_field;          /* NULL: it is valid */
-    struct constraints constraints; /* that the schedule has afterwards */
-    bool is_change;                 /* of these, of the participation or of the timetable */
-    bool has_no_effect;             /* it is valid and no change, and no declarer or placeholder changes either */
+    const char *bad_field;          /* the name of an invalid field; NULL: the statement is valid */
+    struct constraints constraints; /* the schedule's constraints after the command */
+    bool is_change;                 /* the command changes the constraints, participation or timetable */
+    bool has_no_effect;             /* valid, and changes nothing, not even a declarer or a placeholder */
 };
-/* Whether the command's constraints are left out of the open draft. */
+/* Whether the command's constraints are *private*: they are not stored, because an agent that is up controls the
+ * constraints of the schedule in the draft. */
 bool statement_is_private(const struct lock_table *table, const struct put_timetable_command *command,
                           enum statement_source source);
-/* What the command's constraints come to in the open draft, room aside. */
+/* Returns what the command's constraints would do to the schedule in the draft. Changes nothing, and does not check
+ * whether the table has room. */
 struct statement statement_judge(const struct lock_table *table, const struct put_timetable_command *command,
                                  enum statement_source source);
 
-/* The remaining functions open drafts, and keep those that change. */
+/* The following functions open schedules in the table's draft themselves, and store those that they change. */
 
-/* Returns whether anything changed. A refusal is put into `outcome`. */
+/* Stores the command's constraints, and returns whether anything has changed. If the command must be refused, it writes
+ * the refusal into `outcome`. */
 bool statement_apply(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
                      enum statement_source source, struct outcome *outcome);
 /* Stores the hash of the constraints in the holder's declarer entry, which the command's declaration has just written.
@@ -36,14 +41,17 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
 bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command,
                                enum statement_source source);
 
-/* The timetable of `job` has changed, and is enforced or has been until now. Each participant has a copy of an enforced one,
- * with the job's cursor. A copy stays when the job's is deleted or no longer enforced, but ceases to be enforced. */
+/* Updates the participants of `job` after a change to the job's timetable, if that is enforced or was enforced before
+ * the change. Each participant gets a copy of an enforced timetable, with the job's cursor. When the job's timetable is
+ * deleted or ceases to be enforced, the copies stay but cease to be enforced. */
 void participants_follow_timetable(struct lock_table *table, bool no_growth, struct slice job);
-/* The host of this active participant is forgotten, so the participant leaves and loses its timetable. The job's last participant
- * stays as a placeholder unless an agent lists plain JOB: its missed firings raise the alarm that the job has no
- * host. */
+/* Removes an active participant from its job and deletes its timetable, because its host is being forgotten. The job's
+ * last participant stays as a *placeholder* instead, unless an agent lists the job under its own id (plain JOB). The
+ * placeholder's missed firings raise the alarm that the job has no host. `has_vanished` means that the host is
+ * forgotten only because its agent was gone for too long. */
 void participant_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished);
-/* For when a participant or plain JOB states its constraints, or the job is purged. False: the job has no placeholder. */
+/* Removes the job's placeholder, and returns false if there is none. Called when a participant or plain JOB declares
+ * its constraints, or when the job is purged. */
 bool participants_drop_placeholder(struct lock_table *table, struct slice job);
 
 #endif

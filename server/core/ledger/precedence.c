@@ -6,17 +6,20 @@
 #define ANY_REASON   UINT32_MAX
 static_assert(FIRING_REASONS <= 32, "a set of reasons has one bit for each");
 
-/* The reasons that each source replaces. Old logs are replayed with this table, so a row can change only under a new feature version. */
+/* The reasons that each source replaces. Old logs are replayed with this table, so a row can change only under a new
+ * feature version. */
 static const uint32_t replaces[] = {
     [SOURCE_REFUSAL] = ANY_REASON,
     [SOURCE_FAILED_START] = ANY_REASON,
     [SOURCE_STOP] = ANY_REASON & ~REASON(SKIPPED),
     [SOURCE_DECLINE] = ANY_REASON & ~REASON(COULD_NOT_START),
-    /* The host had its turn, so what it waited for is no longer the reason. But a skip raises no alert, so it must not hide a problem. */
+    /* The host got the lock, so the obstacle that it had waited for is not the reason any more. But a skip raises no
+     * alert, so it must not replace a reason that shows a problem. */
     [SOURCE_SKIP_AFTER_GRANT] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED) | REASON(SERVICE_DOWN)),
-    /* The later stages wait for the participant until its record has this reason. */
+    /* Later stages wait for the participant until its record has the reason `skipped`, so the skip always wins. */
     [SOURCE_SKIP_IN_STAGE] = ANY_REASON,
-    /* These two reasons show that the lock was free for the firing, so the earlier run is not why it has not started. */
+    /* The two excluded reasons show that the lock was free for this firing at some point, so the earlier run is not why
+     * the firing has not started. */
     [SOURCE_OVERLAP_SKIP] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED)),
     [SOURCE_UNUSED_GRANT] = REASON(NOBODY_ASKED) | REASON(DRAINED) | REASON(SKIPPED),
     [SOURCE_SKIPPED_PARENT] = REASON(NOBODY_ASKED) | REASON(DEPENDENCY),

@@ -32,7 +32,9 @@ bool reboot_history_note_return(struct lock_table *table, const struct grant_ima
     return true;
 }
 
-/* A turn that has outlived its agent still gets the permission, but leaves the order to the next agent. */
+/* Whether the holder has presumably run its reboot command, because it got permission and nothing was in the way. A
+ * holder whose agent had already stopped still gets permission, but leaves the command to the next agent that
+ * starts. */
 static bool was_ordered(const struct lock_table *table, const struct grant_image *grant, struct slice host)
 {
     if (grant->phase != PHASE_REBOOTING || grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING) {

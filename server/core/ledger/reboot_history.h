@@ -1,16 +1,20 @@
-/* reboot_history: records the reboots that took place, in the participant and in the firing of the table's draft. Private to core.
+/* reboot_history: records that a host has really rebooted, in the participant in the table's draft and in the record of
+ * the run's firing. Private to core.
  *
- * A phase does not prove a reboot: the holder may give up, or its reboot command may fail. But a holder that has asked to reboot
- * verifies or succeeds only in a new boot, which another job of its host may have ordered. A holder that got the permission and was
- * never heard from again counts too. */
+ * A grant's reboot phase does not prove a reboot: the holder may give up, or its reboot command may fail. But a holder
+ * that has asked to reboot begins to verify, or succeeds, only in a new boot, even if another job on its host ordered
+ * that reboot. So either of these counts as a reboot. It also counts if the holder got permission to reboot and was
+ * never heard from again. */
 #ifndef BATON_CORE_LEDGER_REBOOT_HISTORY_H
 #define BATON_CORE_LEDGER_REBOOT_HISTORY_H
 
 #include "core/store/table.h"
 
-/* The holder verifies. Call it before the grant's phase changes. True: the draft has changed. */
+/* Called when the holder reports that it is verifying, before the grant's phase changes. Records a reboot if the holder
+ * had asked for one. Returns whether the draft has changed. */
 bool reboot_history_note_return(struct lock_table *table, const struct grant_image *grant);
-/* The grant is about to be freed, and its run has ended. */
+/* Called when the grant's run has ended, before the grant is freed. Records a reboot if the holder had asked for one,
+ * and then either succeeded or fell silent after it got permission. */
 void reboot_history_note_end(struct lock_table *table, const struct grant_image *grant);
 
 #endif

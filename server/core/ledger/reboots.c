@@ -9,15 +9,16 @@
 #include "core/store/job.h"
 #include "core/store/slab.h"
 
-#define DELAY_MOST_MS   3600000 /* that is put down to one reboot */
-#define RETURN_MS       60000   /* after a reboot, for the other agents of its host to start */
-#define OUTAGE_LEAST_MS 1000    /* a shorter one is a failover */
-#define GENERATIONS     4u      /* of parents that are searched; `after` may have cycles */
+#define DELAY_MOST_MS   3600000 /* the longest delay that is attributed to one reboot */
+#define RETURN_MS       60000   /* time for a host's other agents to start after a reboot */
+#define OUTAGE_LEAST_MS 1000    /* a shorter outage is only a failover */
+#define GENERATIONS     4u      /* levels of parents to search, since `after` may have cycles */
 
-/* Whose reboots count. */
+/* The hosts whose reboots can explain why a firing has not started: none, only the hosts that run the schedule, or also
+ * the hosts that the schedule waits for. */
 enum scope { SCOPE_NONE, SCOPE_OWN_HOSTS, SCOPE_AWAITED_HOSTS };
 
-/* ---- who is held back ---- */
+/* ---- schedules that a reboot holds back ---- */
 
 static bool host_has_schedule(const struct lock_table *table, struct slice host, struct slice id)
 {
@@ -37,7 +38,8 @@ static struct constraints constraints_in_force(const struct lock_table *table, s
                          : job_constraints(table, id, &none);
 }
 
-/* `turn` is the participant that rebooted its host. */
+/* Whether the schedule `id` runs on a rebooted host or waits for it, through its rolling job, its group, or up to
+ * `generations` levels of parents. `turn` is the participant that rebooted the host. */
 static bool schedule_awaits_host(const struct lock_table *table, struct slice id, const struct pool_entry *turn,
                                  unsigned generations)
 {
@@ -74,7 +76,8 @@ static enum scope scope_of(const struct lock_table *table, const struct firing_i
         return SCOPE_OWN_HOSTS;
     case FIRING_REASON_DECLINED:
     case FIRING_REASON_SKIPPED:
-    case FIRING_REASON_DRAINED: /* these speak for one host, and an ordinary job may have another */
+    case FIRING_REASON_DRAINED:
+        /* These reasons concern one host only. A job that is not rolling may have another host that is rebooting. */
         return schedule_has_job(&table->draft.image) ? SCOPE_NONE : SCOPE_OWN_HOSTS;
     case FIRING_REASON_PREVIOUS_RUNNING:
     case FIRING_REASON_COOLING_DOWN:
@@ -88,7 +91,7 @@ static enum scope scope_of(const struct lock_table *table, const struct firing_i
     }
 }
 
-/* ---- when ---- */
+/* ---- times of reboots ---- */
 
 static struct pool_cursor seek_ended_since(const struct lock_table *table, int64_t wall_ms)
 {
@@ -106,7 +109,8 @@ static bool overlaps_reboot(const struct lock_table *table, struct wall_span spa
     return false;
 }
 
-/* As hold_end_ms, for outages. After one, agents need time to reconnect. */
+/* Looks for outages of the cluster that coincided with a reboot and held schedules back during `span`. Returns the end
+ * of the latest one plus LIMIT_HEARTBEAT_MS, which agents need to reconnect, or 0 if there was none. */
 static int64_t outage_end_ms(const struct lock_table *table, struct wall_span span)
 {
     const struct table_image *numbers = &table->numbers;
@@ -125,7 +129,7 @@ static int64_t outage_end_ms(const struct lock_table *table, struct wall_span sp
     return end_ms;
 }
 
-/* As hold_end_ms, without outages. */
+/* Returns the latest end of the reboots that overlap `span`, among the hosts in `scope`, or 0 if there was none. */
 static int64_t reboot_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
 {
     int64_t end_ms = 0;
@@ -138,7 +142,8 @@ static int64_t reboot_end_ms(const struct lock_table *table, enum scope scope, s
     return end_ms;
 }
 
-/* The latest end of the reboots that held the schedule back during `span`; 0: none did. */
+/* Returns the time until which reboots, or outages during reboots, held the schedule back. Only those that affect
+ * `span` count; 0: there was none. */
 static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
 {
     if (scope == SCOPE_NONE || pools_are_empty(table)) {
@@ -149,8 +154,9 @@ static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, str
     return MAX(outage_ms, reboot_ms);
 }
 
-/* The first time from `wall_ms` on at which no reboot has held the schedule back for `free_ms`. Only reboots that begin soon
- * count, since a round of a large fleet lasts for days. */
+/* Postpones the deadline `wall_ms` until the schedule has had `free_ms` without a reboot that holds it back. Reboots
+ * that begin more than DELAY_MOST_MS after the original deadline are ignored. Otherwise a large fleet, whose round of
+ * reboots lasts for days, would postpone the deadline for that long. */
 static int64_t postpone(const struct lock_table *table, enum scope scope, int64_t wall_ms, uint64_t free_ms)
 {
     if (scope == SCOPE_NONE || pools_are_empty(table)) {
@@ -171,7 +177,8 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
 
 /* ---- faults that coincide with a reboot ---- */
 
-/* Whether the schedule has agents, none of them is up, and none of its hosts has been rebooting since `since_ms`. */
+/* Whether the schedule has agents, none of them is up, and none of its hosts has been in a reboot at any time since
+ * `since_ms`. */
 static bool schedule_is_absent(const struct lock_table *table, struct slice id, int64_t since_ms)
 {
     struct listing_cursor lists = job_lists_seek(table, id);
@@ -213,7 +220,8 @@ static bool ancestor_has_fault(struct lock_table *table, struct slice id, int64_
     return false;
 }
 
-/* Whether the firing's own hosts are absent, or those that it waits for are absent or have failed. */
+/* Whether a fault explains the miss regardless of reboots: the firing's own hosts are absent, or the participants or
+ * parents that it waits for are absent or have failed. */
 static bool fault_explains_miss(struct lock_table *table, const struct firing_image *record)
 {
     if (table->numbers.rules_version < RULES_VERSION_FAULTS_FIRST) {
@@ -228,7 +236,8 @@ static bool fault_explains_miss(struct lock_table *table, const struct firing_im
 
 /* ---- firings ---- */
 
-/* The time in which its hosts first ask for it. */
+/* Returns the period in which hosts are expected to request the firing. If they keep requesting it until its window
+ * ends, at most the first DELAY_MOST_MS counts. */
 static struct wall_span request_span(const struct lock_table *table, const struct firing_image *record)
 {
     int64_t last_ms = firing_last_request_wall_ms(&table->draft.image, record);
@@ -245,7 +254,8 @@ bool firing_awaits_reboot(const struct lock_table *table, const struct firing_im
     return end_ms != 0 && table->numbers.wall_ms < end_ms + RETURN_MS;
 }
 
-/* Whether its window ends only because the next firing is due, and sooner than an agent would stop waiting for a reboot. */
+/* Whether the window of a planned firing ends only because the next firing is due, and sooner than an agent would give
+ * up waiting for a reboot. */
 static bool is_soon_superseded(const struct lock_table *table, const struct firing_image *record)
 {
     return record->trigger == 0 && table->draft.image.timetable.definition.window_ms == 0 &&
@@ -259,11 +269,13 @@ static bool is_excusable(const struct lock_table *table, const struct firing_ima
     }
     enum scope scope = scope_of(table, record);
     struct wall_span early = request_span(table, record);
-    if (scope == SCOPE_AWAITED_HOSTS) { /* runs that a reboot delayed in the previous period may still be in its way */
+    if (scope == SCOPE_AWAITED_HOSTS) {
+        /* Runs that a reboot delayed in the previous period may still block this firing. */
         early.from_ms -= record->window_end_ms - record->planned_s * 1000;
         return hold_end_ms(table, scope, early) != 0;
     }
-    /* A host that was back earlier could have started it. */
+    /* The reboot must also have lasted until shortly before the window's end. A host that was back earlier could have
+     * started the firing. */
     const struct wall_span late = {record->window_end_ms - RETURN_MS, record->window_end_ms};
     return hold_end_ms(table, scope, early) != 0 && hold_end_ms(table, scope, late) != 0;
 }

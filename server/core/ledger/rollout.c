@@ -11,7 +11,8 @@
 #include "core/store/retention.h"
 #include "core/store/slab.h"
 
-/* The job's first participant during the rollout; else NULL. */
+/* Returns the participant that joined the draft's job first, if the rollout applies: the job has stages and is younger
+ * than ROLLOUT_MS, and an agent that is up lists the draft's schedule. Otherwise returns NULL. */
 static const struct pool_entry *find_first_participant(const struct lock_table *table)
 {
     const struct slice job = table->draft.image.rolling.constraints.job;
@@ -24,7 +25,7 @@ static const struct pool_entry *find_first_participant(const struct lock_table *
                : NULL;
 }
 
-/* ---- waiting ---- */
+/* ---- the wait for other hosts ---- */
 
 static bool has_host_without_job(const struct lock_table *table, struct slice job)
 {
@@ -39,7 +40,8 @@ static bool has_host_without_job(const struct lock_table *table, struct slice jo
     return false;
 }
 
-/* A host that has joined after the planned instant gets its record only with its first request. */
+/* Whether another participant, which is neither absent nor drained, has no record of the turn's firing yet. A host that
+ * has joined after the planned instant gets that record only with its first request. */
 static bool has_participant_without_record(const struct lock_table *table, struct slice job, const struct turn *turn)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_PROGRESS, job), 0);
@@ -60,7 +62,7 @@ uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn
     return waits ? (uint64_t)(first->rolling.joined_wall_ms + ROLLOUT_MS - table->numbers.wall_ms) : 0;
 }
 
-/* ---- joining ---- */
+/* ---- triggers for new participants ---- */
 
 static bool is_joinable(struct schedule_draft *draft, const struct firing_image *record)
 {

@@ -1,10 +1,13 @@
-/* rollout: the first seconds of a job with stages, while its file reaches the hosts. Private to core. Since feature version 7.
+/* rollout: holds back a new rolling job with stages for its first seconds, while its job file reaches the hosts.
+ * Private to core. Since feature version 7.
  *
- * A round has only the hosts that have the job, so the first one to load it would run without its canary. For ROLLOUT_MS after the first
- * participant has joined, no agent's turn starts while a host that is up lacks the job, and a new participant gets the triggers so far. Its agent
- * finds a planned firing by itself.
+ * A round includes only the hosts that already have the job, so the first host to load the file could run before the
+ * hosts of an earlier stage, such as a canary. Therefore, for ROLLOUT_MS after the first participant has joined, no
+ * agent's turn starts while a host that is up still lacks the job. A participant that joins in this time also gets the
+ * triggers that were opened before it joined. It needs no such help with a planned firing, which its agent requests by
+ * itself.
  *
- * Both functions are about the participant in the table's draft. */
+ * Both functions work on the participant in the table's draft. */
 #ifndef BATON_CORE_LEDGER_ROLLOUT_H
 #define BATON_CORE_LEDGER_ROLLOUT_H
 
@@ -12,10 +15,11 @@
 
 #define ROLLOUT_MS 10000
 
-/* For how much longer the turn waits for other hosts, at most; 0: it may start. */
+/* Returns the longest time for which the turn must still wait for other hosts to join, or 0 if it may start. */
 uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn);
 
-/* After its timetable was declared. Keeps the draft if it changes, and overwrites table->other. */
+/* During the rollout, gives the participant the triggers that the job's first participant already has. Call it after
+ * the participant's timetable was declared. Stores the draft if it changes, and overwrites `table->other`. */
 void rollout_join_triggers(struct lock_table *table);
 
 #endif

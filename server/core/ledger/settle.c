@@ -1,5 +1,6 @@
-/* A record's state is derived from the occurrence memory and the kept runs each time one of its runs changes. So grants, late
- * results and ticks need no transitions of their own, and the order in which they come doesn't matter. */
+/* Each time a run of a firing changes, the firing's record is *settled*: its state is derived afresh from the
+ * occurrences that the schedule remembers and the runs that it retains. So grants, late results and ticks need no state
+ * transitions of their own, and the order in which they come doesn't matter. */
 #include "core/ledger/settle.h"
 
 #include "core/ledger/local_time.h"
@@ -26,7 +27,8 @@ struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms)
                                  .reason = FIRING_REASON_NOBODY_ASKED};
 }
 
-/* Without an agreed wall clock no window ends. Without a timetable all have ended. */
+/* Whether the record's window has ended. No window ends while the wall clock is not agreed, and all windows count as
+ * ended if the schedule has no timetable. */
 static bool window_is_over(const struct lock_table *table, const struct firing_image *record)
 {
     return !table->draft.image.has_timetable ||
@@ -40,8 +42,9 @@ static bool keeps_reasons(const struct lock_table *table)
 
 /* ---- states ---- */
 
-/* The only function that changes an existing record's state. It sends EVENT_FAILED and EVENT_MISSED; since rules 5 the latter
- * only once, even if a late grant reopens the record. */
+/* Moves the record at `position` to `state`. Apart from `reopen_if_reported`, this is the only function that changes
+ * the state of an existing record. It sends EVENT_FAILED and EVENT_MISSED. From feature version 5 on, a record gets
+ * EVENT_MISSED only once, even if a late grant reopens it. */
 static void move(struct lock_table *table, size_t position, enum firing_state state)
 {
     struct schedule_draft *draft = &table->draft;
@@ -95,8 +98,9 @@ enum firing_reason firing_reason_of_failure(const struct run_image *run)
     return run->report.failure != FIRING_REASON_NONE ? run->report.failure : FIRING_REASON_EXIT_CODE;
 }
 
-/* `run` is NULL if it is no longer kept, here and below. Since rules 5 a running record keeps its reason for a miss, in
- * case the grant is abandoned. */
+/* Settles a record as running or succeeded. Here and in the next functions, `run` is NULL if the schedule no longer
+ * retains the run. From feature version 5 on, a running record keeps the reason with which it would have been missed,
+ * in case the grant is abandoned. */
 static void settle_started(struct lock_table *table, size_t position, const struct run_image *run,
                            enum firing_state state)
 {
@@ -140,7 +144,8 @@ static void settle_stopped(struct lock_table *table, size_t position, const stru
     firing_close(table, position);
 }
 
-/* No other host can run a participant's trigger. Left open, it would count as pending and be offered to the agent again. */
+/* Whether the record is a participant's trigger that its host has skipped, and so must be closed at once. No other host
+ * can run that trigger. If it stayed open, it would count as pending and be offered to the agent again. */
 static bool is_skip_final(const struct lock_table *table, const struct firing_image *record)
 {
     return record->reason == FIRING_REASON_SKIPPED && record->trigger != 0 &&
@@ -152,7 +157,8 @@ static bool is_skip_in_stage(const struct lock_table *table, enum firing_reason 
     return reason == FIRING_REASON_SKIPPED && table->draft.image.rolling.constraints.staging != STAGING_NONE;
 }
 
-/* Stores the message that came with the record's new reason. A timetable has room for one, so the newest wins. */
+/* Stores the message that came with the record's new reason. A timetable stores only one such note, so the newest
+ * replaces the previous one. */
 static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message,
                       struct refusal_cause cause)
 {
@@ -164,15 +170,18 @@ static void keep_note(struct lock_table *table, const struct firing_image *recor
     }
 }
 
-/* Cluster time stands still while there is no leader, and the wall clock goes on. */
+/* Whether the cluster had an outage during `run` that lasted beyond the firing's window. Cluster time stands still
+ * while there is no leader, so the outage is the amount by which the run was longer on the wall clock. */
 static bool outage_outlasted_window(const struct firing_image *record, const struct run_image *run)
 {
     int64_t outage_ms = run->ended_wall_ms - run->acquired_wall_ms - (int64_t)(run->ended_ms - run->granted_ms);
     return outage_ms >= OUTAGE_MIN_MS && run->acquired_wall_ms + outage_ms >= record->window_end_ms;
 }
 
-/* A returned grant offers no reason. But any abandoned grant that is no decline counts as a failed start before feature
- * version 5, and if its record has no reason for a miss that could stay. */
+/* Offers the record a reason (see precedence.h) after its grant was abandoned or has lapsed. A holder that releases
+ * with `reason=returned` only withdraws its request, so that normally offers no reason. But before feature version 5,
+ * or if the record's current reason is not one for a miss, every abandoned grant other than a decline counts as a
+ * failed start. */
 static void explain_abandonment(struct lock_table *table, struct firing_image *record, const struct run_image *run)
 {
     const struct run_report report = run != NULL ? run->report : (struct run_report){0};
@@ -193,7 +202,8 @@ static void explain_abandonment(struct lock_table *table, struct firing_image *r
     }
 }
 
-/* `run` is the newest one. Since rules 5 a grant that came too late changes no reason. */
+/* Settles a record whose grants were all abandoned or have lapsed. `run` is the newest of their runs. From feature
+ * version 5 on, a grant that came after the window's end, or after the miss, does not change the reason. */
 static void settle_never_started(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct schedule_draft *draft = &table->draft;
@@ -202,7 +212,8 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     bool was_missed = firing_has_been_missed(record);
     bool is_late = was_missed || (run != NULL && run->acquired_wall_ms >= record->window_end_ms);
     if (keeps_reasons(table) && is_late && firing_reason_is_miss(record->reason)) {
-        /* An open record is left to the tick, which knows whether there was an outage. */
+        /* A record that was not missed yet stays open until a tick closes it, because the tick knows whether there was
+         * an outage. */
         move(table, position, was_missed || !draft->image.has_timetable ? FIRING_MISSED : FIRING_OPEN);
         return;
     }
@@ -211,7 +222,8 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     move(table, position, is_over ? FIRING_MISSED : FIRING_OPEN);
 }
 
-/* A presumed success lasts until its holder reports. The record is then settled again, as that of any run whose lock expired. */
+/* A lock with `release=no` that expires is presumed to be a success. If its holder has reported a result since, this
+ * reopens the record, so that it is settled again like that of any run whose lock expired. */
 static void reopen_if_reported(struct schedule_draft *draft, struct firing_image *record,
                                const struct occurrence_history *history)
 {
@@ -235,7 +247,8 @@ void firing_settle(struct lock_table *table, size_t position)
     const struct occurrence_history history = draft_find_history(draft, &key, RULES_VERSION_FIRINGS);
     reopen_if_reported(draft, record, &history);
     if (record->state == FIRING_SUCCEEDED) {
-        /* A success is final, but another attempt may still be reported as abandoned. */
+        /* A success is final. But the number of attempts can still drop, if another attempt is reported late as
+         * abandoned. */
         if (history.success != NULL && history.attempts < record->attempts) {
             record->attempts = history.attempts;
         }
@@ -255,7 +268,7 @@ void firing_settle(struct lock_table *table, size_t position)
         settle_started(table, position, runs.running, FIRING_RUNNING);
     } else if (record->attempts == 0 &&
                (record->is_unplanned || (record->is_ahead && record->planned_s >= draft->image.timetable.next_s))) {
-        ledger_remove(draft, position); /* nothing was due, so nothing was missed */
+        ledger_remove(draft, position); /* the firing never ran and was never due, so it was not missed */
     } else if (history.is_stopped) {
         settle_stopped(table, position, runs.counted);
     } else if (record->attempts > 0) {
@@ -331,7 +344,8 @@ const struct firing_image *firing_waiting_trigger(const struct lock_table *table
     return NULL;
 }
 
-/* False: the request gets no record. */
+/* Builds a new record for the requested instant. Returns false if the request can't have one: its occurrence is not an
+ * instant in whole seconds, or the leader's facts don't match the occurrence and the timetable. */
 static bool record_of(const struct lock_table *table, const struct firing_request *request, struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -347,7 +361,8 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
     return true;
 }
 
-/* A new record continues the range or the twin that has stood for its firing so far. */
+/* If a range of misses or a twin (see local_time.h) has represented the firing so far, the new `record` inherits its
+ * state and reason. The firing is then taken out of the range, or the twin is removed. */
 static void take_over(struct lock_table *table, const struct firing_request *request, struct firing_image *record)
 {
     struct schedule_draft *draft = &table->draft;
@@ -357,7 +372,7 @@ static void take_over(struct lock_table *table, const struct firing_request *req
         record->state = FIRING_MISSED;
         record->reason = draft->firings[range].reason;
         ledger_split(draft, range, request->facts, table->numbers.rules_version);
-    } else if (twin != LEDGER_NONE) { /* a granted one would have been asked for instead */
+    } else if (twin != LEDGER_NONE) { /* it has no grant, or the acquire would have been redirected to it */
         record->state = draft->firings[twin].state;
         record->reason = draft->firings[twin].reason;
         ledger_remove(draft, twin);
@@ -384,7 +399,8 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
     }
 }
 
-/* A refusal may come before the firing's tick, and then opens the record. False: it opens none. */
+/* A refusal may come before the tick that opens its firing, and then creates the record itself. Returns whether it has
+ * created one. */
 static bool open_for_refusal(struct lock_table *table, const struct firing_request *request)
 {
     struct schedule_draft *draft = &table->draft;
@@ -394,12 +410,14 @@ static bool open_for_refusal(struct lock_table *table, const struct firing_reque
         ledger_find_range(draft, record.planned_s) != LEDGER_NONE) {
         return false;
     }
-    /* Its window is open and it has attempts left, so it neither fails nor is missed here. */
+    /* The window is open and the firing has attempts left, so settling makes it neither failed nor missed. */
     firing_settle(table, ledger_insert(draft, &record));
     return true;
 }
 
-/* A skip that meets a pause or drain keeps that reason, so the later stages need a mark of their own to go on when it ends. */
+/* Updates `is_given_up`, and returns whether it has changed. If a participant with a stage skips a firing during a
+ * pause or drain, the record gets the reason of that pause or drain rather than `skipped`. The flag tells the later
+ * stages not to wait for this participant when the pause or drain ends. */
 static bool note_giving_up(const struct lock_table *table, struct firing_image *record,
                            const struct firing_request *request)
 {
@@ -408,7 +426,8 @@ static bool note_giving_up(const struct lock_table *table, struct firing_image *
     return record->is_given_up != was_given_up;
 }
 
-/* Status tells a stage command that fails from a condition that does not hold by the note, so that must be the latest. */
+/* Whether a repeated decline must replace the stored note although the reason stays the same. Status uses the note to
+ * distinguish a failing stage command from a condition that does not hold, so the note must be the latest. */
 static bool note_is_outdated(const struct lock_table *table, const struct firing_image *record,
                              const struct firing_request *request)
 {
@@ -446,7 +465,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
         !(keeps_reasons(table) && window_is_over(table, record))) {
         has_changed |= note_giving_up(table, record, request);
-        /* The tick may have set the reason already, but the request still shows that the timetable is in use. */
+        /* The request shows that the timetable is in use, so `idle_since_s` must be reset below even if a tick has
+         * already set the same reason. */
         has_changed |=
             table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS && draft->image.timetable.idle_since_s != 0;
         if (record->reason != reason ? firing_offer_reason(record, source, reason)

@@ -1,57 +1,68 @@
-/* settle: keeps the ledger in the table's draft in step with its runs and requests. Private to core.
+/* settle: updates the ledger in the table's draft when its firings are requested, refused, granted or finished. Private
+ * to core.
  *
- * Nothing here keeps the draft: that is left to the command. */
+ * No function here stores the draft. The calling command does that. */
 #ifndef BATON_CORE_LEDGER_SETTLE_H
 #define BATON_CORE_LEDGER_SETTLE_H
 
 #include "core/store/table.h"
 
 int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms);
-/* An open record that nobody has asked for. */
+/* Returns a new record for the instant `planned_s`. It is open, and has the reason `nobody_asked`. */
 struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms);
 
 /* Why a run that counts as an attempt did not succeed. */
 enum firing_reason firing_reason_of_failure(const struct run_image *run);
 
-/* Both may remove or merge records. */
+/* Derives the state of the record at `position` from the runs of its occurrence. This may remove or merge records,
+ * which invalidates positions. */
 void firing_settle(struct lock_table *table, size_t position);
-void firing_close(struct lock_table *table, size_t position); /* an open one */
+/* Closes an open record as failed or missed, depending on its reason. This too may merge records. */
+void firing_close(struct lock_table *table, size_t position);
 
-/* Something happened to a run with this occurrence (absent: none). Called before the draft is trimmed. */
+/* Settles the record of `occurrence` after one of its runs has changed. Does nothing if `occurrence` is absent or has
+ * no record. Call it before the draft is trimmed, which forgets old runs. */
 void firing_follow(struct lock_table *table, struct slice occurrence);
 
 /* ---- acquires ---- */
 
 struct firing_request {
-    const struct occurrence_key *key; /* its name is absent without an occurrence */
+    const struct occurrence_key *key; /* the occurrence; its name is absent if the acquire has none */
     const struct firing_facts *facts;
     struct slice holder;
-    struct slice message;       /* of a refusal; absent: none */
-    struct refusal_cause cause; /* kept only with a message */
-    bool is_of_parent;          /* the reason of the refusal is passed on from a parent */
+    struct slice message;       /* explains a refusal; absent: none */
+    struct refusal_cause cause; /* stored only together with a message */
+    bool is_of_parent;          /* the firing is skipped because a parent was skipped */
     bool is_overlap_skip;       /* the firing is skipped because an earlier run holds the lock */
-    bool is_frozen_skip;        /* the host skips the firing, and was refused for a pause or drain */
+    bool is_frozen_skip;        /* the host reported a skip, but was refused for a pause or drain */
 };
 
-/* They were resolved against the schedule's timetable, and are plausible. */
+/* Whether the leader computed `facts` from the schedule's current timetable, and their values are plausible. */
 bool firing_facts_hold(const struct schedule_image *image, const struct firing_facts *facts);
 bool firing_is_ahead(const struct occurrence_key *key, int64_t wall_ms);
 bool firing_is_unplanned(const struct schedule_image *image, const struct occurrence_key *key,
                          const struct firing_facts *facts);
-/* The granted record for which an acquire asks in place of the instant `key`, because other zone rules have moved that firing;
- * NULL: none. */
+/* Finds out whether the firing at the instant `key` has already been granted at another instant, because the time
+ * zone's rules were different then (see local_time.h). Returns the record of that grant, or NULL. The acquire then
+ * requests that record's occurrence instead. */
 const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft, const struct occurrence_key *key,
                                                     const struct firing_facts *facts, bool is_named_by_service);
-/* The trigger that an acquire named by the service may take; NULL: none. */
+/* Returns the oldest open trigger that an acquire may take if it lets the service name the occurrence, or NULL. A rerun
+ * qualifies only if `knows_reruns` is set. */
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns);
 
-/* The draft has the new run already. */
+/* Records a grant in its firing's record, which is created if necessary. The draft must already contain the new run. */
 void firing_note_grant(struct lock_table *table, const struct firing_request *request);
-/* Both need a timetable, send no event, and return whether the draft has changed. A refusal offers its reason to an
- * open record that has no attempt and no live grant; since rules 5, only until the window is over. */
+/* Offers the reason of a refusal to the firing's record (see precedence.h). The record must be open, without an attempt
+ * or a live grant, and from feature version 5 on, its window must not be over.
+ *
+ * This function and the next need a timetable, send no event, and return whether the draft has changed. */
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason);
+/* If the timetable does not plan the requested instant, stores that instant and the holder, as the last such
+ * request. */
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request);
-/* After firing_note_refusal has recorded a decline: closes a trigger that a participant has skipped, with an event. */
+/* Call this after `firing_note_refusal` has recorded that a host declined the firing. If a participant has skipped a
+ * trigger, this closes the trigger's record, which sends an event. */
 void firing_follow_decline(struct lock_table *table, const struct occurrence_key *key);
 
 #endif

@@ -7,12 +7,13 @@
 #include "core/store/freezes.h"
 #include "core/store/pools.h"
 
-/* Both as agents have them. */
-#define ON_TIME_MS    60000 /* the part of last_request_within_ms that allows for a host's delays */
+/* Both constants must match the agent's: FIRING_ON_TIME_MS and the limit WAIT_HOUR, in client/run/firing. An agent
+ * declares `last_request_within_ms` as ON_TIME_MS plus the job's own delays, such as `jitter` and `wait`. */
+#define ON_TIME_MS    60000
 #define DRAIN_WAIT_MS 3600000
 
 struct skip {
-    enum firing_reason reason; /* NONE: nothing has held the firing back since it came due */
+    enum firing_reason reason; /* FROZEN or DRAINED; NONE: no pause or drain ends the turn */
     int64_t wait_ms;
 };
 
@@ -42,7 +43,8 @@ static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
     return (struct skip){.reason = FIRING_REASON_NONE};
 }
 
-/* Returns whether the record has changed. */
+/* Closes the record if a pause or drain has ended its turn, and otherwise updates its `skip_s`. Returns whether the
+ * record has changed. */
 static bool apply_to_record(struct lock_table *table, size_t position)
 {
     struct firing_image *record = &table->draft.firings[position];
@@ -89,7 +91,9 @@ bool skips_have_closed(struct lock_table *table, int64_t planned_s)
         return false;
     }
     const struct firing_image *record = &table->draft.firings[position];
-    if (record->is_given_up) { /* by its host's own word, as before feature version 7 */
+    /* The host itself has reported that it skips the firing. Before feature version 7, no tick closes such a record
+     * early. */
+    if (record->is_given_up) {
         return true;
     }
     return record->state == FIRING_MISSED && table->numbers.wall_ms < record->window_end_ms &&

@@ -1,22 +1,29 @@
-/* skips: the turns that a pause or drain costs the participants of a rolling job without a window. Private to core. Since feature version 7.
+/* skips: closes the turns that participants lose to a pause or drain, in rolling jobs without a `window`. Private to
+ * core. Since feature version 7.
  *
- * An agent gives up a firing that came due during a pause once its jitter and wait have passed, and one that came due during a drain
- * after an hour. A tick closes the record at that time, so that the turn is also over for a host that is off, or restarts. A pause or
- * drain that begins during the round only delays it. Once a pause of the whole job has cost one participant its turn, the round is over for all
- * agents, also for those that would wait longer or get the job later.
+ * If a firing comes due during a pause, an agent gives it up once the job's own delays, such as `jitter` and `wait`,
+ * have passed. If it comes due during a drain, the agent gives it up after an hour. A tick closes the record at the
+ * same time, but never before these delays have passed. So the turn also ends for a host that is switched off or
+ * restarts. A pause or drain that begins during the round only delays the turn.
  *
- * All functions are about the table's draft. */
+ * Once one participant has lost its turn to a pause of the whole job, the round is over for all agents, including those
+ * that would wait longer or get the job later.
+ *
+ * All functions work on the table's draft. */
 #ifndef BATON_CORE_LEDGER_SKIPS_H
 #define BATON_CORE_LEDGER_SKIPS_H
 
 #include "core/store/table.h"
 
-/* Closes the records whose time has come, and sets `skip_s` in the others. Returns whether the draft has changed. */
+/* Closes the open records that their agent has given up by now because of a pause or drain. In those that it will give
+ * up later, sets `skip_s` to that time. Returns whether the draft has changed. */
 bool skips_apply(struct lock_table *table);
 
-/* Whether the firing was closed in that way, and its window would still be open. */
+/* Whether the participant has lost its turn at `planned_s` to a pause or drain: its host has given the firing up, or
+ * the record was closed for that reason although its window has not ended yet. */
 bool skips_have_closed(struct lock_table *table, int64_t planned_s);
 
-bool skips_cover_round(const struct lock_table *table, uint64_t round); /* of firing_round */
+/* Whether a pause of the whole job has ended this round for all participants. `round` is a value of `firing_round`. */
+bool skips_cover_round(const struct lock_table *table, uint64_t round);
 
 #endif

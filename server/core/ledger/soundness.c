@@ -52,7 +52,8 @@ static bool unplanned_is_sound(const struct timetable_image *timetable)
            is_within(timetable->unplanned_holder, LIMIT_NAME_BYTES);
 }
 
-/* What rules 5 add to a timetable. */
+/* Validates the fields that feature versions 5 and 6 have added to a timetable: the declarers' flags, the unlisted
+ * declarers, `hostless_wall_ms` and the job information. */
 static bool presence_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
     const struct job_info *info = &timetable->info;

@@ -1,10 +1,12 @@
-/* soundness: what makes the timetable and the ledger of an image sound. Private to core; see load.c. */
+/* soundness: validates the timetable, the ledger and the rolling state of a schedule's image, before load.c loads it
+ * into the table. Private to core. */
 #ifndef BATON_CORE_LEDGER_SOUNDNESS_H
 #define BATON_CORE_LEDGER_SOUNDNESS_H
 
 #include "core/model/image.h"
 
-/* Records aren't compared with runs and occurrences, which are forgotten sooner. Apply never relies on their agreement. */
+/* Validates the timetable and the ledger. Records are not compared with runs and occurrences, because those are
+ * forgotten sooner, and apply never relies on them to agree with the ledger. */
 bool firings_are_sound(const struct schedule_image *image, const struct table_image *numbers);
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers);
 

@@ -48,14 +48,17 @@ struct stage_report stages_take_report(const struct lock_table *table, const str
 
 /* ---- holds ---- */
 
-/* A pause changes no mark, so it is looked up here. */
+/* Whether `turn` must wait for `participant`. The indexes that the callers search (store/pools.h) already leave out
+ * drained and absent participants that aren't running. But these indexes don't reflect pauses, so the pause is looked
+ * up here. */
 static bool is_waited_for(const struct lock_table *table, const struct turn *turn, const struct pool_entry *participant)
 {
     return !slice_equal(participant->id, table->draft.image.id) &&
            (participant->has_grant || turn->is_forced || freezes_find_over(table, participant->id) == NULL);
 }
 
-/* The first mark below `value` of a participant that is waited for; NULL: none. */
+/* Returns the first mark in `pool` whose value is below `value`, and whose participant `turn` must wait for. NULL:
+ * there is none. */
 static const struct pool_mark *find_below(const struct lock_table *table, const struct turn *turn, struct pool pool,
                                           uint64_t value)
 {
@@ -68,7 +71,9 @@ static const struct pool_mark *find_below(const struct lock_table *table, const 
     return NULL;
 }
 
-/* A participant that the trigger for the remaining hosts has left out still owes its success, in whatever firing it has open. */
+/* Finds a participant of a lower stage that has not finished its turn, or returns NULL. A trigger for the remaining
+ * hosts leaves out the participants that have an open firing. They must still succeed first, so such a trigger also
+ * waits for their turns in other rounds. */
 static const struct pool_mark *find_unfinished(const struct lock_table *table, const struct turn *turn)
 {
     const struct pool of_any_round = pool_of(POOL_UNFINISHED, own_job(table));
@@ -89,7 +94,9 @@ static const struct pool_mark *find_unfinished(const struct lock_table *table, c
     return NULL;
 }
 
-/* A drained participant cannot make up for its failure, and without a halt nothing would point to it. */
+/* Whether to ignore a participant's failure in an earlier round, because the participant is drained and has caused no
+ * halt. It cannot make up for the failure while drained, and without a halt nothing would show that it blocks the
+ * job. */
 static bool is_fault_excused(const struct lock_table *table, const struct turn *turn,
                              const struct pool_entry *participant)
 {
@@ -106,7 +113,8 @@ static const struct pool_mark *find_fault(const struct lock_table *table, const 
         if (pool_first(table, successes, (uint64_t)turn->began_s * 1000) != NULL) {
             continue;
         }
-        /* The participant's own mark has the stage that it had before this report. */
+        /* The index still has the draft's participant under the stage that it had before its current report, so that
+         * participant's own mark is skipped. */
         struct pool_cursor at = pool_seek(table, faults, mark->value);
         for (const struct pool_mark *other; (other = pool_next(&at)) != NULL && other->value == mark->value;) {
             if (!slice_equal(other->entry->id, table->draft.image.id) && !is_fault_excused(table, turn, other->entry)) {
@@ -146,7 +154,7 @@ struct stage_hold stages_find_hold(const struct lock_table *table, const struct 
     return mark != NULL ? hold_by(HOLD_FAULT, mark) : (struct stage_hold){0};
 }
 
-/* ---- the order ---- */
+/* ---- the order within a stage ---- */
 
 static uint64_t count_below(const struct lock_table *table, struct pool pool, uint64_t value)
 {

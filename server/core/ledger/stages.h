@@ -1,22 +1,30 @@
-/* stages: whose turn it is within a round. Private to core. Since feature version 6.
+/* stages: decides which participants of a rolling job may take their turn in a round. Private to core. Since feature
+ * version 6.
  *
- * Stages. A participant waits while one with a lower stage is running or has yet to run. Drained, paused, skipped and absent participants are not
- * waited for. But a stage in which a participant has failed or is absent holds the later ones until one of its participants succeeds.
- * A participant that gives a firing up during a pause or drain says so with a skip, and is not waited for afterwards either, unless it asks again.
- * A forced trigger passes pauses, so it waits for paused participants too. A trigger for the remaining hosts leaves out those that have an open
- * firing, so it waits for the lower stages in any round: from feature version 7 on, only for participants without a success in the round that it
- * continues. From then on, the failure of a drained participant that has caused no halt holds no later round or trigger.
+ * Stages. A participant waits while another with a lower stage is running or has yet to run. The details:
+ * - It does not wait for participants that are drained, paused or absent, or that have skipped the firing.
+ * - But if a participant has failed or is absent, its stage holds back the later stages until one participant of that
+ *   stage succeeds. From feature version 7 on, the failure of a drained participant that has caused no halt does not
+ *   hold back later rounds or triggers.
+ * - A participant that gives up a firing during a pause or drain reports a skip. The others then don't wait for it
+ *   after the pause or drain either, unless it requests the firing again.
+ * - A forced trigger ignores pauses, so it waits for paused participants too.
+ * - A trigger for the remaining hosts (`baton trigger --remaining`) leaves out the hosts that still have an open
+ *   firing, so it waits for the lower stages in any round, not only in its own. From feature version 7 on, it waits
+ *   only for participants that have not succeeded in the round that it continues.
  *
- * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and no participant starts while one has yet to report. A report
- * that differs from the participant's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an
- * outdated report is refused with OUTCOME_STAGE_REPORT_DUE, and the participant's next acquire counts as a new report. So a request that has
- * waited in the queue never passes for a new one.
+ * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and no participant starts while
+ * another has yet to report. A report that differs from that participant's last one begins a new *epoch* of the job,
+ * which makes the reports of all other participants outdated. An acquire with an outdated report is refused with
+ * OUTCOME_STAGE_REPORT_DUE, and the participant's next acquire counts as a new report. So the stage in a request that
+ * has waited in the leader's queue is never mistaken for a new report.
  *
- * Order. Within a stage, the participant with the oldest last start goes first. The leader sorts its queue that way. The table only keeps a
- * slot free for participants that have not asked yet: against an acquire with WAIT_BRIEF, and against one that an agent sends before it
- * queues. The order is therefore no reason to wait for more than LIMIT_TURN_HOLD_MS.
+ * Order. Within a stage, the participant whose last start is oldest goes first, and the leader sorts its wait queue
+ * that way. The table only keeps slots free for participants that go first but have not sent their acquire yet. To do
+ * so, it refuses an acquire that has been in the queue only briefly (WAIT_BRIEF), or that an agent sends before it
+ * queues. So a participant that does not ask delays the others by at most LIMIT_TURN_HOLD_MS.
  *
- * All functions are about the participant in the table's draft. */
+ * All functions work on the participant in the table's draft. */
 #ifndef BATON_CORE_LEDGER_STAGES_H
 #define BATON_CORE_LEDGER_STAGES_H
 
@@ -24,9 +32,9 @@
 
 /* A participant's place in a round. */
 struct turn {
-    uint64_t round; /* firing_round; 0: there is no round */
+    uint64_t round; /* the value of `firing_round`; 0: the acquire belongs to no round */
     int64_t planned_s;
-    int64_t began_s; /* planned_s, or that of the round that it continues */
+    int64_t began_s; /* `planned_s`, or for a trigger for the remaining hosts, the instant of the original round */
     uint32_t stage;
     bool is_forced;
     bool is_for_remaining;
@@ -38,31 +46,34 @@ static inline bool turn_is_planned(const struct turn *turn)
     return turn->round == (uint64_t)turn->planned_s;
 }
 
-/* The stored report after an acquire has sent `stage`. Its `until_s` is 0 if a new one is due. `is_fresh`: the acquire cannot have
- * waited. */
+/* Returns the report to store for the participant after its acquire has sent `stage`. The result's `until_s` is 0 if
+ * the report is outdated and a new one is due. `is_fresh` means that the acquire cannot have waited in the queue, so
+ * its report is never outdated. */
 struct stage_report stages_take_report(const struct lock_table *table, const struct turn *turn, uint32_t stage,
                                        bool is_fresh);
 
 enum hold_kind {
     HOLD_NONE,
     HOLD_STAGE,  /* `host` has a lower stage, and has not finished */
-    HOLD_FAULT,  /* `host` has a lower stage without a success, and has failed or is absent */
+    HOLD_FAULT,  /* `host` has failed or is absent, in a lower stage that has had no success */
     HOLD_REPORT, /* `host` has yet to report its stage */
-    HOLD_TICK,   /* the round has not been opened for `host` yet */
+    HOLD_TICK,   /* no tick has opened the round for `host` yet */
 };
 
 struct stage_hold {
     enum hold_kind kind;
-    uint32_t stage;    /* of `host`, with STAGE and FAULT */
+    uint32_t stage;    /* the stage of `host`, for HOLD_STAGE and HOLD_FAULT */
     struct slice host; /* valid until the table's next change */
 };
-/* What keeps the participant from starting. Its report in the draft may be newer than the stored one. */
+/* Finds another participant that keeps this one from starting its turn; HOLD_NONE: there is none. This participant's
+ * stage report in the draft may be newer than the stored one. */
 struct stage_hold stages_find_hold(const struct lock_table *table, const struct turn *turn);
 
-/* How many participants go before it, and how many more may once the round is open for them. */
+/* Counts the waiting participants of the same stage that go before this one. */
 uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn);
+/* Counts the participants that may also go before this one, but for which no tick has opened the round yet. */
 uint64_t stages_count_unopened(const struct lock_table *table, const struct turn *turn);
-/* Before the first of the participants that go before it. */
+/* Returns a pool cursor from which `pool_next` yields, in order, the participants that `stages_count_ahead` counts. */
 struct pool_cursor stages_seek_ahead(const struct lock_table *table, const struct turn *turn);
 
 #endif

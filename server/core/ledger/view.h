@@ -1,4 +1,4 @@
-/* view: what outcomes, events and reads show of a timetable and its ledger. Private to core. */
+/* view: builds the views of a timetable and its ledger that outcomes, events and reads show. Private to core. */
 #ifndef BATON_CORE_LEDGER_VIEW_H
 #define BATON_CORE_LEDGER_VIEW_H
 
@@ -6,7 +6,7 @@
 
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record);
 
-/* Of a draft with a timetable. */
+/* For both functions, the draft must have a timetable. */
 struct timetable_plan timetable_plan_of(const struct schedule_draft *draft);
 void timetable_view_of(const struct lock_table *table, struct schedule_draft *draft, struct timetable_view *view);
 
