@@ -1,8 +1,16 @@
-/* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
- * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
- * is so for each host by itself. A job that is not rolling moves between its hosts, so a new acknowledgement stores its failure for each
- * host that has had it since the last success, and also the earlier attempts of that firing. Each failure after the acknowledgement must
- * be covered, even if it is not the newest problem. */
+/* Decides whether an acknowledgement (`baton ack`) still covers a job's problems, and collects the causes that a new
+ * one stores.
+ *
+ * An acknowledgement stores hashes of pairs of a cause and a host. It holds as long as every pair that the job
+ * currently has is among them. A job's status shows only one cause, so this file searches for each kind of cause
+ * separately, whatever the job's state. Each failure after the acknowledgement must be covered too, even if it is not
+ * the newest problem.
+ *
+ * A success ends an acknowledgement that was given without a duration. In a rolling job, that applies to each host
+ * separately.
+ *
+ * A job that is not rolling moves between its hosts. So a new acknowledgement stores its failure for each host that has
+ * failed in the same way since the last success, and also stores the earlier attempts of the failed firing. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -11,7 +19,8 @@
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 
-/* Stored hashes are made of these names, so they must not change. The end of a halt leaves its cause the same. */
+/* Returns the name of the cause that the status shows. Stored hashes are computed from these names, so they must not
+ * change. A halt is named by the reason of its failure, so the name stays the same when the halt ends. */
 static const char *cause_name(const struct job_status *status)
 {
     switch (status->cause.kind) {
@@ -21,7 +30,7 @@ static const char *cause_name(const struct job_status *status)
     case CAUSE_PARTICIPANT_DOWN:
         return "host_down";
     case CAUSE_OVERRUN:
-        return "overrun 0"; /* as in search_add_lock */
+        return "overrun 0"; /* the name that `search_add_lock` gives a host's first overrun */
     case CAUSE_OVERDUE:
         return "overdue";
     default:
@@ -76,14 +85,16 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    enum firing_reason reason;      /* of the newest problem; NONE in a rolling job, or if that is no cause */
-    struct slice occurrence;        /* of its run; may be absent */
+    /* The reason of the newest problem. NONE in a rolling job, or if that problem only follows from another cause. */
+    enum firing_reason reason;
+    struct slice occurrence;        /* the occurrence of the newest problem's run; may be absent */
     const struct table_action *ack; /* NULL: the job has none */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
 };
 
-/* A host's first overrun does not cover its second one in another slot. */
+/* Adds the cause for a stuck lock. A host's overruns are numbered, so that acknowledging one does not cover a second
+ * overrun of the same host in another slot. */
 static void search_add_lock(void *arg, int64_t since_wall_ms, struct job_cause cause)
 {
     struct cause_search *search = arg;
@@ -109,7 +120,8 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
-/* For a new acknowledgement. */
+/* For a new acknowledgement, adds an earlier failure as a cause if it has the same reason as the newest problem, or is
+ * an attempt of the same firing. */
 static void search_add_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
@@ -119,8 +131,9 @@ static void search_add_failure(void *arg, const struct firing_image *failure, co
     }
 }
 
-/* For a read. An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host
- * runs the job, so it counts only if it is also the reason of the newest problem. */
+/* Sets `has_new_failure` if this failure came after the stored acknowledgement, and is not covered by it. A host's
+ * acknowledged absence also covers the loss of its lock. A failed start is not a problem as long as another host runs
+ * the job, so it counts only if the newest problem has the same reason. */
 static void search_check_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
@@ -136,7 +149,8 @@ static void search_check_failure(void *arg, const struct firing_image *failure, 
     search->causes->has_new_failure |= !is_covered;
 }
 
-/* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
+/* Whether the newest problem, which has this `reason`, is a cause of its own. It is not if it only follows from another
+ * cause: a turn that was missed because of another host, or a miss or a lost lock while the host is absent. */
 static bool problem_is_cause(const struct derivation *derivation, enum firing_reason reason, bool is_absent)
 {
     if (is_absent) {
@@ -145,7 +159,8 @@ static bool problem_is_cause(const struct derivation *derivation, enum firing_re
     return !derivation->is_part || reason_blame(reason) != BLAME_OTHERS;
 }
 
-/* `own` is from job_derive_own_state, and `state` is that of the job. Unless the schedule `counts`, only its absent hosts are causes. */
+/* Adds the causes of the schedule in the draft. `own` is its status from `job_derive_own_state`, and `state` is the
+ * state of the whole job. If `counts` is false, only the schedule's absent hosts are added. */
 static void causes_add_schedule(struct job_causes *causes, struct derivation *derivation, const struct job_status *own,
                                 enum job_state state, bool counts)
 {
@@ -186,6 +201,7 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     }
 }
 
+/* Adds the causes of the part in the draft to the summary of its rolling job. Called in the summary's second walk. */
 void summary_add_causes(struct job_summary *summary, struct derivation *derivation)
 {
     const struct lock_table *table = derivation->table;
@@ -204,7 +220,8 @@ void summary_add_causes(struct job_summary *summary, struct derivation *derivati
     enum job_state state = tally_state(&summary->tally);
     bool gives_state = precedence == summary->tally.precedence && state != JOB_PAUSED && state != JOB_NO_HOST;
     causes_add_schedule(&summary->causes, derivation, &own, state, precedence == PRECEDENCE_COUNTED || gives_state);
-    /* As for the whole job: a host that skips is not overdue while another is on time. */
+    /* The rule for the whole job applies to each host too: a host that skips is not overdue while another is on
+     * time. */
     if (flags_are_overdue(alone.flags | (summary->tally.flags & PART_ON_TIME))) {
         causes_add(&summary->causes, "overdue", part.host, image->has_success ? image->last_success_ms : 0);
     }

@@ -1,4 +1,6 @@
-/* Which jobs keep a child from starting. A job's parents are judged for its waiting firing, or else for a new trigger. */
+/* Finds the ancestors of a job (its parents by `after`, their parents, and so on) that keep it from starting. Each
+ * job's parents are judged for the firing that the job is waiting to run, or if it has none, for a trigger that would
+ * be opened now. */
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"
@@ -6,7 +8,7 @@
 #include "core/store/job_halt.h"
 #include "core/store/slab.h"
 
-/* 0: no participant has a planned firing. */
+/* Returns the instant of the newest planned firing of any of the job's participants, or 0 if they have none. */
 static int64_t newest_round_s(const struct lock_table *table, struct slice job)
 {
     const struct pool progress = pool_of(POOL_PROGRESS, job);
@@ -39,7 +41,8 @@ static bool job_holds_lock(struct lock_table *table, struct slice job)
     return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != NULL;
 }
 
-/* Of a rolling job, that of the first undrained host that is waiting to run. */
+/* Finds out whether `job` is waiting to run. For a rolling job, the result is that of the first undrained host that is
+ * waiting, among at most STEP_SCHEDULES hosts. */
 static struct pending_run job_find_pending_run(struct derivation *derivation, const struct ancestor *job)
 {
     if (!job->is_rolling) {
@@ -57,15 +60,15 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
     return pending;
 }
 
-/* A job in the path of the search. */
+/* A job on the current path of the depth-first search. */
 struct step {
     struct ancestor job;
-    struct waiting_firing firing; /* for which its parents are judged */
-    struct slice unvisited;       /* of its parents */
+    struct waiting_firing firing; /* the job's firing, for which its parents are judged */
+    struct slice unvisited;       /* the lines of its `after` that the search has yet to visit */
 };
 
-/* Whether the job of `parent` keeps `child` from starting. If so, it describes the job, and finds its waiting firing. The job's id is
- * a line of `after`, so a newline follows it. */
+/* Whether the job `parent->job.id` keeps `child` from starting. If so, fills in the rest of `parent->job`, and the
+ * parent's own waiting firing. The id must be a line of an `after` list, because the newline behind it is read too. */
 static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query,
                           const struct waiting_firing *child, struct step *parent)
 {
@@ -93,7 +96,8 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     const struct pending_run pending =
         job_find_pending_run(&(struct derivation){.table = table, .now = query->now}, job);
-    /* The hosts of a halted round wait for a trigger of the failed host. */
+    /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job
+     * pending. */
     bool needs_retry = job->has_round && job_is_halted(table, job->id);
     job->is_pending = job_holds_lock(table, job->id) || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
@@ -117,7 +121,8 @@ static struct slice parents_of(struct lock_table *table, struct slice job)
     return job_constraints(table, job, &own).after;
 }
 
-/* A depth-first search. Its path and its result share one bound, which also ends a cycle of parents. */
+/* A depth-first search. STATUS_ANCESTORS limits the length of the path and the number of results together, so the
+ * search also ends if the parents form a cycle. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query)
 {
     struct ancestors found = {0};

@@ -1,4 +1,5 @@
-/* derive: what the files of core/status share. The functions work on the schedule in the table's draft. */
+/* derive: declarations that the files of core/status share. A function that takes no schedule or id works on the
+ * table's draft, the schedule that is currently unpacked. Further descriptions are at the functions' definitions. */
 #ifndef BATON_CORE_STATUS_DERIVE_H
 #define BATON_CORE_STATUS_DERIVE_H
 
@@ -11,11 +12,11 @@ struct derivation {
     struct lock_table *table;
     struct status_time now;
     bool is_brief;     /* only the state and the time of the last problem are wanted */
-    bool is_part;      /* of a rolling job */
-    uint64_t until_ms; /* cluster time from which the result may differ although the table does not */
+    bool is_part;      /* the schedule is judged as a part of a rolling job (see rolling_state.c) */
+    uint64_t until_ms; /* cluster time until which the result may be cached, if the table doesn't change */
 };
 
-/* Whether an instant of cluster time has come. If not, the result holds only until then. */
+/* Whether `now_ms` has reached `at_ms`, both in cluster time. If not, lowers `until_ms` to at most `at_ms`. */
 static inline bool derivation_has_reached(struct derivation *derivation, uint64_t now_ms, uint64_t at_ms)
 {
     if (now_ms < at_ms && at_ms < derivation->until_ms) {
@@ -24,10 +25,9 @@ static inline bool derivation_has_reached(struct derivation *derivation, uint64_
     return now_ms >= at_ms;
 }
 
-/* No agent can come back while the service is down. If `due_wall_ms` came during a long outage or just after it, agents first get a
- * full time-out. Returns the cluster time at which that ends; 0: there is none. */
+/* Returns the cluster time until which a recent outage extends the deadline `due_wall_ms`, or 0 if none does. */
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms);
-/* Whether the time for an agent or a notifier to return is over. An outage of the service extends it. */
+/* Whether the deadline for an agent, notifier or holder to act has passed. An outage of the cluster extends it. */
 bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms);
 
 static inline bool state_is_problem(enum job_state state)
@@ -35,14 +35,14 @@ static inline bool state_is_problem(enum job_state state)
     return (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) != 0;
 }
 
-/* False if either has no occurrence. */
+/* Whether the run belongs to `occurrence`. False if the run has no occurrence, or `occurrence` is absent. */
 static inline bool run_has_occurrence(const struct run_image *run, struct slice occurrence)
 {
     return slice_is_present(run->occurrence) && slice_is_present(occurrence) &&
            occurrence_is_same(run->occurrence, occurrence);
 }
 
-/* Its lock expired during a reboot, and its host has not reported a failure since. */
+/* Whether the run's lock expired during a reboot, and its host has not reported a failure since. */
 static inline bool run_is_unreturned(const struct run_image *run)
 {
     return run->outcome == RUN_EXPIRED && run->report.failure == FIRING_REASON_UNVERIFIED &&
@@ -51,34 +51,34 @@ static inline bool run_is_unreturned(const struct run_image *run)
 
 /* ---- state.c ---- */
 
-/* Fills state, since, cause and history as if there were no freeze. False: it is no job. */
+/* Fills `state`, `cause`, `since_wall_ms` and `history`, ignoring pauses. False: the schedule is not a job. */
 bool job_derive_state(struct derivation *derivation, struct job_status *status);
-/* The same for any schedule, and as if it had a host. Returns whether it has none. */
+/* Like `job_derive_state`, but accepts any schedule. It never sets `no_host`, and returns whether that applies. */
 bool job_derive_own_state(struct derivation *derivation, struct job_status *status);
-bool job_check_overdue(struct derivation *derivation, struct job_status *status); /* if so, it adds that cause */
-/* Visits each lock that overruns, and each whose holder is down. */
+bool job_check_overdue(struct derivation *derivation, struct job_status *status);
+/* `job_visit_stuck` calls this for each lock that has overrun its time limit, and for each whose holder is down. */
 typedef void cause_visit(void *arg, int64_t since_wall_ms, struct job_cause cause);
 void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg);
-int64_t
-participant_absence_wall_ms(struct derivation *derivation); /* since when that has been a problem; 0: it is none */
-uint64_t job_estimate_ms(const struct lock_table *table,
-                         const struct grant_image *grant); /* NULL: of the job. 0: none */
-int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history); /* -1: unknown */
-/* NULL: the grant is provisional, so the job has not started. */
+/* Returns the time since which the participant's absence has been a problem, or 0 if it is not a problem. */
+int64_t participant_absence_wall_ms(struct derivation *derivation);
+/* Returns the estimated duration of the run of `grant`, or of the job if `grant` is NULL; 0: no estimate. */
+uint64_t job_estimate_ms(const struct lock_table *table, const struct grant_image *grant);
+int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history);
+/* Returns the grant's run, or NULL if the grant is still provisional, so that the job has not started. */
 const struct run_image *job_started_run(const struct schedule_image *image, const struct grant_image *grant);
 
 /* ---- job.c ---- */
 
-/* The schedule has no agent, but its last client would take a trigger if somebody started that client again. */
+/* Whether the schedule has no agent, but its last client would take a trigger if somebody ran that client again. */
 bool job_is_scripted(const struct lock_table *table, const struct schedule_image *image);
 
 /* ---- history.c ---- */
 
-bool firing_is_excused(const struct firing_image *record, bool is_participant); /* such a miss is no problem */
+bool firing_is_excused(const struct firing_image *record, bool is_participant);
 enum blame reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
-/* If the job has a problem, visits its failures since the last success, some of them twice. `run` is NULL if it is no longer kept. */
+/* `job_visit_failures` calls this for each failure since the last success. `run` is NULL if it is not retained. */
 typedef void failure_visit(void *arg, const struct firing_image *failure, const struct run_image *run);
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg);
@@ -87,43 +87,42 @@ bool job_has_run_outside_ledger(struct schedule_draft *draft);
 /* ---- late_retry.c ---- */
 
 struct late_retry {
-    int64_t since_wall_ms;                /* when the first of a firing's retries was late; 0: none has been */
+    int64_t since_wall_ms;                /* the first missed deadline for a retry; 0: no retry was late */
     const struct run_image *last_failure; /* the firing's newest attempt that has ended; NULL: none is kept */
 };
-/* For a firing that has not succeeded. */
+/* Finds out whether a retry of the firing is or was late. The firing must not have succeeded. */
 struct late_retry firing_find_late_retry(struct derivation *derivation, const struct firing_image *record);
 
 /* ---- lost.c ---- */
 
-/* Since when no host has been going to ask for the firing again; 0: one may, or it is not open. */
+/* Returns the time at which the open firing was lost; 0: a host may still request it, or it is not open. */
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
-/* Whether agents that could not start this open firing still wait for its window, and so try again. */
+/* Whether agents that could not start this open firing try again, because they wait until its `window` ends. */
 bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record);
 
 /* ---- job_hosts.c ---- */
 
-/* Of the host's agents that list the job. NULL: it has none. */
+/* Of the host's agents that list the job, returns the one that `agent_deciding` chooses; NULL: none lists it. */
 const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id);
 
-/* Since when the holder's agents that list the job have been down; 0: they are not, or its host is drained or rebooting. */
+/* Returns when the holder's agents for the job went down; 0: they are not down, or the host is drained or rebooting. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
-/* The deciding agent of a participant that is absent, as store/pools.h defines it; NULL: it is not. */
+/* Returns `job_deciding_agent` for the participant `id` if it is absent, as store/pools.h defines it, or else NULL. */
 const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id);
-bool job_awaits_reboot(const struct lock_table *table, struct slice id); /* of an undrained host that lists it */
+bool job_awaits_reboot(const struct lock_table *table, struct slice id);
 
-/* The job's available agents. */
+/* Which hosts can start a job. Only undrained hosts count, and their agent must be up unless they are rebooting. */
 struct job_starters {
-    struct job_host unable; /* one that reports that it cannot start the job; its name is absent if none does */
-    bool has_candidate;     /* one neither reports that, nor has `has_tried` */
+    struct job_host unable; /* a host that reports that it cannot start the job; name absent: none was found */
+    bool has_candidate;     /* some host reports no such obstacle, and `has_tried` is false for it */
 };
 struct job_starters job_find_starters(const struct lock_table *table, struct slice id,
                                       bool (*has_tried)(const void *arg, struct slice host), const void *arg);
-struct slice job_unable_host(const struct lock_table *table,
-                             struct slice id); /* absent unless no available agent can start it */
-/* The hash of the job's definition on a host whose agent is up; 0: unknown. */
+/* If no available agent can start the job, returns a host that has reported so. Otherwise the result is absent. */
+struct slice job_unable_host(const struct lock_table *table, struct slice id);
+/* Returns the hash of the job's definition on `host`; 0: its agent is not up, or reports no hash. */
 uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host);
-/* Of a job that is not rolling: if its agents that are up differ, replaces the hosts of `notes` by the minority. */
 void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes);
 /* Visits the host of each agent that lists the job. */
 void job_visit_hosts(const struct lock_table *table, struct slice id, void (*visit)(void *arg, struct slice host),
@@ -134,46 +133,44 @@ size_t job_list_hosts(const struct lock_table *table, struct slice id, struct jo
 
 /* ---- retry.c ---- */
 
-/* Of a schedule, and in a rolling job of the host `name`; otherwise that is absent. Overwrites table->other. Leaves the schedule in
- * the draft. */
+/* Collects the facts about the schedule `id` that decide whether status advises a trigger. */
 struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name);
-struct slice job_absent_host_before(const struct lock_table *table, struct slice job,
-                                    uint32_t stage); /* absent: none */
+/* Returns an absent host (see store/pools.h) of the rolling job with a stage below `stage`, if there is one. */
+struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage);
 
 /* ---- pending_run.c ---- */
 
-struct pending_run schedule_find_pending_run(struct derivation *derivation,
-                                             struct slice id); /* leaves it in the draft */
+/* Finds out whether the schedule `id` is running or waiting to run. Leaves that schedule in the draft. */
+struct pending_run schedule_find_pending_run(struct derivation *derivation, struct slice id);
 
 /* ---- notes.c ---- */
 
-/* Adds the draft's notes to those of other participants. */
+/* Adds the notes about the draft to `notes`, which may already hold those about other participants of the job. */
 void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes);
-void notes_name_differing(struct job_notes *notes, struct slice host); /* if there is room */
-/* Whether the draft by itself has a note. The participants of a job may also differ from each other. */
+void notes_name_differing(struct job_notes *notes, struct slice host);
+/* Whether the draft by itself has a note. Differences between a job's participants are not detected here. */
 bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
 
 /* ---- script_mistakes.c ---- */
 
-void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes); /* long_lock and early_lead_ms */
+void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes);
 struct expiring_lock firing_blocking_lock(struct schedule_draft *draft, const struct firing_image *record);
 
 /* ---- participant_walk.c ---- */
 
 bool job_is_rolling(const struct lock_table *table, struct slice id);
-/* The first rolling job from `prefix` on that comes after `last`; absent: none. */
+/* Returns the first rolling job whose id sorts at or after `prefix`, and after `last`; absent: there is none. */
 struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last);
-/* The same for a set of schedules. `at` has its table. */
+/* Returns the first schedule in `set` whose id sorts at or after `prefix`, and after `last`; NULL: there is none. */
 const struct table_handle *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
                                             struct table_cursor *at);
 
 typedef void participant_visit(void *arg, struct derivation *derivation, uint32_t slot);
 void participant_walk_step(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
                            void *arg);
-/* Only the first LIMIT_SLOTS that have a grant. */
 void participant_walk_held(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
                            void *arg);
-/* Fills the draft. False: only its id looks like a participant's. */
+/* Unpacks `slot` into the draft. False: the schedule is not the job's, although its id looks like a participant's. */
 bool participant_walk_open(const struct participant_walk *walk, struct lock_table *table, uint32_t slot);
 
 static inline void participant_walk_rewind(struct participant_walk *walk)
@@ -184,19 +181,19 @@ static inline void participant_walk_rewind(struct participant_walk *walk)
 
 /* ---- rolling_state.c ---- */
 
-/* What a part contributes to its job beside its state. The cache keeps these flags in one byte. */
+/* Flags that a part contributes to its rolling job, besides its state. The status cache stores them in one byte. */
 #define PART_HOSTED           1u
-#define PART_HOSTLESS         2u  /* by the rule of the state no_host */
+#define PART_HOSTLESS         2u  /* the condition for the state `no_host` holds for it */
 #define PART_SKIPPED          4u  /* its host skipped the last firing */
 #define PART_PLANNED          8u  /* it has a timetable */
-#define PART_BLOCKS           16u /* it has a halt or is down, which nothing hides */
-#define PART_OVERDUE          32u /* by its timetable's expected_every_ms, like the next two */
-#define PART_OVERDUE_SKIPPING 64u /* that counts only if no part is on time */
+#define PART_BLOCKS           16u /* it has a halt or its host is down; this counts even if it is paused or drained */
+#define PART_OVERDUE          32u /* it has gone without a success for too long (see overdue.c) */
+#define PART_OVERDUE_SKIPPING 64u /* likewise, but its host skips the job; this counts only if no part is on time */
 #define PART_ON_TIME          128u
 #define PART_ANY_OVERDUE      (PART_OVERDUE | PART_OVERDUE_SKIPPING)
-/* job_derive_own_state, which returns the flags. 0: it is no part. */
+/* Calls `job_derive_own_state`, and returns the draft's PART_* flags, or 0 if the draft is not a part of the job. */
 unsigned part_derive(struct derivation *derivation, struct job_status *status);
-struct slice part_host(const struct lock_table *table); /* of plain JOB, the first one */
+struct slice part_host(const struct lock_table *table);
 
 struct part {
     struct slice id;
@@ -205,28 +202,28 @@ struct part {
     unsigned flags;
 };
 
-/* Orders parts by precedence, and then by how bad their state is. Above 0. */
+/* Ranks a part by its precedence, and then by how bad its state is. Higher is worse, and the result is never 0. */
 static inline unsigned part_severity(enum precedence precedence, enum job_state state)
 {
     return precedence * JOB_STATES + (JOB_STATES - state);
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
-/* After all parts, with plain JOB in the draft. True: the job is overdue and has no other problem; `status` has cause and time. */
+/* Makes the job `failing` if the policy of plain JOB, in the draft, is overdue. Call it after adding all parts. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
-enum job_state tally_state(const struct part_tally *tally); /* as if no freeze covered the whole job */
+enum job_state tally_state(const struct part_tally *tally); /* ignores a pause of the whole job */
 
 /* ---- overdue.c ---- */
 
-/* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0, also for a job that is not rolling. The first two fill `overdue`. */
+/* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0. For the first two, it also fills `overdue`. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
-bool flags_are_overdue(unsigned flags);        /* of a schedule, or of all undrained parts of a job */
-bool flags_have_covered_skips(unsigned flags); /* a host is overdue by skipping, and another is on time */
+bool flags_are_overdue(unsigned flags);        /* takes the flags of a schedule, or of a job's undrained parts */
+bool flags_have_covered_skips(unsigned flags); /* one host skips and is overdue, but another is on time */
 enum job_state state_if_overdue(enum job_state state, unsigned flags);
 
 /* ---- acknowledgement.c ---- */
 
-void summary_add_causes(struct job_summary *summary, struct derivation *derivation); /* in the second walk */
+void summary_add_causes(struct job_summary *summary, struct derivation *derivation);
 const struct action_image *job_find_ack(const struct derivation *derivation, const struct job_summary *summary,
                                         const struct job_status *status);
 
@@ -237,13 +234,12 @@ static inline struct round_key round_key_of(const struct firing_image *record)
     return (struct round_key){record->planned_s, record->trigger};
 }
 
-/* Both move `key` forward to that of the draft's newest such record. `before` may be none. */
 void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key);
 void round_find_running(const struct schedule_draft *draft, struct round_key *key);
 void round_find_whole(struct schedule_draft *draft, struct round_choice *choice);
 struct round_note round_note_of(const struct lock_table *table, const struct permit *permit, struct slice host,
                                 const struct firing_image *record);
-/* Counts the draft's record, and returns its host. Absent: it has no part in this round. */
+/* Counts the turn of the draft's host in `round`, fills `view`, and returns the host; absent: it has no turn there. */
 struct slice round_add_host(struct round *round, struct lock_table *table, const struct permit *permit,
                             struct firing_view *view);
 

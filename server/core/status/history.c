@@ -1,4 +1,5 @@
-/* A job's problems and successes: by its ledger if it has a timetable, else by its kept runs. */
+/* Derives a job's history of problems and successes: from its ledger if it has a timetable, and otherwise from the runs
+ * that its schedule retains. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/reboots.h"
@@ -18,7 +19,8 @@ static bool run_could_not_start(const struct run_image *run)
            !firing_reason_is_voluntary(run->report.failure);
 }
 
-/* A run that was revoked, given back, or ended with an unknown result says nothing about the job. */
+/* Classifies a run as a success, a problem or neither. A run is neither if it was revoked, if its holder gave the grant
+ * back without reporting a failed start, or if it was released with an unknown result. */
 static enum verdict run_verdict(const struct run_image *run)
 {
     if (run_is_success(run)) {
@@ -53,7 +55,8 @@ static struct job_firing firing_of_run(const struct run_image *run)
                                .occurrence = run->occurrence};
 }
 
-/* Runs stand in the order of their grants, which decides between those that ended together. `other` NULL: true. */
+/* Whether `run` ended after `other`, or `other` is NULL. If both ended at the same time, the later grant wins. The
+ * array of runs is sorted by grant, so their addresses decide that. */
 static bool run_ended_after(const struct run_image *run, const struct run_image *other)
 {
     return other == NULL || run->ended_ms > other->ended_ms || (run->ended_ms == other->ended_ms && run > other);
@@ -71,7 +74,8 @@ static struct job_history history_of_runs(const struct schedule_image *image)
     }
     const struct run_image *problem = last[VERDICT_PROBLEM];
     bool is_failing = problem != NULL && run_ended_after(problem, last[VERDICT_SUCCESS]);
-    /* The state began with the first run of the current verdict after the last one of the opposite. */
+    /* The current state began with the first run that has the current verdict and follows the last run with the
+     * opposite verdict. */
     enum verdict current = is_failing ? VERDICT_PROBLEM : VERDICT_SUCCESS;
     const struct run_image *opposite = is_failing ? last[VERDICT_SUCCESS] : problem;
     const struct run_image *first = NULL;
@@ -128,8 +132,10 @@ static bool other_declarers_have_tried(const struct start_attempts *attempts)
     return true;
 }
 
-/* Since when the firing has been unable to start anywhere; 0: some host may be about to start it. That is so while a host that has
- * the job has neither tried nor reported that it cannot, but for STATUS_START_MS at most. `shown` gets a host and its message. */
+/* Returns the time since which no host has been able to start the firing, or 0 if some host may be about to start it. A
+ * host may be about to start it if it has the job, and has neither tried nor reported that it cannot. After the first
+ * failed start, such hosts get STATUS_START_MS at most. Writes a host that could not start the firing, and its message,
+ * into `shown`. */
 static int64_t unstartable_wall_ms(struct derivation *derivation, const struct firing_image *record,
                                    struct firing_view *shown)
 {
@@ -159,7 +165,8 @@ static int64_t unstartable_wall_ms(struct derivation *derivation, const struct f
                : 0;
 }
 
-/* It holds back all participants, so it is a problem from the first failure on, like a missing program. */
+/* Whether the participant has declined this open firing because its stage command failed. That holds back all
+ * participants, so it is a problem from the first failure on, like a missing program. */
 static bool stage_command_fails(const struct schedule_draft *draft, const struct firing_image *record)
 {
     if (!firing_is_waiting(record) || draft->image.rolling.constraints.staging != STAGING_REPORTED) {
@@ -174,15 +181,18 @@ static bool stage_command_fails(const struct schedule_draft *draft, const struct
 /* What one record means for its job. */
 struct judged_firing {
     enum verdict verdict;
-    /* When the job got this verdict. It is the same while the record is open, closed, or part of a range. */
+    /* When the record's first firing gave the job this verdict. That time is the same whether the firing's record is
+     * open, closed, or merged into a range. */
     int64_t first_wall_ms;
-    int64_t wall_ms; /* when the record got it */
+    int64_t wall_ms; /* when the record got its verdict; for a range, when its last firing did */
     struct firing_view view;
     bool is_open;
     bool is_awaited;
     enum next_attempt next_attempt;
 };
 
+/* Whether a miss of this firing is excused, and so is not a problem. A reboot, a pause, a skip or a participant's drain
+ * can excuse a miss. */
 bool firing_is_excused(const struct firing_image *record, bool is_participant)
 {
     enum firing_reason reason = record->reason;
@@ -201,7 +211,9 @@ enum blame reason_blame(enum firing_reason reason)
     return reason == FIRING_REASON_GROUP_FULL ? BLAME_NO_TURN : BLAME_MISSED;
 }
 
-/* A record does not store when it was closed: with its last attempt if no other could follow, or else when its window ended. */
+/* Infers when a record was closed, which the ledger does not store. That was at the end of its last attempt if no other
+ * attempt could follow, and otherwise at the end of its window. For a record that was closed early without an attempt,
+ * the planned instant is used. */
 static int64_t closed_wall_ms(const struct lock_table *table, const struct firing_image *record)
 {
     bool ended_last = record->attempts >= job_max_attempts(table) || record->ended_wall_ms >= record->window_end_ms;
@@ -213,14 +225,16 @@ static int64_t closed_wall_ms(const struct lock_table *table, const struct firin
     return was_closed_early ? record->planned_s * 1000 : record->window_end_ms + FIRING_GRACE_MS;
 }
 
-/* A start has failed, or nobody has asked yet, and the agents may report that they cannot start the job. */
+/* Whether it is possible that no host can start the firing: either a start has failed, or no host has requested the
+ * firing yet, perhaps because the agents report that they cannot start the job. */
 static bool firing_may_be_unstartable(const struct firing_image *record)
 {
     return record->reason == FIRING_REASON_COULD_NOT_START ||
            (record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record));
 }
 
-/* The record of a running firing describes the attempt that runs. This one shows the failure before it. */
+/* Returns a copy of a running firing's record that describes the earlier attempt `failure` instead of the running
+ * one. */
 static struct firing_image record_with_failure(const struct firing_image *record, const struct run_image *failure)
 {
     struct firing_image shown = *record;
@@ -234,7 +248,8 @@ static struct firing_image record_with_failure(const struct firing_image *record
     return shown;
 }
 
-/* A late retry makes the firing a problem until an attempt succeeds. `judged` may already have it as lost, or as closed. */
+/* Updates `judged` if a retry of the firing is or was late, which makes the firing a problem until an attempt succeeds.
+ * If `judged` is already a problem, because the firing is lost or closed, only its times move earlier. */
 static void judge_retries(struct derivation *derivation, const struct firing_image *record,
                           struct judged_firing *judged)
 {
@@ -259,7 +274,9 @@ static void judge_retries(struct derivation *derivation, const struct firing_ima
     judged->view.record.state = FIRING_FAILED;
 }
 
-/* A firing that was a problem stays one while it runs. An open one that `is_superseded` by a newer success is none. */
+/* Decides whether a record is a success, a problem or neither. A firing that was a problem remains one while it runs.
+ * `is_superseded` means that a newer firing has succeeded, and an open firing is then not a problem unless it has been
+ * missed before. */
 static struct judged_firing firing_judge(struct derivation *derivation, const struct firing_image *record,
                                          bool is_superseded)
 {
@@ -303,7 +320,8 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
     return judged;
 }
 
-/* The ledger keeps no run for a firing that could not start. */
+/* The record of a firing that could not start names no run. This fills `view` with the host, exit code and message of
+ * the newest retained run that failed to start the firing. */
 static void show_failed_start(const struct schedule_image *image, struct firing_view *view)
 {
     char name[FIRING_NAME_BYTES];
@@ -318,7 +336,8 @@ static void show_failed_start(const struct schedule_image *image, struct firing_
     }
 }
 
-/* Reruns are newer than their original, so they stand before it. */
+/* Whether the firing at `position` has a rerun (a trigger that repeats it) that is open or running. The ledger is
+ * sorted newest first, so a rerun comes before its original. */
 static bool ledger_has_open_rerun(const struct schedule_draft *draft, size_t position)
 {
     const struct firing_image *record = &draft->firings[position];
@@ -346,14 +365,16 @@ static void history_set_problem(struct job_history *history, const struct deriva
     }
     if (record->reason == FIRING_REASON_HALTED && !slice_is_present(history->problem.view.message) &&
         draft->firings[0].reason == FIRING_REASON_HALTED) {
-        /* Only the newest refusal names the halting host. */
+        /* The schedule stores the halting host only for its newest refusal, so take it from the newest record. */
         const struct firing_view newest = firing_view_of(draft, &draft->firings[0]);
         history->problem.view.message = newest.message;
         history->problem.view.cause = newest.cause;
     }
 }
 
-/* A trigger may wait, and run after a later firing has failed, or in place of one that never started. */
+/* Adds a successful record to `history`, while the ledger is read from newest to oldest. A success normally does not
+ * clear the problems of newer records. But a trigger may have waited, and so have started after a newer firing failed,
+ * or in place of a newer firing that never started. Its success then clears them. */
 static void history_add_success(struct job_history *history, const struct firing_image *record)
 {
     if (!history->has_finished && !record->is_unreported && record->ended_wall_ms > record->started_wall_ms) {
@@ -369,7 +390,9 @@ static void history_add_success(struct job_history *history, const struct firing
     history->has_finished = true;
 }
 
-/* Whether the problem found so far is the rerun of a firing that is older than `record`, or than its original. */
+/* Whether `record` should replace the problem found so far, which may be a failed rerun. A rerun counts at the time of
+ * the firing that it repeats. So `record` replaces such a problem if `record` counts at a later time, and no success
+ * has been found yet. */
 static bool is_hidden_by_rerun(const struct job_history *history, const struct firing_image *record)
 {
     int64_t rerun_of_s = history->problem.view.record.rerun_of_s;
@@ -377,15 +400,17 @@ static bool is_hidden_by_rerun(const struct job_history *history, const struct f
     return !history->has_finished && rerun_of_s != 0 && original_s > rerun_of_s;
 }
 
-/* Reads back to the first record that has another verdict than the newest. A rerun counts at the place of its original, so
- * its success makes up for nothing later, and its failure hides no later one. */
+/* Derives the history from the ledger, reading from the newest record until it has found both a success and a problem.
+ * A rerun counts at the position of its original firing. So its success does not clear the problem of a later firing,
+ * and its failure does not hide a later failure. */
 static struct job_history history_of_ledger(struct derivation *derivation)
 {
     struct schedule_draft *draft = &derivation->table->draft;
     struct job_history history = {0};
-    struct firing_image rerun = {0}; /* the successful one with the latest original, until that place */
+    /* The successful rerun with the newest original. It is held here until the loop reaches that original. */
+    struct firing_image rerun = {0};
     for (size_t i = 0; !(history.has_finished && history.problem_wall_ms != 0); i++) {
-        /* A scan does not unpack the older records if they hold no problem. */
+        /* With `is_brief`, the older records stay packed if none of them is a problem. */
         bool is_enough =
             derivation->is_brief && history.has_finished && i >= draft->image.n_firings && draft->cold.n_problems == 0;
         if (is_enough || !ledger_reach(draft, i)) {
@@ -427,8 +452,8 @@ static struct job_history history_of_ledger(struct derivation *derivation)
     return history;
 }
 
-/* The attempt that caused a halt is the problem, although its firing may still be open, or later ones were missed. The halt may
- * outlast both its record and its run. */
+/* Makes the attempt that caused the schedule's halt the problem to show, even if its firing is still open or later
+ * firings were missed. The halt may outlast both the record and the run of that attempt. */
 static void history_add_halt(struct job_history *history, struct schedule_draft *draft)
 {
     const struct halt_image *halt = &draft->image.rolling.halt;
@@ -468,7 +493,8 @@ struct job_history job_derive_history(struct derivation *derivation)
     return history;
 }
 
-/* The runs have every attempt, and the ledger reaches further back. */
+/* If the job has a problem, visits its failures since the last success. It reads both the runs, which have every
+ * attempt, and the ledger, which reaches further back. So it may visit a failure twice. */
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg)
 {

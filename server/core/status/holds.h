@@ -1,4 +1,5 @@
-/* holds: the pause over a schedule and the drain of a host, for core/status. A zeroed view means that there is none. */
+/* holds: looks up the pause that covers a schedule, and the drain of a host, for core/status. Both functions return a
+ * zeroed view if there is none. */
 #ifndef BATON_CORE_STATUS_HOLDS_H
 #define BATON_CORE_STATUS_HOLDS_H
 

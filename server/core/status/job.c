@@ -1,4 +1,4 @@
-/* Everything that is shown of one job: from its schedule, or from the summary of a rolling one. */
+/* Assembles everything that status shows of one job: from its schedule, or for a rolling job from its summary. */
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
@@ -120,7 +120,8 @@ static const struct overdue_hosts *overdue_hosts_of(const struct job_summary *su
     return summary->overdue.n > 0 ? &summary->overdue : &summary->overdue_skipping;
 }
 
-/* A job that became ok by leaving a failed host out has no record of when that was, so the result is 0. */
+/* Returns when the rolling job entered its state, or 0 if that is unknown. It is unknown if the job became `ok` because
+ * a failed host stopped counting, for example by a drain, since no time is recorded for that. */
 static int64_t rolling_since_wall_ms(const struct job_summary *summary)
 {
     const struct job_history *newest = &summary->newest_problem.history;
@@ -128,7 +129,8 @@ static int64_t rolling_since_wall_ms(const struct job_summary *summary)
     return has_failed_since && summary->tally.state == JOB_OK ? 0 : summary->since_wall_ms;
 }
 
-/* Leaves the typical participant in the draft. */
+/* Fills `status` from the summary of a rolling job, and returns false if the summary found no part. Leaves the
+ * participant whose definition is shown (`summary->typical`) in the draft. */
 static bool describe_rolling(struct derivation *derivation, const struct job_summary *summary,
                              struct job_status *status)
 {
@@ -157,7 +159,8 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
         flags_are_overdue(summary->tally.flags) ? overdue_hosts_of(summary)->longest : (struct overdue){0};
     if (flags_have_covered_skips(summary->tally.flags)) {
         status->notes.skipping = &summary->overdue_skipping;
-    } else if (summary->overdue.n == 0) { /* skips count from when the last host became overdue */
+    } else if (summary->overdue.n == 0) {
+        /* If all overdue hosts skip the job, the job became overdue when the last of them did. */
         status->overdue.since_wall_ms = summary->overdue_skipping.all_since_wall_ms;
     }
     return true;
@@ -194,7 +197,7 @@ static void describe_halt(struct derivation *derivation, const struct permit *pe
         status->halt.since_wall_ms = participant_absent_agent(table, halt.entry->id)->since_wall_ms;
     }
     if (!permit_covers(permit, halt.entry->id)) {
-        status->halt.host = slice_of("another-host"); /* as in a refusal */
+        status->halt.host = slice_of("another-host"); /* a refusal hides the host's name in the same way */
         status->halt.job = slice_of("*");
         status->halt.agent = AGENT_UP;
     } else {
@@ -202,7 +205,7 @@ static void describe_halt(struct derivation *derivation, const struct permit *pe
     }
 }
 
-/* Adds the facts that decide which command is advised. */
+/* For a rolling job, adds the state of the agents on the cause's host, which decides what command is advised. */
 static void describe_cause(struct lock_table *table, const struct job_summary *summary, struct job_status *status)
 {
     struct job_cause *cause = &status->cause;
@@ -269,7 +272,8 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
     }
 }
 
-/* Why the host of the cause cannot start the job, or its participant of a rolling one. */
+/* Returns the message in which the cause's host reports why it cannot start the job. For a rolling job, the host
+ * reports that under its participant's id, JOB@HOST. */
 static struct slice find_cannot_start_message(const struct lock_table *table, const struct job_status *status,
                                               bool is_rolling)
 {
@@ -304,7 +308,8 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     status->is_participant = !summary->is_rolling && schedule_has_job(&table->draft.image);
     status->is_caused_by_plain = slice_equal(name_copy_get(&summary->worst), status->id);
     describe_constraints(table, status);
-    if (summary->is_rolling && status->constraints.staging == STAGING_FIXED) { /* each host has its own */
+    /* Each host has its own fixed stage, so the job as a whole shows none. */
+    if (summary->is_rolling && status->constraints.staging == STAGING_FIXED) {
         status->constraints.staging = STAGING_NONE;
     }
     describe_halt(&derivation, summary->permit, status);
@@ -314,7 +319,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->freeze = freeze_view_of(table, freeze);
         status->since_wall_ms = status->freeze.created_wall_ms;
         status->cause = (struct job_cause){.kind = CAUSE_FROZEN};
-    } else if (status->state == JOB_PAUSED) { /* the freeze has ended since the summary */
+    } else if (status->state == JOB_PAUSED) { /* the pause has ended since the summary was made */
         status->state = summary->worst_state;
     } else if (status->cause.kind == CAUSE_NONE) {
         status->cause.holder =
@@ -349,7 +354,7 @@ bool freeze_is_of_restore(const struct freeze_view *freeze)
            freeze_image_is_of_restore(&(struct freeze_image){.scope = freeze->scope, .actor = freeze->actor});
 }
 
-/* ---- the detail ---- */
+/* ---- recent firings and hosts ---- */
 
 size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,
                              struct job_firing firings[STATUS_RECENT])

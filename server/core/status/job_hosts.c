@@ -1,4 +1,4 @@
-/* What the agents that list a job say about it. */
+/* Looks up the agents that list a job: their state, whether they can start the job, and their definitions of it. */
 #include "core/status/derive.h"
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
@@ -8,7 +8,7 @@ struct job_agents {
     struct chain_link *link;
 };
 
-/* NULL: no more. */
+/* Returns the next agent that lists the job, or NULL after the last. */
 static const struct table_agent *job_agents_next(struct job_agents *at)
 {
     at->link = at->link == NULL ? NULL : at->link->next;
@@ -83,6 +83,7 @@ const struct agent_image *participant_absent_agent(const struct lock_table *tabl
     return participant != NULL && participant->is_absent ? job_deciding_agent(table, participant->host, id) : NULL;
 }
 
+/* Whether an undrained host that lists the job is rebooting. */
 bool job_awaits_reboot(const struct lock_table *table, struct slice id)
 {
     struct job_agents at = {.lists = job_lists_seek(table, id)};
@@ -119,7 +120,8 @@ struct slice job_unable_host(const struct lock_table *table, struct slice id)
     return starters.has_candidate ? slice_of(NULL) : starters.unable.name;
 }
 
-/* Never 0 for one that is reported. */
+/* Returns the hash of the job's definition in `list`, or 0 if its agents report none. The hash is stored as four
+ * hexadecimal digits, and the result consists of their ASCII bytes, so it is never 0 for a reported hash. */
 static uint32_t definition_in(const struct job_list *list, struct slice id)
 {
     const struct slice digits = job_list_definition(list, id);
@@ -132,7 +134,9 @@ uint32_t job_definition_on(const struct lock_table *table, struct slice id, stru
     return agent != NULL && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id) : 0;
 }
 
-/* Boyer and Moore's vote, in which a list has a vote for each agent that is up. 0: they all agree. */
+/* If the agents that are up report different definitions of the job, returns that of the majority, and otherwise 0. It
+ * uses the Boyer-Moore majority vote, in which a job list has one vote for each of its agents that is up. Without a
+ * majority, the result is any one of the definitions. */
 static uint32_t disputed_definition(const struct lock_table *table, struct slice id)
 {
     uint32_t leading = 0;
@@ -153,6 +157,8 @@ static uint32_t disputed_definition(const struct lock_table *table, struct slice
     return is_disputed ? leading : 0;
 }
 
+/* For a job that is not rolling. If the agents that are up report different definitions, this replaces the differing
+ * hosts in `notes` with the hosts that disagree with the majority. */
 void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes)
 {
     uint32_t typical = disputed_definition(table, id);

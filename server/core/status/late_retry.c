@@ -1,13 +1,15 @@
-/* A failed attempt is no problem only if the next attempt follows promptly.
+/* Finds out whether the retry of a failed attempt is late. A failed attempt is a problem unless the next attempt
+ * follows promptly.
  *
- * The ledger records no refusal after a firing's first attempt, so status cannot tell a retry that is queued from one that every host
- * has dropped. It therefore waits equally long for both, whatever kind of client runs the job. */
+ * The ledger records no refusal after a firing's first attempt, so status cannot distinguish a retry that is queued
+ * from one that every host has given up. It therefore allows the same time for both, whatever kind of client runs the
+ * job. */
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/job.h"
 
-/* When the retry after a failed attempt is late, unless a planned reboot holds it back. */
+/* Returns the time at which the retry of a failed attempt becomes late, if no planned reboot holds it back. */
 static int64_t usual_deadline_wall_ms(const struct derivation *derivation, int64_t failed_wall_ms)
 {
     const struct timetable_definition *definition = &derivation->table->draft.image.timetable.definition;
@@ -19,12 +21,13 @@ static int64_t deadline_wall_ms(struct derivation *derivation, int64_t failed_wa
     int64_t wall_ms =
         reboots_postpone_retry(derivation->table, usual_deadline_wall_ms(derivation, failed_wall_ms), STATUS_RETRY_MS);
     if (wall_ms == REBOOT_UNENDED_MS) {
-        derivation->until_ms = 0; /* the cache does not follow the reboots of all hosts */
+        /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
+        derivation->until_ms = 0;
     }
     return wall_ms;
 }
 
-/* The deadline that `retry` has missed; 0: it began in time. */
+/* Returns the deadline that `retry` missed after the attempt `failed`, or 0 if it began in time. */
 static int64_t missed_deadline_wall_ms(struct derivation *derivation, const struct run_image *failed,
                                        const struct run_image *retry)
 {

@@ -1,11 +1,12 @@
-/* An open firing is lost once no host will ask for it again, which may be long before the ledger closes it. */
+/* Finds out whether an open firing is *lost*, which means that no host will request it again. That may happen long
+ * before the ledger closes the firing as missed. */
 #include "core/ledger/declarers.h"
 #include "core/ledger/last_request.h"
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
-/* 0: until the window ends. */
+/* Returns when hosts stop requesting the firing, including delays by reboots; 0: not before its window ends. */
 static int64_t last_request_wall_ms(struct derivation *derivation, const struct firing_image *record)
 {
     int64_t usual_wall_ms = firing_last_request_wall_ms(&derivation->table->draft.image, record);
@@ -14,7 +15,8 @@ static int64_t last_request_wall_ms(struct derivation *derivation, const struct 
     }
     int64_t wall_ms = reboots_postpone_loss(derivation->table, record, usual_wall_ms);
     if (wall_ms == REBOOT_UNENDED_MS) {
-        derivation->until_ms = 0; /* the cache does not follow the reboots of all hosts */
+        /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
+        derivation->until_ms = 0;
     }
     return wall_ms;
 }
@@ -26,7 +28,7 @@ int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_i
         return 0;
     }
     int64_t last_wall_ms = record->window_end_ms;
-    if (image->timetable.definition.window_ms != 0) { /* a run must fit into an explicit window */
+    if (image->timetable.definition.window_ms != 0) { /* a run must be able to finish within an explicit window */
         last_wall_ms -= (int64_t)image->timetable.info.estimate_ms;
     }
     int64_t request_wall_ms = last_request_wall_ms(derivation, record);

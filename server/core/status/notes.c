@@ -1,8 +1,9 @@
-/* What is worth a note about the schedule in the draft. */
+/* Finds the notes (warnings) about the schedule in the draft, such as a slow run or hosts that disagree. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
+/* Adds `host` to the differing hosts that `notes` names, unless it already names STATUS_NAMED of them. */
 void notes_name_differing(struct job_notes *notes, struct slice host)
 {
     size_t n = 0;
@@ -32,7 +33,8 @@ static void note_slow_run(const struct schedule_image *image, const struct job_h
     }
 }
 
-/* A host whose clock is right may ask a little early, and then the firing has run. */
+/* Lowers `*closed_s` to the earliest future firing that is already closed, and so will not run when it is due. Firings
+ * within FIRING_EARLY_MS are ignored, since a host with a correct clock may run a firing that early. */
 static void note_closed_firing(struct derivation *derivation, int64_t *closed_s)
 {
     struct schedule_draft *draft = &derivation->table->draft;

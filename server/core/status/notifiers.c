@@ -1,8 +1,9 @@
-/* Whether the notifiers work. The active one ends its stored state with a line that it renews every 20 s:
+/* Finds the notifiers that don't work. The active notifier ends its stored state with a report line, which it rewrites
+ * every 20 s:
  *
  *     report FEATURE_VERSION UNIX_MS UNDELIVERED_MS ERROR
  *
- * The report is part of the state so that standbys can read it from a cluster of any version. */
+ * The report is part of the stored state so that standby notifiers can read it from a cluster of any version. */
 #include "core/model/feature_version.h"
 #include "core/status/derive.h"
 #include "core/store/pools.h"
@@ -31,7 +32,8 @@ static int64_t parse_number(struct slice *rest)
     return number;
 }
 
-/* False: the state has no report that counts. */
+/* Parses the report on the last line of a notifier's `state`. Returns false if there is no valid report, or if its
+ * feature version is below RULES_VERSION_NOTIFIER_WORK. */
 static bool report_parse(struct slice state, struct report *report)
 {
     const struct slice mark = slice_of("\nreport ");
@@ -64,7 +66,8 @@ static bool notifier_find_fault(struct derivation *derivation, struct notifier_f
             return false;
         }
     }
-    /* A report from a clock that was far ahead would otherwise hide a dead notifier until that time. */
+    /* A report that is dated far in the future counts as silence. Otherwise a notifier whose clock was ahead could be
+     * dead until that date without being noticed. */
     bool is_from_future = report.wall_ms > derivation->now.wall_ms + STATUS_NO_REPORT_MS;
     fault->is_silent = return_is_overdue(derivation, report.wall_ms + STATUS_NO_REPORT_MS) || is_from_future;
     fault->since_wall_ms = report.wall_ms - (fault->is_silent ? 0 : report.undelivered_ms);

@@ -1,5 +1,6 @@
-/* A timetable's expected_every_ms, or the one success that an `@at` job owes. It is judged apart from a job's state, because no pause or skip excuses it, and makes any job
- * fail that has no other problem. */
+/* Finds out whether a job is overdue: it has had no success within its timetable's `expected_every_ms`, or a pause has
+ * cost an `@at` job its only firing. This is judged separately from the job's state, because no pause or skip excuses
+ * it. An overdue job that has no other problem is `failing`. */
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -15,8 +16,8 @@ static bool run_outlasts_firing(const struct schedule_image *image, const struct
     return false;
 }
 
-/* Whether the host skipped the last firing that was decided and not excused. A skip for the host's own unfinished run doesn't count,
- * since that run may hang. */
+/* Whether the participant's host skipped its most recent firing, ignoring firings that are still undecided or whose
+ * miss is excused. A skip while the host's own earlier run is still going doesn't count, since that run may hang. */
 static bool participant_is_skipping(struct schedule_draft *draft)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -31,7 +32,8 @@ static bool participant_is_skipping(struct schedule_draft *draft)
     return false;
 }
 
-/* The instant of an `@at` job that a pause has kept from running; 0: there is none. No later firing would make up for it. */
+/* Returns the instant of an `@at` job's firing if a pause has kept it from running, or else 0. Such a job has no later
+ * firing that would make up for the miss. */
 static int64_t only_firing_paused_s(struct schedule_draft *draft)
 {
     const struct schedule_image *image = &draft->image;
@@ -48,6 +50,7 @@ static int64_t only_firing_paused_s(struct schedule_draft *draft)
     return 0;
 }
 
+/* Also applies to a job that is not rolling, although the result is a PART_* flag. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
 {
     struct schedule_draft *draft = &derivation->table->draft;
@@ -70,14 +73,16 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
         return image->has_success ? PART_ON_TIME : 0;
     }
     if (derivation->now.wall_ms < reboots_postpone_overdue(derivation->table, due_wall_ms)) {
-        derivation->until_ms = 0; /* the cache does not follow the reboots of all hosts */
+        /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
+        derivation->until_ms = 0;
         return image->has_success ? PART_ON_TIME : 0;
     }
     *overdue = (struct overdue){.since_wall_ms = due_wall_ms, .expected_ms = expected_ms};
     return schedule_has_job(image) && participant_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
 }
 
-/* A host may skip for good, as a replica skips the job of its primary, as long as some other host succeeds. */
+/* A host may skip the job permanently, as a database replica skips a job that is meant for the primary. So a host that
+ * skips makes the job overdue only if no other host is on time. */
 bool flags_are_overdue(unsigned flags)
 {
     bool skips_uncovered = (flags & PART_OVERDUE_SKIPPING) != 0 && (flags & PART_ON_TIME) == 0;

@@ -1,9 +1,10 @@
-/* Finds the rolling jobs, and walks through the schedules of one in bounded steps. */
+/* Finds the rolling jobs, and walks through the schedules of one job in steps of bounded size. */
 #include "core/status/derive.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
-/* A halt keeps a job in the list after its last participant has left. */
+/* A job counts as rolling while it has a mark in one of these pools. So a job with a halt is still listed after its
+ * last participant has left. */
 static const enum pool_kind rolling_pools[] = {POOL_PARTICIPANT, POOL_HALT};
 
 struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last)
@@ -25,6 +26,7 @@ bool job_is_rolling(const struct lock_table *table, struct slice id)
     return slice_equal(job_next_rolling(table, id, slice_of(NULL)), id);
 }
 
+/* The caller must set `at->table`. Afterwards, `table_next(at)` continues behind the returned schedule. */
 const struct table_handle *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
                                             struct table_cursor *at)
 {
@@ -60,12 +62,15 @@ static void walk_through(struct participant_walk *walk, const struct ordered *se
     }
 }
 
+/* Continues the walk: visits up to STEP_SCHEDULES schedules whose id begins with `JOB@`. After the last of them, it
+ * sets `is_done` and visits plain JOB, the schedule with the job's own id. */
 void participant_walk_step(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
                            void *arg)
 {
     walk_through(walk, &derivation->table->index.by_id, STEP_SCHEDULES, derivation, visit, arg);
 }
 
+/* Like `participant_walk_step`, but leaves out participants without a grant, and stops after LIMIT_SLOTS. */
 void participant_walk_held(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
                            void *arg)
 {

@@ -1,11 +1,12 @@
-/* Whether a schedule is going to run without a trigger. A trigger would then run it a second time. */
+/* Finds out whether a schedule is running, or is going to run without a new trigger. Status needs that for its advice,
+ * because a trigger would then run the job a second time. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
 #include "core/store/group.h"
 #include "core/store/job.h"
 
-/* Whether other runs fill the draft's job or its group. */
+/* Whether other runs occupy all slots of the draft's job or of its group. */
 static bool draft_lacks_slot(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -30,12 +31,13 @@ static bool firing_is_expected(struct derivation *derivation, const struct firin
     if (!firing_is_to_come(record) || firing_lost_wall_ms(derivation, record) != 0) {
         return false;
     }
-    /* Unless the job is rolling, only a window makes the hosts ask again after a failed start or a pause. */
+    /* After a failed start or a pause, the hosts of a job that is not rolling try again only if it has a `window`. */
     bool was_paused = record->reason == FIRING_REASON_FROZEN && record->trigger == 0;
     if ((was_paused || record->reason == FIRING_REASON_COULD_NOT_START) && !schedule_has_job(&table->draft.image)) {
         return firing_start_is_retried(derivation, record);
     }
-    /* The hosts may have dropped a late retry, unless something else explains the delay. */
+    /* If a retry is late, the hosts may have given it up. It is still expected if a lack of slots or an absent host
+     * explains the delay. */
     return firing_find_late_retry(derivation, record).since_wall_ms == 0 || draft_lacks_slot(table) ||
            participant_absent_agent(table, table->draft.image.id) != NULL;
 }
@@ -44,7 +46,9 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
 {
     struct schedule_draft *draft = &derivation->table->draft;
     struct pending_run pending = {0};
-    bool has_newer_result = false; /* the success of an older run would then clear no problem */
+    /* Set once a newer firing has succeeded, failed, been missed without an excuse, or been lost. An older run then
+     * does not count as running, because its success would clear no problem. */
+    bool has_newer_result = false;
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         if (record->is_ahead) {
@@ -56,7 +60,8 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
             pending.is_running |= !has_newer_result;
         } else if (!firing_is_expected(derivation, record)) {
             has_newer_result |= firing_lost_wall_ms(derivation, record) != 0;
-            /* A retry can follow even if its firing counts as lost: a host may be at its limit, or may restart. */
+            /* A retry can still follow although its firing counts as lost: a host may be at its `limit` of running
+             * jobs, or may restart. */
             pending.may_be_waiting |= firing_find_late_retry(derivation, record).since_wall_ms != 0;
         } else if (!pending.is_waiting) {
             pending.is_waiting = true;

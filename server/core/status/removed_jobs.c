@@ -1,4 +1,4 @@
-/* The jobs that were removed from all hosts within the last week. */
+/* Lists the jobs that were removed from all hosts within the last week. */
 #include "core/model/feature_version.h"
 #include "core/status.h"
 #include "core/store/removals.h"

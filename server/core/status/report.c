@@ -14,7 +14,8 @@ static bool participant_halts_job(const struct lock_table *table, const struct p
     return is_out && job_is_halted(table, participant->job);
 }
 
-/* False: the draft has neither a firing nor a run. */
+/* Fills `turn` with the participant's running firing, or else with its newest firing or run. Returns false if it has
+ * neither a firing nor a run. */
 static bool find_last_turn(struct lock_table *table, struct firing_image *turn)
 {
     const struct schedule_draft *draft = &table->draft;
@@ -50,11 +51,11 @@ static void row_fill(struct report_row *row, struct lock_table *table, const str
         row->note = round_note_of(table, permit, participant->host, &row->turn);
     }
     if (row->note.result == ROUND_WAITING && firing_reason_is_failure(row->note.reason)) {
-        row->note.result = ROUND_FAILED; /* although it may try again */
+        row->note.result = ROUND_FAILED; /* show the failed attempt, although the host may try again */
     }
 }
 
-/* NULL: no more. */
+/* Returns the next schedule that the reader has to look at, or NULL after the last. */
 static const struct pool_entry *reader_next(const struct lock_table *table, const struct report_reader *reader)
 {
     const struct name_copy *after = reader->visited.len > 0 ? &reader->visited : &reader->last;
@@ -66,7 +67,9 @@ static const struct pool_entry *reader_next(const struct lock_table *table, cons
     return pool_walk_next(table, &walk);
 }
 
-/* A host that nobody has removed must not pass for up to date by dropping out of the report. */
+/* Whether the schedule gets a row in the report. A host keeps its row if it has *vanished*: it was forgotten because
+ * its agent was gone for too long, and nobody removed it. If such a host dropped out of the report, all hosts would
+ * seem to be up to date. */
 static bool entry_has_row(const struct lock_table *table, const struct pool_entry *entry)
 {
     if (entry->rolling.has_vanished) {

@@ -1,4 +1,4 @@
-/* Whether a trigger can end a problem, and what has become of the last one. */
+/* Collects the facts that show whether a trigger could end a job's problem, and what has become of the last trigger. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"
@@ -16,7 +16,8 @@ static bool last_turn_is_unfinished(const struct schedule_image *image)
     return image->rolling.halt.token != 0;
 }
 
-/* Each job of the host asks this, so the walk has a bound. */
+/* Whether the host's last turn in any of its rolling jobs has failed or is still running. This is called for each job
+ * of the host, so it looks at no more than STEP_SCHEDULES participants. */
 static bool host_has_unfinished_turn(struct lock_table *table, struct slice host)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST, host), 0);
@@ -30,7 +31,9 @@ static bool host_has_unfinished_turn(struct lock_table *table, struct slice host
     return false;
 }
 
-/* By the newest trigger, unless a later firing has run or was missed. */
+/* Returns what has become of the last attempt to retry the job with a trigger. The newest trigger decides, unless a
+ * later firing has run or was missed. A schedule that holds a lock counts as running, unless a trigger for this host
+ * alone is waiting. */
 static enum retry_state retry_state_of(struct schedule_draft *draft)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -81,6 +84,8 @@ struct slice job_absent_host_before(const struct lock_table *table, struct slice
     return slice_of(NULL);
 }
 
+/* In a rolling job, `name` is the host that the facts are about, and otherwise it is absent. Leaves the schedule `id`
+ * in the draft, and overwrites `table->other`. */
 struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name)
 {
     struct lock_table *table = derivation->table;

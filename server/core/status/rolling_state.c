@@ -1,4 +1,5 @@
-/* The state of a rolling job, from the states of its parts: its participants, and plain JOB while a host uses that. */
+/* Derives the state of a rolling job from the states of its *parts*. The parts are the job's participants, which are
+ * the schedules JOB@HOST. *Plain JOB*, the schedule with the job's own id, is a part too while a host uses it. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -9,7 +10,7 @@
 
 /* ---- one part ---- */
 
-/* A host that declares plain JOB without an agent; absent: none. */
+/* Returns a host that declares plain JOB without an agent and is not stale, or an absent slice if there is none. */
 static struct slice plain_declarer(const struct schedule_image *image)
 {
     for (size_t i = 0; image->has_timetable && i < image->timetable.n_declarers; i++) {
@@ -21,6 +22,7 @@ static struct slice plain_declarer(const struct schedule_image *image)
     return slice_of(NULL);
 }
 
+/* Returns the host of the part in the draft. Plain JOB may have several hosts, and the result is then the first one. */
 struct slice part_host(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -37,7 +39,7 @@ struct slice part_host(const struct lock_table *table)
     return image->n_runs > 0 ? image->runs[image->n_runs - 1].holder : image->id;
 }
 
-/* Whether the host skipped the last firing that it could have run, and has not asked for a later one. */
+/* Whether the host skipped the last firing that it could have run, and has not requested a later one. */
 static bool part_has_skipped(struct schedule_draft *draft)
 {
     for (size_t i = 0; draft->image.n_grants == 0 && ledger_reach(draft, i); i++) {
@@ -54,7 +56,8 @@ static bool part_has_skipped(struct schedule_draft *draft)
     return false;
 }
 
-/* Plain JOB mostly carries only the policy, the enforced timetable, or the history from before the job was rolling. */
+/* Whether a host uses the schedule in the draft. Often no host uses plain JOB, which then only holds the job's policy,
+ * its enforced timetable, or the history from before the job was rolling. */
 static bool part_has_host(const struct lock_table *table, bool has_skipped)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -71,7 +74,9 @@ unsigned part_derive(struct derivation *derivation, struct job_status *status)
     derivation->is_part = true;
     bool is_hostless = job_derive_own_state(derivation, status);
     if (image->n_grants > 0) {
-        derivation->until_ms = 0; /* the estimate may be that of plain JOB's policy, which the cache does not follow */
+        /* Don't cache the result. The run's estimate may come from the policy of plain JOB, and a change of that policy
+         * would not invalidate this participant's entry in the status cache. */
+        derivation->until_ms = 0;
     }
     bool is_blocking = image->rolling.halt.token != 0 || status->cause.kind == CAUSE_PARTICIPANT_DOWN;
     unsigned flags = is_blocking ? PART_BLOCKS : 0;
@@ -87,7 +92,8 @@ unsigned part_derive(struct derivation *derivation, struct job_status *status)
 
 /* ---- the job ---- */
 
-/* A host that holds the others back counts even if it is paused or drained. */
+/* Returns the precedence of a part, which decides whether it counts for the job's state (see `enum precedence`). A host
+ * that holds the others back counts even if it is paused or drained. */
 static enum precedence part_precedence(const struct lock_table *table, const struct part *part)
 {
     if ((part->flags & PART_BLOCKS) != 0) {
@@ -116,6 +122,8 @@ enum precedence tally_add(struct part_tally *tally, const struct lock_table *tab
     return precedence;
 }
 
+/* The policy is checked only if no part has a timetable, and the job is `new` or `ok` so far. Returns true if that
+ * makes the job `failing`. `status` then has the cause and its time. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status)
 {
     status->cause = (struct job_cause){.kind = CAUSE_NONE};

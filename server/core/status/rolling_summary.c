@@ -1,5 +1,6 @@
-/* A rolling job as one job. The first walk over its parts finds the state and the rounds to show; the second counts these rounds
- * and the conflicts, and collects the causes for an acknowledgement. */
+/* Summarizes the parts of a rolling job as one job, in two walks over them. The first walk finds the job's state and
+ * chooses the rounds to show. The second counts the hosts in these rounds and the conflicts, and collects the causes
+ * for an acknowledgement. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
@@ -22,8 +23,9 @@ static void summary_add_differing(struct job_summary *summary, const struct lock
 
 /* ---- the first walk ---- */
 
-/* Among parts of one severity, a host that holds the others back comes first, since their problems follow from its own. Then comes
- * the newest round, and in it the host that is most to blame. */
+/* Whether problem `a` is to be shown rather than `b`. Among parts of the same severity, a host that holds the others
+ * back comes first, since their problems follow from its own. Next comes the newest round, and within a round the host
+ * that is most to blame. */
 static bool rank_is_higher(const struct problem_rank *a, const struct problem_rank *b)
 {
     if (a->severity != b->severity) {
@@ -44,7 +46,7 @@ static bool rank_is_higher(const struct problem_rank *a, const struct problem_ra
     return a->problem_wall_ms > b->problem_wall_ms;
 }
 
-/* False: `kept` ranks no lower, and stays. */
+/* Copies the last problem of `part` into `kept` if it ranks higher than the problem there. Returns whether it did. */
 static bool problem_replace(struct part_problem *kept, const struct job_status *part, unsigned severity)
 {
     const struct firing_image *record = &part->history.problem.view.record;
@@ -74,7 +76,7 @@ static void summary_add_cause(struct job_summary *summary, const struct job_stat
     if (severity > summary->worst_problem.rank.severity) {
         summary->since_wall_ms = part->since_wall_ms;
     } else if (severity == summary->worst_problem.rank.severity) {
-        /* A problem begins with the first host that has it, and ends with the last one that recovers. */
+        /* The job's problem began when the first host had it, and the job recovered when the last host did. */
         summary->since_wall_ms = state_is_problem(part->state) ? MIN(summary->since_wall_ms, part->since_wall_ms)
                                                                : MAX(summary->since_wall_ms, part->since_wall_ms);
     }
@@ -87,7 +89,8 @@ static void summary_add_cause(struct job_summary *summary, const struct job_stat
     }
 }
 
-/* Hosts that hold the others back matter most, then those with a problem by their blame, and healthy ones least. */
+/* Rates how important it is to list a part's host. Hosts that hold the others back or are stuck weigh most, then those
+ * with another problem in the order of their blame, and healthy hosts least. */
 static unsigned part_weight(const struct job_status *status, unsigned flags)
 {
     if ((flags & PART_BLOCKS) != 0 || status->state == JOB_STUCK) {
@@ -96,7 +99,8 @@ static unsigned part_weight(const struct job_status *status, unsigned flags)
     return state_is_problem(status->state) ? 1 + reason_blame(status->history.problem.view.record.reason) : 0;
 }
 
-/* The first parts by id are shown, but a worse one takes the place of the last among the least bad. */
+/* Adds a part to the STATUS_DETAILS parts whose hosts are listed, in the order of their ids. Once the list is full, a
+ * part with a higher weight replaces the last of the parts with the lowest weight. */
 static void summary_add_shown(struct job_summary *summary, struct slice id, unsigned weight)
 {
     if (summary->n_shown == STATUS_DETAILS) {
@@ -115,7 +119,8 @@ static void summary_add_shown(struct job_summary *summary, struct slice id, unsi
     summary->shown[summary->n_shown++].weight = weight;
 }
 
-/* Boyer and Moore's vote finds the timetable that most participants have, if there is one. */
+/* Counts the participant's timetable in a Boyer-Moore majority vote, which finds the timetable that more than half of
+ * the participants have, if there is one. Also tracks the job's next firing. */
 static void summary_add_timetable(struct job_summary *summary, const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
@@ -132,7 +137,8 @@ static void summary_add_timetable(struct job_summary *summary, const struct sche
     }
 }
 
-/* The same vote. */
+/* Counts the hash of a host's job definition in a second majority vote. A `definition` of 0 is unknown, and has no
+ * vote. */
 static void summary_add_definition(struct job_summary *summary, uint32_t definition, struct slice group)
 {
     if (definition == 0) {
@@ -177,7 +183,8 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
         name_copy_set(&summary->unable, job_unable_host(table, image->id));
     }
     if (!schedule_has_job(image) && summary->typical.len > 0) {
-        /* Each host that uses plain JOB disagrees with the participants. */
+        /* A host that uses plain JOB runs the job as an ordinary one, while the participants run it as a rolling job.
+         * So each such host counts as a conflict. */
         struct job_host hosts[STATUS_DETAILS];
         size_t n_listing = job_list_hosts(table, image->id, hosts);
         bool has_only_halt = flags == PART_BLOCKS;
@@ -222,7 +229,8 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
 
 /* ---- the second walk ---- */
 
-/* A paused host keeps its count of problems, as a paused job does: a pause is no recovery. */
+/* Prepares the second walk: chooses the history and the rounds to show. The count of problems includes paused hosts, as
+ * it does for a paused job, because a pause is not a recovery. */
 static void summary_begin_counting(struct job_summary *summary)
 {
     struct job_history *history = &summary->history;
@@ -281,7 +289,8 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
         summary->notes.reference = name_copy_get(&summary->reference);
     }
     summary->n_conflicts += conflicts;
-    /* The group is a part of the definition, and hosts may have different ones. */
+    /* The hash of a definition includes the group, and hosts may have different groups. So definitions are compared
+     * only among hosts with the same group. */
     bool is_comparable =
         slice_equal(table->draft.image.rolling.constraints.group, name_copy_get(&summary->typical_group));
     bool has_other_definition = is_comparable && definition != 0 && definition != summary->typical_definition;

@@ -1,4 +1,5 @@
-/* Each walk over a job's participants counts one round, and finds the key of the next older one. */
+/* Reads the rounds of a rolling job from the ledgers of its participants (see core/rounds.h). Each walk over the
+ * participants counts the turns of one round, and finds the key of the next older round. */
 #include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
@@ -21,7 +22,8 @@ static size_t find_record(struct schedule_draft *draft, struct round_key key)
     return key.trigger == 0 ? ledger_find_range(draft, key.planned_s) : LEDGER_NONE;
 }
 
-/* Participants get their ticks one after another, so one that is about to get its record counts as waiting. */
+/* Fills `view` with the draft's firing in the round `key`, and returns false if it has none. Participants get their
+ * ticks one after another, so a participant whose next tick will open that firing is shown as waiting. */
 static bool find_firing(struct schedule_draft *draft, struct round_key key, struct firing_view *view)
 {
     size_t position = find_record(draft, key);
@@ -47,7 +49,8 @@ static bool key_is_older(struct round_key a, struct round_key b)
     return a.planned_s != b.planned_s ? a.planned_s < b.planned_s : a.trigger < b.trigger;
 }
 
-/* The position of the draft's newest retry of that round. */
+/* Returns the position of the draft's newest retry that belongs to the round `key`, or LEDGER_NONE. A *retry* is a
+ * trigger for one host, or for the remaining hosts. It belongs to the last preceding round that was for all hosts. */
 static size_t find_retry(struct schedule_draft *draft, struct round_key key)
 {
     size_t newest = LEDGER_NONE;
@@ -61,7 +64,8 @@ static size_t find_retry(struct schedule_draft *draft, struct round_key key)
     return newest;
 }
 
-/* In the retry at that position, an earlier retry of the round, or the turn itself. */
+/* Whether the host rebooted in the round `key`: in the retry at the position `retry`, in an earlier retry, or in the
+ * original turn. */
 static bool has_rebooted_in_round(struct schedule_draft *draft, struct round_key key, size_t retry)
 {
     for (size_t i = retry; ledger_reach(draft, i) && !key_is_older(round_key_of(&draft->firings[i]), key); i++) {
@@ -72,7 +76,8 @@ static bool has_rebooted_in_round(struct schedule_draft *draft, struct round_key
     return false;
 }
 
-/* The record that the round counts for the draft's host. A turn that is running is not hidden by a retry. */
+/* Fills `view` with the record that counts as the turn of the draft's host in `round`, and returns false if there is
+ * none. With `counts_retries`, the host's newest retry replaces its turn, unless that turn is still running. */
 static bool round_find_turn(struct round *round, struct schedule_draft *draft, struct firing_view *view)
 {
     bool has_turn = find_firing(draft, round->key, view);
@@ -112,7 +117,8 @@ static void note_add_run(struct round_note *note, const struct schedule_image *i
     }
 }
 
-/* Its reason is that of its last refusal, so it may be outdated. */
+/* Whether the host is merely waiting for its turn. The note's reason is that of the host's last refusal, so it may be
+ * outdated. */
 static bool note_awaits_turn(const struct round_note *note)
 {
     return note->result == ROUND_WAITING &&
@@ -120,7 +126,8 @@ static bool note_awaits_turn(const struct round_note *note)
             note->reason == FIRING_REASON_STAGE);
 }
 
-/* The participant whose reboot for another job keeps this one from starting; absent: none. */
+/* Returns the host whose reboot for another job keeps this participant from starting, which may be `host` itself. The
+ * result is absent if there is none. */
 static struct slice find_awaited_reboot(const struct lock_table *table, struct slice host)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -196,16 +203,17 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
     return note;
 }
 
-/* Orders hosts by their result, and within a result mostly by blame. 0: it is not notable. */
+/* Ranks a host for the round's list of notable hosts: by its result, and within a result mostly by its blame. Higher
+ * ranks come first, and 0 means that the host is not notable. */
 static unsigned note_rank(const struct round_note *note)
 {
     if (note->result == ROUND_SUCCEEDED || (note_awaits_turn(note) && note->step == TURN_PLAIN)) {
         return 0;
     }
     unsigned urgency = reason_blame(note->reason);
-    if (note_awaits_turn(note)) { /* a host that owes its report comes before those that wait for it */
+    if (note_awaits_turn(note)) { /* a host that owes its stage report comes before those that wait for it */
         urgency = note->step == TURN_OWES_REPORT ? 1 : 0;
-    } else if (note->step != TURN_PLAIN) { /* a reboot or a check explains the round best */
+    } else if (note->step != TURN_PLAIN) { /* a reboot or a verification best explains the round's state */
         urgency = BLAMES - 1;
     }
     return note->result * BLAMES + urgency;
@@ -251,7 +259,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, const
         round_add_latecomer(round, table);
         return slice_of(NULL);
     }
-    /* Plain JOB may have firings although no host uses it. */
+    /* Plain JOB may have firings although no host uses it. Those are not turns. */
     bool is_unused = !schedule_has_job(image) &&
                      (record->reason == FIRING_REASON_SKIPPED ||
                       (record->reason == FIRING_REASON_NOBODY_ASKED && !job_is_listed(table, image->id)));
@@ -292,6 +300,7 @@ static void key_raise(struct round_key *key, const struct firing_image *record)
     }
 }
 
+/* Advances `key` to the draft's newest round before `before`, if that is newer. A zero `before` sets no bound. */
 void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -303,6 +312,7 @@ void round_find_newest(struct schedule_draft *draft, struct round_key before, st
     }
 }
 
+/* Advances `key` to the newest round in which the draft's host is running, if that is newer. */
 void round_find_running(const struct schedule_draft *draft, struct round_key *key)
 {
     for (size_t i = 0; i < draft->image.n_firings; i++) {
@@ -312,6 +322,7 @@ void round_find_running(const struct schedule_draft *draft, struct round_key *ke
     }
 }
 
+/* Advances both keys of `choice` like the two functions above, but ignores retries. */
 void round_find_whole(struct schedule_draft *draft, struct round_choice *choice)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -340,7 +351,8 @@ static void find_named(struct lock_table *table, struct slice occurrence, struct
 
 /* ---- the reader ---- */
 
-/* A removed job keeps its rounds, unless it has become a plain job. */
+/* Whether the job has rounds to show. A rolling job that was removed from all hosts keeps its rounds, unless it has
+ * become a job that is not rolling. */
 static bool job_has_rounds(const struct lock_table *table, struct slice job)
 {
     return job_is_rolling(table, job) ||

@@ -1,8 +1,12 @@
-/* Counting all jobs by state.
+/* Scans all jobs, counts them by state, and returns those that match a filter.
  *
- * Deriving a state takes microseconds, so each slot caches its result, apart from freezes. Changes of the table drop entries
- * (store/status_cache.h). An entry also ends shortly before time could change it, and all are dropped when the wall clock moves
- * against cluster time, and when an outage is recorded, which may be later.
+ * Deriving a state takes microseconds, so the result is cached for each slot of the table. The cached state ignores
+ * pauses, which are looked up on each scan. A cache entry ends:
+ * - when a change of the table drops it (store/status_cache.h);
+ * - shortly before the passing of time could change the state;
+ * - together with all others, when the wall clock shifts against cluster time, and again when the table records an
+ *   outage, which may happen later than the shift.
+ *
  * A rolling job is counted from the entries of its participants. */
 #include <stdlib.h>
 
@@ -12,7 +16,9 @@
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
-#define CLOCK_SHIFT_MS 500 /* an entry ends twice this much early */
+/* If the wall clock shifts against cluster time by more than this, the cache is dropped. To allow for smaller shifts,
+ * each entry ends early by twice this time. */
+#define CLOCK_SHIFT_MS 500
 #define NO_JOB         JOB_STATES
 #define UNTIL_S_MAX    ((1u << STATUS_UNTIL_BITS) - 1)
 
@@ -33,7 +39,8 @@ static void cache_prepare(struct lock_table *table, struct status_time now)
     }
 }
 
-/* The cache grows with the slots that are asked for, so that dropping it takes no time. */
+/* Returns the cache entry of `slot`. The cache is extended with zeroed entries on demand, so dropping all entries only
+ * takes resetting its length. */
 static struct status_entry *cache_entry(struct status_cache *cache, uint32_t slot)
 {
     size_t needed = ((size_t)slot + 1) * sizeof(struct status_entry);
@@ -49,7 +56,8 @@ static uint32_t capped(uint64_t value, uint32_t max)
     return value < max ? (uint32_t)value : max;
 }
 
-/* A hash of what the participants of a job should agree on, so that a scan sees a difference without unpacking them. 0: it is no participant. */
+/* Returns a hash of the settings on which the participants of a job should agree, so that a scan can notice a
+ * difference without unpacking them. 0: the draft is not an active participant. */
 static uint32_t participant_fingerprint(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -63,10 +71,11 @@ static uint32_t participant_fingerprint(const struct lock_table *table)
     uint64_t timetable = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
     uint32_t definition = job_definition_on(table, image->id, part_host(table));
     uint32_t hash = constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32) ^ definition << 1;
-    return hash | 1; /* never 0; the shift keeps the definition clear of this bit */
+    return hash | 1; /* never 0; `definition` is shifted so that this bit hides none of its bits */
 }
 
-/* Returns the time of the last problem, which the entry has only in whole seconds. */
+/* Derives the cache entry for `slot`. Returns the time of the last problem in milliseconds, since the entry stores it
+ * only in whole seconds. */
 static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct status_time now, struct status_entry *entry)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -76,7 +85,9 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
     unsigned flags = schedule_has_job(image) ? part_derive(&derivation, &status) : 0;
     bool is_job = flags != 0;
     if (!schedule_has_job(image) && job_is_rolling(table, image->id)) {
-        derivation.until_ms = 0; /* plain JOB becomes a job again, without a change, when the last participant goes */
+        /* Don't cache the result. When the last participant leaves, plain JOB becomes a job again, although the
+         * schedule itself does not change. */
+        derivation.until_ms = 0;
     } else if (!schedule_has_job(image)) {
         is_job = job_derive_state(&derivation, &status);
         flags = overdue_derive(&derivation, &status.overdue);
@@ -126,7 +137,8 @@ static bool id_contains(struct slice id, struct slice part)
     return false;
 }
 
-/* The entry has whole seconds, so a problem within the same second is derived again. */
+/* Whether the last problem of the schedule in `slot` came after `wall_ms`. The cache entry has only whole seconds, so
+ * if both fall into the same second, the exact time is derived again. */
 static bool problem_is_later(struct lock_table *table, uint32_t slot, struct status_time now, int64_t wall_ms)
 {
     struct status_entry *entry = cache_entry(&table->status, slot);
@@ -134,7 +146,8 @@ static bool problem_is_later(struct lock_table *table, uint32_t slot, struct sta
                                               : entry->problem_s > wall_ms / 1000;
 }
 
-/* Rounds up, since an entry has whole seconds. */
+/* Raises the scan's `quiet_since_wall_ms` to the time of a problem. It rounds up, since `problem_s` has only whole
+ * seconds. */
 static void scan_note_problem(struct status_scan *scan, int64_t problem_s)
 {
     int64_t end_ms = (problem_s + 1) * 1000;
@@ -143,7 +156,8 @@ static void scan_note_problem(struct status_scan *scan, int64_t problem_s)
     }
 }
 
-/* `match` has its id and state, and says whether the job is selected and may have notes. */
+/* Completes `match`, and returns whether the scan is to return it. The caller has set its id, its state, `is_selected`
+ * and `may_have_notes`. */
 static bool match_complete(struct status_match *match, const struct status_filter *filter)
 {
     match->has_problem = filter->wants_problems && state_is_problem(match->state);
@@ -152,7 +166,8 @@ static bool match_complete(struct status_match *match, const struct status_filte
            slice_compare(match->id, filter->after_id) > 0;
 }
 
-/* Reads the schedule's block only where it must, since that is a cache miss of the processor. */
+/* Counts the job in `slot`, unless it belongs to a rolling job. Returns true, and fills `match`, if the scan is to
+ * return the job. It reads the stored schedule only where it must, since that costs a CPU cache miss. */
 static bool scan_count(struct lock_table *table, struct status_scan *scan, uint32_t slot, struct status_time now,
                        struct status_match *match)
 {
@@ -183,7 +198,8 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
 
 /* ---- a rolling job ---- */
 
-/* Its entry may date from before the job was rolling. */
+/* Adds plain JOB to the tally of the rolling job. Its cache entry may date from before the job was rolling, so the
+ * entry is dropped and the state is derived afresh. */
 static void rolling_add_plain(struct status_scan *scan, struct derivation *derivation, uint32_t slot)
 {
     struct lock_table *table = derivation->table;
@@ -268,7 +284,9 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
 
 /* ---- the walks ---- */
 
-/* What the ids of the scan's current range begin with. False: its prefix lies outside this range of the permit. */
+/* The API token's permit may limit the scan to several prefixes of ids, and the scan visits one such range after
+ * another. This sets `prefix` to the prefix of the ids to visit in the current range. Returns false if the scan's own
+ * prefix excludes all ids of this range. */
 static bool scan_range_prefix(const struct status_scan *scan, struct slice *prefix)
 {
     struct slice covered = scan->permit == NULL ? slice_of("") : scan->permit->prefixes[scan->range];

@@ -1,14 +1,14 @@
-/* Mistakes in the requests of a job's script. The table keeps no refused request, so they are inferred from the kept
- * runs and the ledger. A finding ends with the first grant that no longer shows the mistake, or when the timetable
- * changes. */
+/* Detects mistakes in the requests of a job's script. The table stores no refused request, so the mistakes are inferred
+ * from the retained runs and the ledger. A mistake is reported until a grant does not show it any more, or the
+ * timetable changes. */
 #include "base/min_max.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/job.h"
 
 #define HOUR_MS        3600000
-#define ZONE_OFFSET_MS (14 * HOUR_MS) /* the largest */
-#define PUNCTUALITY_MS (HOUR_MS / 4)  /* the most by which a cron line's start varies, as with a random sleep */
+#define ZONE_OFFSET_MS (14 * HOUR_MS) /* the largest offset of any time zone from UTC */
+#define PUNCTUALITY_MS (HOUR_MS / 4)  /* how much a cron job's start time may vary, as with a random sleep */
 #define RECENT_FIRINGS LIMIT_RUNS_PER_SCHEDULE
 
 /* A planned firing that was granted under the present timetable. */
@@ -19,7 +19,7 @@ struct granted_firing {
     bool has_blocked_next; /* the next firing was refused as previous_running, and is missed or still open */
 };
 
-/* Fills `found`, newest first, and returns the number. */
+/* Fills `found` with the recently granted firings, newest first, and returns their number. */
 static size_t find_granted_firings(struct schedule_draft *draft, struct granted_firing found[RECENT_FIRINGS])
 {
     const struct schedule_image *image = &draft->image;
@@ -50,7 +50,8 @@ static size_t find_granted_firings(struct schedule_draft *draft, struct granted_
 
 /* ---- a lock with release=no that lasts too long ---- */
 
-/* The length of an expired lock is rounded down, to leave out the moment that the expiry took. */
+/* Describes the lock of `run` if it was acquired with `release=no`. The length of an expired lock is rounded down to
+ * whole seconds, to leave out the short delay with which the table expired it. */
 static struct expiring_lock expiring_lock_of(struct schedule_draft *draft, const struct run_image *run)
 {
     if (run_expired_as_planned(run) && run_counts(run)) {
@@ -61,8 +62,8 @@ static struct expiring_lock expiring_lock_of(struct schedule_draft *draft, const
     return (struct expiring_lock){.length_ms = grant != NULL ? grant->granted_ttl_ms : 0};
 }
 
-/* A long TTL may do no harm if the job has several slots, or if its script releases the lock although it sends
- * release=no. */
+/* Whether a long TTL may be harmless, because the job has several slots, or because its script releases the lock
+ * although it sends `release=no`. */
 static bool long_ttl_may_be_harmless(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -71,8 +72,9 @@ static bool long_ttl_may_be_harmless(const struct lock_table *table)
     return may_release || newest->may_overlap || (image->has_policy && image->policy.policy.slots > 1);
 }
 
-/* The gaps of a timetable may differ, so the newest TTL is compared with each recent gap that a lock has covered.
- * An expired lock may have outlasted its TTL, so it counts only if it has blocked a firing. */
+/* Finds out whether a lock with `release=no` lasts until the next firing. The gaps between a timetable's firings may
+ * differ, so the newest TTL is compared with each recent gap that a lock has covered. An expired lock may have been
+ * held for longer than its TTL, so it counts only if it has blocked a firing. */
 static struct long_lock find_long_lock(struct lock_table *table, const struct granted_firing *firings, size_t n)
 {
     struct schedule_draft *draft = &table->draft;
@@ -103,17 +105,20 @@ struct expiring_lock firing_blocking_lock(struct schedule_draft *draft, const st
     return (struct expiring_lock){0};
 }
 
-/* ---- a script that asks before its firing is due, and so gets the one before ---- */
+/* ---- a script that asks too early, and so gets the previous firing ---- */
 
-/* In a shorter gap than an hour, a script that runs in a loop may ask at any moment. */
+/* Whether the script let the service choose the firing, and got this one shortly before the next was due. Firings that
+ * are less than an hour apart are ignored, because a script that runs in a loop may ask at any moment between them. */
 static bool is_granted_just_before_next(const struct granted_firing *firing)
 {
     return firing->run->takes_triggers && firing->gap_ms >= HOUR_MS && firing->lead_ms > 0 &&
            firing->lead_ms <= MIN(firing->gap_ms / 4, ZONE_OFFSET_MS);
 }
 
-/* A single late grant may be a run by hand, or follow a pause or an outage. Only cron asks twice with the same lead,
- * unless the second request has waited for the first lock. Returns that lead; 0: there is none. */
+/* Returns how long before the next firing the script regularly asks, or 0 if it doesn't ask early. A single grant
+ * shortly before the next firing may be a manual run, or may follow a pause or an outage. But two grants in a row with
+ * the same lead time suggest that cron starts the script too early, unless the second request only waited for the first
+ * lock to end. */
 static uint64_t find_early_lead_ms(const struct granted_firing *newer, const struct granted_firing *older)
 {
     int64_t tolerance_ms = MIN(newer->gap_ms / 100, PUNCTUALITY_MS);
@@ -123,6 +128,7 @@ static uint64_t find_early_lead_ms(const struct granted_firing *newer, const str
     return is_repeated && !may_have_waited ? (uint64_t)newer->lead_ms : 0;
 }
 
+/* Sets `long_lock` and `early_lead_ms` in `notes`. */
 void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -138,7 +144,7 @@ void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes)
     if (n > 0) {
         notes->long_lock = find_long_lock(table, firings, n);
     }
-    bool names_times = image->timetable.definition.every_ms == 0; /* every=1d does not say when to ask */
+    bool names_times = image->timetable.definition.every_ms == 0; /* `every=1d` names no time of day */
     if (n > 1 && is_scripted && names_times) {
         notes->early_lead_ms = find_early_lead_ms(&firings[0], &firings[1]);
     }

@@ -1,4 +1,4 @@
-/* A job has the first state whose check applies. */
+/* Derives the state of one schedule. The schedule gets the first state in `enum job_state` whose condition holds. */
 #include <stdlib.h>
 
 #include "core/ledger/declarers.h"
@@ -11,7 +11,7 @@
 
 const char *const job_state_names[JOB_STATES] = {"paused", "no_host", "stuck", "failing", "new", "ok"};
 
-/* Of several causes of one state the oldest counts. */
+/* Offers a cause for the status in `arg`. Of several causes of one state, the status keeps the oldest. */
 static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause cause)
 {
     struct job_status *status = arg;
@@ -21,7 +21,8 @@ static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause 
     }
 }
 
-/* The table records an outage only once the nodes agree on the time again. Until then, this node's clock measures it. */
+/* Returns the outage that the table has yet to record, or a zeroed one. The table records an outage only once the nodes
+ * agree on the time again. Until then, this node's wall clock measures it. */
 static struct outage unrecorded_outage(const struct derivation *derivation)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
@@ -33,6 +34,9 @@ static struct outage unrecorded_outage(const struct derivation *derivation)
     return (struct outage){.at_ms = downtime->anchor_ms, .lost_ms = lost_ms > 0 ? (uint64_t)lost_ms : 0};
 }
 
+/* No agent can come back while the cluster is down. So a deadline that falls into the latest long outage, or soon after
+ * it, is extended until agents have had a full LIMIT_HEARTBEAT_MS after that outage. An outage is long if it lasts for
+ * at least LIMIT_HEARTBEAT_MS. */
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
@@ -55,7 +59,9 @@ bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms)
     return derivation_has_reached(derivation, now_ms, due_ms);
 }
 
-/* The loss of such a job is dated by agents that no longer list it, so the cache would not follow them. */
+/* Whether an agent has declared the timetable but has dropped the job from its list. The time at which the job lost its
+ * host then comes from that agent. A change of the agent drops only the cache entries of the jobs that it lists, so the
+ * result must not be cached. */
 static bool is_being_withdrawn(const struct lock_table *table, const struct schedule_image *image)
 {
     for (size_t i = 0; i < image->timetable.n_declarers; i++) {
@@ -107,7 +113,8 @@ static int compare_durations(const void *left, const void *right)
     return (*a > *b) - (*a < *b);
 }
 
-/* The durations of the kept successes in ascending order, or else that of the ledger's newest. Returns how many. */
+/* Fills `durations` with those of the retained successful runs, in ascending order, and returns their number. If no
+ * successful run is retained, it uses the duration of the ledger's newest success. */
 static size_t sort_successes(const struct schedule_image *image, const struct job_history *history,
                              uint64_t durations[DRAFT_RUNS])
 {
@@ -126,6 +133,7 @@ static size_t sort_successes(const struct schedule_image *image, const struct jo
     return n;
 }
 
+/* Returns the median duration of the job's recent successes, or -1 if none is known. */
 int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history)
 {
     uint64_t successes[DRAFT_RUNS];
@@ -139,18 +147,20 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
     return run == NULL || run->is_unconfirmed ? NULL : run;
 }
 
-/* Since when the run has been over its limit; 0: it is not. */
+/* Returns the time at which the run exceeded its time limit, or 0 if it has not. */
 static int64_t overrun_wall_ms(struct derivation *derivation, const struct grant_image *grant,
                                const struct run_image *run, const struct job_cause *overrun)
 {
     const struct lock_table *table = derivation->table;
     if (overrun->basis == OVERRUN_BY_DEFAULT) {
-        /* A lock without a timetable, such as a leader's, may be held for ever. This limit bounds how long a hang can
-         * go unreported, so it counts by the wall clock, which an outage does not stop. */
+        /* Without a timetable there is no default limit, since a lock such as a leader's may be held forever. The
+         * default limit bounds how long a hang can go unreported, so it counts by the wall clock, which an outage does
+         * not stop. */
         int64_t due_wall_ms = run->acquired_wall_ms + STATUS_FIRST_RUN_MS;
         return table->draft.image.has_timetable && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
     }
-    /* The table's time moves every second while a lock is held, and stands still while no holder can report. */
+    /* The other limits count by the table's time. It advances every second while a lock is held, and stands still
+     * during an outage, when no holder can report. */
     uint64_t limit_ms = (overrun->basis == OVERRUN_BY_ESTIMATE ? 2 : 3) * overrun->expected_ms + STATUS_OVERRUN_MS;
     bool is_over = derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1);
     return is_over ? run->acquired_wall_ms + (int64_t)limit_ms : 0;
@@ -176,7 +186,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
                                      .is_revoked = grant->is_revoking,
                                      .absent_wall_ms = down_wall_ms});
         }
-        if (grant->phase != PHASE_NONE) { /* verify_timeout bounds it */
+        if (grant->phase != PHASE_NONE) { /* `verify_timeout` limits a run that reboots or verifies */
             continue;
         }
         struct job_cause overrun = {.kind = CAUSE_OVERRUN,
@@ -192,7 +202,8 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
             overrun.basis = OVERRUN_BY_DEFAULT;
         }
         int64_t since_wall_ms = overrun_wall_ms(derivation, grant, run, &overrun);
-        bool was_down_first = down_wall_ms != 0 && down_wall_ms <= since_wall_ms; /* which explains the overrun */
+        /* A host that went down before the limit explains the overrun, so only that cause is reported. */
+        bool was_down_first = down_wall_ms != 0 && down_wall_ms <= since_wall_ms;
         if (since_wall_ms != 0 && !was_down_first) {
             visit(arg, since_wall_ms, overrun);
         }
@@ -201,7 +212,9 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
 
 /* ---- failing ---- */
 
-/* The table has no wall clock for the creation of a policy. Whole seconds hide that the two clocks drift. */
+/* Returns the wall-clock time at which the policy became overdue, given that time as cluster time in `overdue_ms`. The
+ * table stores no wall-clock time for the creation of a policy. So without a later success, the cluster time is
+ * converted, and rounded down to whole seconds to hide the drift between the two clocks. */
 static int64_t overdue_wall_ms(const struct lock_table *table, uint64_t overdue_ms)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -217,6 +230,8 @@ static uint64_t policy_overdue_ms(const struct lock_table *table)
     return image->has_policy && !image->has_timetable ? policy_view_of(table, &table->draft).overdue_ms : UINT64_MAX;
 }
 
+/* Adds CAUSE_OVERDUE to `status` if the schedule has no timetable, and has had no success within its policy's
+ * `expected_every_ms`. Returns whether `status` has any cause afterwards. */
 bool job_check_overdue(struct derivation *derivation, struct job_status *status)
 {
     const struct lock_table *table = derivation->table;
@@ -242,15 +257,17 @@ int64_t participant_absence_wall_ms(struct derivation *derivation)
     if (agents_tally(table, agent->host, image->id, slice_of(NULL)).n_down > 0) {
         return agent->since_wall_ms;
     }
-    derivation->until_ms =
-        0; /* the cache follows neither the feature version nor the constraints of other participants */
+    /* Don't cache the result. It depends on the feature version and on the constraints of other participants, and a
+     * change of either would not invalidate this schedule's entry in the status cache. */
+    derivation->until_ms = 0;
     int64_t due_wall_ms = agent->since_wall_ms + STATUS_STOPPED_MS;
     bool counts = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
                   job_constraints(table, schedule_job(image), &image->rolling.constraints).halts;
     return counts && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
 }
 
-/* Each cause says more than those before it. */
+/* Whether the schedule is `failing`. If several causes apply, the last one checked is shown, because each is more
+ * informative than those before it. */
 static bool check_failing(struct derivation *derivation, struct job_status *status)
 {
     const struct lock_table *table = derivation->table;
@@ -264,7 +281,7 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
         cause = (struct job_cause){.kind = CAUSE_LAST_PROBLEM, .holder = history->problem.view.record.holder};
         status_add_cause(status, history->since_wall_ms, cause);
     }
-    /* That the host did not return from its reboot says more than that it is down. */
+    /* "The host did not return from its reboot" is more informative than "the host is down", so that cause stays. */
     bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
     int64_t absent_wall_ms = is_explained ? 0 : participant_absence_wall_ms(derivation);
     if (absent_wall_ms != 0) {
@@ -308,7 +325,9 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
     return status->hostless_wall_ms != 0;
 }
 
-/* No firing would ever reveal it. Agents report an invalid crontab as such a job. */
+/* Makes a `new` job `failing` if it has no future firing and none of its agents can start it, since no missed firing
+ * would ever reveal that. An agent declares such a job to report an error in a crontab or job file, if the cluster
+ * cannot show the error otherwise. */
 static void check_unplanned_and_unstartable(const struct lock_table *table, struct job_status *status)
 {
     const struct schedule_image *image = &table->draft.image;
