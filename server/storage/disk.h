@@ -28,10 +28,10 @@ struct disk_write {
 };
 
 enum disk_mode {
-    DISK_READ,   /* must exist */
-    DISK_WRITE,  /* must exist; read and write, synchronous calls only */
-    DISK_CREATE, /* must not exist; as DISK_WRITE */
-    DISK_LOG,    /* must exist; for asynchronous writes of whole blocks (O_DIRECT where it works) */
+    DISK_READ,   /* an existing file, read-only */
+    DISK_WRITE,  /* an existing file, for synchronous reads and writes */
+    DISK_CREATE, /* like DISK_WRITE, but creates the file, which must not exist */
+    DISK_LOG,    /* an existing file, for asynchronous writes of whole blocks (O_DIRECT where it works) */
 };
 
 struct disk {
@@ -41,7 +41,7 @@ struct disk {
     enum error (*size)(struct disk_file *file, uint64_t *bytes, int *os_error);
     /* Reads up to `len` bytes; `*got` is less only at the end of the file. */
     enum error (*read)(struct disk_file *file, uint64_t offset, void *base, size_t len, size_t *got, int *os_error);
-    /* Writes; durable only after sync. */
+    /* Writes all `len` bytes. They are durable only after `sync`. */
     enum error (*write)(struct disk_file *file, uint64_t offset, const void *base, size_t len, int *os_error);
     /* Makes the file's contents durable, and ensures that later reads return what is on the disk. The latter matters
      * after a failed sync, even in an earlier process: the page cache may then hold data that never reached the
@@ -60,11 +60,12 @@ struct disk {
     enum error (*list)(void *impl, const char *path, void (*each)(void *arg, const char *name), void *arg,
                        int *os_error);
     enum error (*free_bytes)(void *impl, uint64_t *bytes, int *os_error);
-    enum error (*total_bytes)(void *impl, uint64_t *bytes, int *os_error); /* of the file system, used or free */
+    enum error (*total_bytes)(void *impl, uint64_t *bytes, int *os_error); /* the size of the file system */
     /* Locks `path` exclusively, creating it if needed, until the disk is closed or the process ends. Returns
      * ERROR_LOCKED if another process has the lock. */
     enum error (*lock)(void *impl, const char *path, int *os_error);
-    const char *(*log_mode)(void *impl); /* "aio" or "pool": how submit writes, once a DISK_LOG file was opened */
+    /* Returns how `submit` writes, "aio" or "pool". Valid once a DISK_LOG file has been opened. */
+    const char *(*log_mode)(void *impl);
 };
 
 #endif

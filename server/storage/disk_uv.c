@@ -33,10 +33,10 @@
 struct disk_uv {
     uv_loop_t *loop;
     int directory;
-    int lock; /* -1: not taken */
+    int lock; /* the descriptor of the lock file; -1: not locked */
     bool aio;
     io_context_t context;
-    int events; /* eventfd: kernel AIO is done with something */
+    int events; /* an eventfd that signals AIO completions */
     uv_poll_t poll;
     unsigned in_flight;
     void (*closed)(void *arg);
@@ -118,7 +118,7 @@ static enum error uv_disk_open(void *impl, const char *path, enum disk_mode mode
 static void uv_disk_close(struct disk_file *file)
 {
     if (file != NULL) {
-        (void)close(file->fd); /* whatever matters was synced before */
+        (void)close(file->fd); /* data that must be durable has already been synced */
         free(file);
     }
 }
@@ -183,7 +183,7 @@ static enum error uv_disk_sync(struct disk_file *file, int *os_error)
     return ERROR_NONE;
 }
 
-/* ---- names ---- */
+/* ---- directories, free space and the lock ---- */
 
 static enum error uv_disk_make_directory(void *impl, const char *path, int *os_error)
 {
@@ -301,7 +301,7 @@ static void pool_run(uv_work_t *work)
     while (done < write->len) {
         struct iovec part = {.iov_base = (uint8_t *)write->base + done, .iov_len = write->len - done};
         ssize_t n = pwritev2(write->file->fd, &part, 1, (off_t)(write->offset + done),
-                             submission->uv->aio ? RWF_DSYNC : 0); /* the pool's own files have O_DSYNC */
+                             submission->uv->aio ? RWF_DSYNC : 0); /* without AIO, the file has O_DSYNC */
         if (n < 0 && errno == EINTR) {
             continue;
         }
@@ -317,7 +317,7 @@ static void pool_run(uv_work_t *work)
 static void pool_done(uv_work_t *work, int status)
 {
     struct submission *submission = work->data;
-    CHECK(status == 0); /* nothing is cancelled */
+    CHECK(status == 0); /* work is never cancelled */
     submission_done(submission, submission->error, submission->os_error);
 }
 
@@ -329,7 +329,7 @@ static void aio_ready(uv_poll_t *poll, int status, int events)
     uint64_t count;
     (void)status;
     (void)events;
-    (void)!read(uv->events, &count, sizeof count); /* EAGAIN: another wake-up took them */
+    (void)!read(uv->events, &count, sizeof count); /* resets the eventfd; EAGAIN means that it was already reset */
     int n = io_getevents(uv->context, 0, AIO_EVENTS, done, &at_once);
     for (int i = 0; i < n; i++) {
         struct submission *submission = done[i].data;
@@ -374,9 +374,9 @@ static const char *uv_disk_log_mode(void *impl)
     return uv->aio ? "aio" : "pool";
 }
 
-/* ---- which way to write ---- */
+/* ---- the probe for AIO support ---- */
 
-/* A scratch file without a name where that works, else one that is unlinked at once. */
+/* Opens a scratch file with O_DIRECT. If O_TMPFILE doesn't work, it creates a named file and unlinks it at once. */
 static int probe_open(int directory)
 {
     int fd = openat(directory, ".", O_TMPFILE | O_RDWR | O_DIRECT | O_CLOEXEC, 0600);
@@ -386,7 +386,7 @@ static int probe_open(int directory)
     char name[32];
     (void)snprintf(name, sizeof name, "probe-%ld.tmp", (long)getpid());
     fd = openat(directory, name, O_CREAT | O_EXCL | O_RDWR | O_DIRECT | O_CLOEXEC, 0600);
-    if (fd >= 0 || errno == EINVAL) { /* EINVAL: created, and then O_DIRECT was refused */
+    if (fd >= 0 || errno == EINVAL) { /* with EINVAL, the file was created before O_DIRECT was rejected */
         (void)unlinkat(directory, name, 0);
     }
     return fd;
@@ -398,7 +398,7 @@ static bool probe_write(const struct disk_uv *uv, int fd, uint8_t *block)
     struct iocb *list = &iocb;
     struct io_event event = {0};
     struct timespec patience = {.tv_sec = PROBE_TIMEOUT_S};
-    errno = 0; /* libaio leaves it alone */
+    errno = 0; /* libaio doesn't set errno */
     if (pwrite(fd, block, LIMIT_BLOCK_BYTES, 0) != (ssize_t)LIMIT_BLOCK_BYTES || fdatasync(fd) != 0) {
         return false;
     }
@@ -408,7 +408,8 @@ static bool probe_write(const struct disk_uv *uv, int fd, uint8_t *block)
            event.res == LIMIT_BLOCK_BYTES;
 }
 
-/* False with errno when the disk can't be written to at all. */
+/* Sets up kernel AIO, and returns true if a trial write with it succeeds. After false, errno is 0 if AIO or O_DIRECT is
+ * unsupported, and nonzero if the directory can't be written to at all. */
 static bool probe_aio(struct disk_uv *uv)
 {
     errno = 0;
@@ -420,7 +421,7 @@ static bool probe_aio(struct disk_uv *uv)
     memset(block, 0, LIMIT_BLOCK_BYTES);
     int fd = probe_open(uv->directory);
     bool taken = fd >= 0 && probe_write(uv, fd, block);
-    int os_error = errno == EINVAL || errno == EOPNOTSUPP ? 0 : errno; /* O_DIRECT was refused */
+    int os_error = errno == EINVAL || errno == EOPNOTSUPP ? 0 : errno; /* O_DIRECT is unsupported: no error */
     if (fd >= 0) {
         (void)close(fd);
     }
@@ -433,9 +434,9 @@ static bool probe_aio(struct disk_uv *uv)
     return taken;
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
-/* A directory that was just made must outlive a power cut, too. */
+/* Syncs the parent of a newly created directory, so that the new directory survives a power cut. */
 static int parent_sync(const char *directory)
 {
     char *copy = strdup(directory);
@@ -504,7 +505,7 @@ static enum error disk_uv_start(struct disk_uv *uv, const char *directory, enum 
     uv->poll.data = uv;
     status = uv_poll_start(&uv->poll, UV_READABLE, aio_ready);
     CHECK(status == 0);
-    uv_unref((uv_handle_t *)&uv->poll); /* it holds the loop up only while a write is in flight */
+    uv_unref((uv_handle_t *)&uv->poll); /* the handle keeps the loop alive only while a write is in flight */
     return ERROR_NONE;
 }
 

@@ -9,14 +9,15 @@
 #include "base/error.h"
 #include "storage/disk.h"
 
-/* How the log is written. DISK_UV_LOOK is for read-only use: opening writes nothing, and a missing directory is an
- * error. */
+/* How the log is written: with kernel AIO, on the thread pool, or (DISK_UV_AUTO) with AIO if the file system supports
+ * it. DISK_UV_LOOK is for read-only use: opening writes nothing, and a missing directory is an error. */
 enum disk_uv_io { DISK_UV_AUTO, DISK_UV_AIO, DISK_UV_POOL, DISK_UV_LOOK };
 
-/* Opens the data directory, creating it (mode 0700) when it is missing; its parent must exist. `disk` is filled in. */
+/* Opens the data directory and fills in `disk`. A missing directory is created with mode 0700; its parent must
+ * exist. */
 enum error disk_uv_open(struct disk *disk, uv_loop_t *loop, const char *directory, enum disk_uv_io io,
                         struct error_text *text) MUST_CHECK;
-/* Releases the lock and frees; no file may be open. `closed` is called on the loop. */
+/* Releases the directory's lock and frees the disk. No file may be open. `closed` is called later, on the loop. */
 void disk_uv_close(struct disk *disk, void (*closed)(void *arg), void *arg);
 
 #endif

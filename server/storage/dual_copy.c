@@ -1,8 +1,9 @@
-/* Two-slot files: the vote, the highest segment's number, the newest snapshot's index.
+/* dual_copy: the files that store their values twice: the term and vote, the highest segment's number, and the newest
+ * snapshot's index.
  *
- * A change goes to copy 0, is synced, then to copy 1, is synced. So at every moment at least one copy is whole, and once
- * the change was answered both hold it: a crash in the middle leaves the older or the newer value, never none, and one
- * flipped bit afterwards is repaired from the other copy. Two bad copies are damage, as is a file that isn't there. */
+ * A change writes and syncs copy 0, and then copy 1. So at least one copy is always intact, and both have the new value
+ * when the call returns. A crash in between leaves the old or the new value, and a bit that flips later is repaired
+ * from the other copy. Two damaged copies or a missing file count as corruption. */
 #include <string.h>
 
 #include "storage/storage_private.h"
@@ -28,7 +29,8 @@ static void copy_encode(uint8_t *block, const struct storage_slot *slot, const s
     bytes_put_u64(block + SLOT_CHECKSUM, checksum_64(block, SLOT_CHECKSUM));
 }
 
-/* Only VERSION and FOREIGN are errors: whether damage is one, the other copy says. */
+/* Decodes one copy. The only errors are ERROR_VERSION and ERROR_FOREIGN. A damaged copy just leaves `whole` false,
+ * because the other copy may be intact. */
 static enum error copy_decode(struct copy *copy, const uint8_t *base, size_t len, const struct storage_slot *slot,
                               const struct storage_owner *owner)
 {
@@ -110,8 +112,8 @@ static enum error slot_put(struct storage_slot *slot, const struct disk *disk, c
     return error;
 }
 
-/* Only one copy can be read and not be durable yet, because the process that wrote it died before its sync. It differs
- * from the other one then, and the sync of the repair is its sync, too. */
+/* Only the copy named in slot->repair is written and synced. The other copy is durable even if the previous process
+ * died before syncing it, because storage_open synced the file before reading it. */
 enum error storage_slot_repair(struct storage_slot *slot, const struct disk *disk, const struct storage_owner *owner,
                                struct storage_failure *failure)
 {

@@ -1,5 +1,5 @@
-/* The ground the other files stand on: names, the prefix that every file begins with, and calls of the disk that keep
- * what failed. A failure carries path, offset and errno from where it happened to whoever tells it. */
+/* file: paths, the common file prefix, directory listings, and wrappers of the disk.h calls. A wrapper stores the path,
+ * offset and errno of a failed call in a struct storage_failure, so that its caller can report them later. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -204,7 +204,7 @@ void storage_names_add(struct storage_names *names, const char *name)
 
 static void names_each(void *arg, const char *name)
 {
-    if (strlen(name) < STORAGE_PATH_BYTES / 2) { /* a directory's name goes before it */
+    if (strlen(name) < STORAGE_PATH_BYTES / 2) { /* leaves room to prepend the directory's name */
         storage_names_add(arg, name);
     }
 }

@@ -1,4 +1,5 @@
-/* file: names, the prefix of every file, and disk calls that record what failed. */
+/* file: helpers for all files in the data directory: their paths, the prefix that each begins with, directory listings,
+ * and wrappers of the disk.h calls that record the details of a failure. */
 #ifndef BATON_STORAGE_FILE_H
 #define BATON_STORAGE_FILE_H
 
@@ -28,28 +29,33 @@ enum storage_file {
 #define STORAGE_PATH_TAKING       "snapshot/taking.tmp"
 #define STORAGE_PATH_RECEIVING    "snapshot/receiving.tmp"
 
-/* Whose file it is, and the salt: 16 random bytes that never leave the directory. They go into every checksum of a
- * record's header, so that no payload (which clients choose) can look like a record. */
+/* The cluster and the node incarnation that a data directory's files belong to, and the directory's salt. The salt is
+ * 16 random bytes that never leave the directory. It goes into the checksum of each record header, so that a client
+ * can't craft a payload that looks like a record. */
 struct storage_owner {
     uint8_t cluster_id[16];
     uint8_t incarnation[16];
     uint8_t salt[16];
 };
 
-/* Magic, format, cluster id, incarnation and a checksum of these: the same in every file, and in every later format. */
+/* The size of the prefix that every file begins with: magic, format, cluster id, incarnation and a checksum of these.
+ * Later formats keep this layout. */
 #define STORAGE_PREFIX_BYTES 56u
 void storage_prefix_encode(uint8_t *p, enum storage_file kind, const struct storage_owner *owner);
-/* NONE, CORRUPT (bad checksum or magic), VERSION, FOREIGN; `owner` NULL: anybody's. No text. */
+/* Verifies the prefix at `p`. Returns ERROR_CORRUPT for a bad checksum or magic, ERROR_VERSION for another format, and
+ * ERROR_FOREIGN if the file doesn't belong to `owner`. A NULL `owner` accepts any. storage_prefix_refuse makes the
+ * error message. */
 enum error storage_prefix_check(const uint8_t *p, enum storage_file kind, const struct storage_owner *owner) MUST_CHECK;
-/* The sentence for what storage_prefix_check returned; VERSION: `p` is what it looked at. */
+/* Writes the message for an `error` from storage_prefix_check into `text`, and returns `error`. `p` is the prefix that
+ * was checked, and is read only for ERROR_VERSION. */
 enum error storage_prefix_refuse(enum error error, const uint8_t *p, const char *path, struct error_text *text);
 
 void storage_path_segment(char path[STORAGE_PATH_BYTES], uint64_t number);
 void storage_path_snapshot(char path[STORAGE_PATH_BYTES], uint64_t index);
-/* 20 digits and the suffix; false for anything else. */
+/* Parses a file name that consists of a positive 20-digit number and `suffix`. Returns false for any other name. */
 bool storage_name_number(const char *name, const char *suffix, uint64_t *number);
 
-/* What the disk refused, kept until it can be told: to `fatal`, or in a sentence. */
+/* The details of a failed disk call, kept until they can be passed to `fatal` or formatted as an error message. */
 struct storage_failure {
     enum error error;
     int os_error;
@@ -75,7 +81,7 @@ enum error storage_io_rename(const struct disk *disk, const char *from, const ch
     MUST_CHECK;
 enum error storage_io_sync_directory(const struct disk *disk, const char *path, struct storage_failure *failure)
     MUST_CHECK;
-/* `missing_ok`: what isn't there is no failure. */
+/* Unlinks `path`. With `missing_ok`, a file that doesn't exist is no error. */
 enum error storage_io_unlink(const struct disk *disk, const char *path, bool missing_ok,
                              struct storage_failure *failure) MUST_CHECK;
 /* Opens, syncs and closes a file that exists. */
@@ -86,7 +92,8 @@ struct storage_names {
     size_t n_names;
     size_t capacity;
 };
-/* NOT_FOUND when the directory is missing. Names too long to be ours are left out. */
+/* Lists the directory `path` into `names`, or returns ERROR_NOT_FOUND if it is missing. Skips names that are too long
+ * to be files of storage. */
 enum error storage_names_read(struct storage_names *names, const struct disk *disk, const char *path,
                               struct storage_failure *failure) MUST_CHECK;
 void storage_names_add(struct storage_names *names, const char *name);

@@ -12,14 +12,14 @@
 
 #include "storage/storage_private.h"
 
-/* 0 if unknown. */
+/* Returns the magic number of the file system that holds `fd`, or 0 if it is unknown. */
 static uint32_t filesystem_type(int fd)
 {
     struct statfs status;
     return fstatfs(fd, &status) == 0 ? (uint32_t)status.f_type : 0;
 }
 
-/* NOCOW also turns off btrfs's data checksums. Every file here has its own. */
+/* NOCOW also turns off btrfs's data checksums. That is safe, because storage's files have their own checksums. */
 void filesystem_disable_cow(int fd)
 {
     uint32_t type = filesystem_type(fd);
@@ -31,7 +31,7 @@ void filesystem_disable_cow(int fd)
     }
 }
 
-/* False for a file that doesn't exist. */
+/* Whether the file lacks the NOCOW attribute. False if the file can't be opened, for example because it is missing. */
 static bool file_is_cow(int directory, const char *name)
 {
     int fd = openat(directory, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
@@ -70,7 +70,7 @@ static const char *directory_warning(int directory)
     case EXT4_SUPER_MAGIC:
     case XFS_SUPER_MAGIC:
     case TMPFS_MAGIC:
-    case OVERLAYFS_SUPER_MAGIC: /* hides the type below it */
+    case OVERLAYFS_SUPER_MAGIC: /* the underlying file system is unknown */
         return NULL;
     case BTRFS_SUPER_MAGIC:
         return file_is_cow(directory, STORAGE_PATH_VOTE) || log_is_cow(directory)

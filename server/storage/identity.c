@@ -1,9 +1,9 @@
-/* Who this node is, and the first files of its directory.
+/* identity: stores this node's identity, and creates the first files of its data directory (bootstrap).
  *
- * The identity is one small file, replaced whole: temporary file, sync, rename, sync of the directory. It is written
- * twice: with name, SPEC and incarnation before anybody is asked, and, marked *initialised*, as the last step of
- * bootstrap. Until that mark is there, nothing else in the directory counts, and bootstrap begins anew; once it is there,
- * nothing may be missing. */
+ * The identity is one small file, which is replaced atomically: write a temporary file, sync it, rename it, and sync
+ * the directory. A new node writes it twice: with its name, member list and incarnation before it contacts any peer,
+ * and marked `initialised` as the last step of bootstrap. Without that mark, the directory's other files are ignored
+ * and bootstrap starts over. With the mark, a missing file counts as corruption. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,7 +19,7 @@
 #define IDENTITY_BODY     (STORAGE_PREFIX_BYTES + 48u)
 
 #define FLAG_INITIALISED 1u
-#define FLAG_SPEC        2u /* the slice is present */
+#define FLAG_SPEC        2u /* the identity has a member list (`spec`) */
 #define FLAG_FOUNDERS    4u
 #define FLAG_REMOVED     8u
 
@@ -50,7 +50,8 @@ static void identity_encode(struct buffer *bytes, const struct storage_identity 
     bytes_put_u64(bytes->base + IDENTITY_CHECKSUM, identity_checksum(bytes->base, bytes->len));
 }
 
-/* Takes over `bytes`, whose memory the slices point into. */
+/* Verifies `bytes` and decodes them into storage->identity and storage->owner. On success, the storage takes ownership
+ * of the buffer, because the identity's slices point into it. */
 static enum error identity_decode(struct storage *storage, struct buffer *bytes, struct error_text *text)
 {
     const char *path = STORAGE_PATH_IDENTITY;
@@ -146,7 +147,8 @@ static enum error identity_put(const struct disk *disk, const struct buffer *byt
     return error == ERROR_NONE ? storage_io_sync_directory(disk, ".", failure) : error;
 }
 
-/* Durable, then taken over. The argument's slices may point into what storage holds. */
+/* Writes `identity` durably, and then makes it the storage's identity. Its slices may point into the current
+ * storage->identity_bytes. */
 static enum error identity_store(struct storage *storage, const struct storage_identity *identity,
                                  struct error_text *text)
 {
@@ -213,8 +215,8 @@ static enum error directory_empty(const struct disk *disk, const char *path, str
     return error;
 }
 
-/* Segment 1 with the record that holds the first entry; of a log that begins empty, with a marker in its place, so that a
- * first record that got lost is still told from one that never was. */
+/* Creates segment 1, with one record that holds the entry `first`. If `first` is NULL, the record is a marker. Every
+ * new log thus has a record, and replay can tell a log that lost its first record from an empty one. */
 static enum error bootstrap_log(struct storage *storage, const struct storage_entry *first,
                                 struct storage_failure *failure)
 {

@@ -1,9 +1,13 @@
-/* Start: everything is read and verified first, and only when all of it is good is anything changed.
+/* load: loads an initialized data directory at startup. It first reads and verifies everything, and changes files only
+ * if that succeeds. The changes are:
+ * - The directories are synced, because the previous process may have died between creating or renaming a file and
+ *   syncing its directory. storage.c has already synced the files themselves.
+ * - A torn record at the end of the log is invalidated with a marker, which is a record without entries.
+ * - A damaged or outdated copy in a dual-copy file (dual_copy.h) is repaired.
+ * - snapshot/newest is updated if a crash came between a snapshot's rename and that update.
+ * - Leftovers are deleted: temporary files, older snapshots, and a segment above the one in log/highest.
  *
- * The changes: the directories are synced (the process that made a name may have died before its sync; the files were
- * synced before they were read, storage.c), a torn end is made void by a marker, a bad copy in a two-slot file is repaired,
- * the slot of the newest snapshot catches up with a rename that a crash cut short, and leftovers go: temporary files, older
- * snapshots, a segment above the highest. Segments below the log become spares. */
+ * Segments before the beginning of the log become spares for recycling. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,7 +18,7 @@ struct load {
     struct error_text *text;
     struct storage_names log;
     struct storage_names snapshots;
-    struct storage_names leftovers; /* paths */
+    struct storage_names leftovers; /* paths of the files to delete */
 };
 
 static enum error load_names(struct load *l, struct storage_names *names, const char *path)
@@ -97,8 +101,9 @@ static int compare_numbers(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* A file of the right size can be used again. Its header need not be whole, nor name this segment: a crash may have come
- * while it was being recycled. But somebody else's file is not ours to write to or to remove. */
+/* Checks a segment file from before the beginning of the log, and sets `*fits` if it has the right size to be recycled.
+ * Its header may be damaged or have another segment number, because a crash may have interrupted its recycling. A file
+ * of another node or format is an error, since it must be neither overwritten nor deleted. */
 static enum error spare_check(struct load *l, uint64_t number, bool *fits)
 {
     const struct disk *disk = l->storage->disk;
@@ -126,7 +131,9 @@ static enum error spare_check(struct load *l, uint64_t number, bool *fits)
                                                          : storage_prefix_refuse(error, prefix, path, l->text);
 }
 
-/* Segments outside of the log: below it spares, above it what a crash left before the slot was raised. */
+/* Sorts the segment files outside the log into spares to recycle and leftovers to delete. Files before the log's
+ * beginning become spares if possible. A file above the number in log/highest is a leftover: a crash came between its
+ * creation and the update of log/highest. */
 static enum error load_outside(struct load *l)
 {
     struct storage *storage = l->storage;
@@ -184,7 +191,7 @@ static enum error load_log(struct load *l)
     return error == ERROR_NONE ? storage_replay(storage, l->text) : error;
 }
 
-/* ---- changes ---- */
+/* ---- repairs and cleanup ---- */
 
 static void leftover_temporaries(struct load *l, const struct storage_names *names, const char *directory)
 {
@@ -201,7 +208,7 @@ static void leftover_temporaries(struct load *l, const struct storage_names *nam
     }
 }
 
-/* The names that were found count as durable from now on, so they have to be. */
+/* Syncs the directories. The node relies on the file names that it has just found, so they must be durable. */
 static enum error change_sync(const struct load *l, struct storage_failure *failure)
 {
     const char *directories[] = {STORAGE_PATH_LOG, STORAGE_PATH_SNAPSHOT, "."};
@@ -212,8 +219,11 @@ static enum error change_sync(const struct load *l, struct storage_failure *fail
     return error;
 }
 
-/* A torn record may lack only blocks that the same entries, sent again, put there: then a second tear would complete it,
- * and what followed it would come back with it. So its place in the sequence is taken at once, and its chain ends. */
+/* If the log ends in a torn record, writes and syncs a marker with that record's sequence number.
+ *
+ * Without the marker, the same entries could be written there again, and a second torn write could supply just the
+ * blocks that the old record lacks. Replay would then accept the old record, and the stale records after it. The marker
+ * changes the checksum chain, so none of them can fit again. */
 static enum error change_mark(struct load *l, struct storage_failure *failure)
 {
     struct storage *storage = l->storage;
@@ -224,7 +234,7 @@ static enum error change_mark(struct load *l, struct storage_failure *failure)
         return ERROR_NONE;
     }
     if (storage->offset == storage->options.segment_bytes) {
-        CHECK(storage->current + 1 < storage->n_segments); /* that is where the torn record stands */
+        CHECK(storage->current + 1 < storage->n_segments); /* the torn record is in the next segment */
         storage->current++;
         storage->offset = LIMIT_BLOCK_BYTES;
     }
@@ -303,7 +313,7 @@ static enum error load_change(struct load *l)
     return error == ERROR_NONE ? error : storage_failure_tell(&failure, l->text);
 }
 
-/* What load_change would do. */
+/* For a read-only open: reports the dual-copy files that load_change would repair. */
 static void tell_repairs(const struct load *l)
 {
     struct storage *storage = l->storage;

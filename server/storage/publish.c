@@ -1,16 +1,20 @@
-/* A snapshot becomes the newest one, and what lies before it goes away.
+/* publish: makes a finished snapshot the newest one, and drops the files that it replaces.
  *
- * On the pool: the header block, which names where the log begins that goes with it; sync; rename; sync of the directory;
- * the slot `newest` is raised. Then, on the loop, segments before that beginning become spares and older snapshots are
- * swept away: a crash in between leaves files that the next start removes.
+ * On the thread pool, it writes the header block, which records where the log begins. It then syncs and renames the
+ * file, syncs the directory, and updates snapshot/newest. Back on the loop, the segments before the log's new beginning
+ * become spares, and older snapshots are deleted. If a crash comes in between, the next startup does that cleanup.
  *
- * An ordinary snapshot keeps the chain: the log then begins with the first record of the oldest segment that still holds
- * one of the entries to keep. An install begins a new chain in the segment after the current one, which is in place before
- * the rename: so after a crash there is either the old log with the old snapshot, or the new snapshot with an empty log.
- * It starts when all appends before it are acknowledged; appends after it wait.
+ * This node's own snapshot keeps the log's checksum chain. The log then begins with the first record of the oldest
+ * segment that still holds an entry to keep.
  *
- * When the disk has no room for that segment, the install keeps the chain too. The old log then stays on disk, but it ends
- * before the snapshot or has another term at its index, so a start drops it (replay.c), and the next record voids it. */
+ * An *install*, which publishes a snapshot from the leader, replaces the whole log. It begins a new chain in the
+ * segment after the current one, which exists before the rename. So a crash leaves either the old snapshot with the old
+ * log, or the new snapshot with an empty log. An install starts when all earlier appends are acknowledged, and later
+ * appends wait for it.
+ *
+ * If the disk has no room for that segment, the install keeps the chain too, and the old log stays on disk. That log
+ * ends before the snapshot's index or has another term there, so a startup drops it (replay.c). The next record with
+ * entries is a STORAGE_RECORD_RESTART, which discards it for good. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -42,10 +46,10 @@ static void publish_run(struct work *work)
     if (error == ERROR_NONE) {
         error = storage_slot_write(&storage->newest, disk, &storage->owner, values, failure);
     }
-    CHECK(error == failure->error); /* publish_done goes by the latter */
+    CHECK(error == failure->error); /* publish_done looks only at `failure` */
 }
 
-/* The file under its final name, in front of the older ones. */
+/* Adds the newly published snapshot to the front of storage->snapshots. */
 static void snapshots_push(struct storage *storage, struct storage_snapshot_writer *writer)
 {
     struct storage_snapshot_file *snapshot = calloc(1, sizeof *snapshot);
@@ -65,7 +69,7 @@ static void publish_drop(struct storage *storage, const struct storage_begin *be
     }
 }
 
-/* The bookkeeping of a publish that is durable. */
+/* Updates the state in memory once the snapshot is durable, drops the covered segments, and frees the writer. */
 static void publish_take(struct storage *storage)
 {
     struct storage_publishing *publishing = &storage->publishing;
@@ -118,7 +122,8 @@ static void publish_start(struct storage *storage)
     loop_work(storage->loop, &publishing->request->work);
 }
 
-/* The oldest segment that may still hold an entry above `index`, or a record in flight. */
+/* Returns where the log must begin to keep all entries above `index`: at the oldest segment that may hold such an entry
+ * or has a write in flight. */
 static struct storage_begin publish_begin(const struct storage *storage, uint64_t index)
 {
     const struct storage_segment *segments = storage->segments;
@@ -134,8 +139,12 @@ static struct storage_begin publish_begin(const struct storage *storage, uint64_
         .segment = segments[i].number, .sequence = segments[i].first_sequence, .chain = segments[i].first_chain};
 }
 
-/* The log that stays must include the snapshot's index if it reaches that far: only the term there shows that it is stale.
- * Of a log that is void already, the segments no longer tell which indexes they hold. */
+/* Starts an install on a full disk. It uses no new segment, so the old log stays on disk.
+ *
+ * If the old log has an entry at the snapshot's index, that entry must be kept: replay recognizes the log as stale only
+ * because the entry's term differs from the snapshot's. If an earlier install or replay has already discarded the log
+ * (`restart`), the segments' `last_index` fields are cleared and don't show where that entry is, so all segments are
+ * kept. */
 static void install_in_place(struct storage *storage)
 {
     struct storage_publishing *publishing = &storage->publishing;
@@ -206,9 +215,10 @@ void storage_publish_cancel(struct storage *storage)
     }
 }
 
-/* ---- sweeping ---- */
+/* ---- deletion of unneeded files ---- */
 
-/* A file system may hold the space of a deleted file until its directory is synced, and segments are deleted for their space. */
+/* Unlinks the files, on the thread pool. If segments are among them, it syncs their directory too: segments are deleted
+ * to free space, and a file system may not release that space before the sync. */
 static void sweep_run(struct work *work)
 {
     struct storage *storage = work->data;
@@ -223,7 +233,7 @@ static void sweep_run(struct work *work)
     }
     if (has_segments) {
         enum error error = storage_io_sync_directory(storage->disk, STORAGE_PATH_LOG, &sweep->failure);
-        CHECK(error == sweep->failure.error); /* sweep_done goes by the latter */
+        CHECK(error == sweep->failure.error); /* sweep_done looks only at `failure` */
     }
 }
 
@@ -245,7 +255,7 @@ void storage_sweep_add(struct storage *storage, const char *path)
     storage_names_add(&storage->sweep.wanted, path);
 }
 
-/* Older snapshots that no reader holds. */
+/* Queues the older snapshots for deletion, except those that a reader has open. */
 static void sweep_snapshots(struct storage *storage)
 {
     struct storage_snapshot_file **link = storage->snapshots == NULL ? NULL : &storage->snapshots->next;

@@ -5,22 +5,22 @@
 #include "storage/snapshot.h"
 
 struct storage_publishing {
-    struct storage_publish *request; /* NULL: none */
+    struct storage_publish *request; /* NULL: no snapshot is being published */
     struct storage_snapshot_writer *writer;
     bool install;
-    bool in_place; /* an install that continues in the current segment */
-    bool running;  /* on the pool */
+    bool in_place; /* an install that continues the log in the current segment, because the disk is full */
+    bool running;  /* publish_run is queued or running on the thread pool */
     unsigned trailing;
     struct storage_begin begin;
     struct storage_failure failure;
 };
 
-/* Files that nobody needs any more, unlinked on the pool. */
+/* The deletion of files that are no longer needed, which runs on the thread pool. */
 struct storage_sweep {
     struct work work;
     bool running;
-    struct storage_names paths;  /* being unlinked */
-    struct storage_names wanted; /* next */
+    struct storage_names paths;  /* the files that the running task unlinks */
+    struct storage_names wanted; /* the files for the next task */
     struct storage_failure failure;
 };
 

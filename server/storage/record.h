@@ -23,29 +23,31 @@ struct storage_record {
     uint64_t chain;
     uint64_t first_index;
     uint32_t count;
-    uint32_t length;   /* of the payload */
+    uint32_t length;   /* the payload's size in bytes */
     uint64_t run;      /* random for each process, so a rewritten record differs from its torn original */
-    uint64_t checksum; /* of the header, which includes the payload's checksum */
+    uint64_t checksum; /* the header's checksum, which also covers the payload's checksum */
     const uint8_t *payload;
-    size_t bytes; /* header, payload and padding */
+    size_t bytes; /* the size on disk: header, payload and padding */
 };
-size_t storage_record_bytes(size_t payload); /* with header and padding */
+size_t storage_record_bytes(size_t payload); /* the size on disk, with header and padding */
 /* Writes the header at `base`, and the padding. The payload must already be at base + STORAGE_RECORD_HEADER_BYTES. Sets
  * record->checksum and record->bytes. */
 void storage_record_seal(struct storage_record *record, uint8_t *base, const struct storage_owner *owner);
-/* True when a whole record of that segment begins at `base`. */
+/* Decodes the record at `base` into `record`. Returns false unless it is intact and belongs to `segment`. */
 bool storage_record_parse(struct storage_record *record, const uint8_t *base, size_t available, uint64_t segment,
                           const struct storage_owner *owner);
 /* True if the bytes at `base` look like the start of a record of that segment, even a damaged one. */
 bool storage_record_resembles(const uint8_t *base, size_t available, uint64_t segment);
-uint8_t *storage_record_put_entry(uint8_t *p, const struct storage_entry *entry); /* returns the end */
+/* Encodes `entry` at `p`, and returns the address after it. */
+uint8_t *storage_record_put_entry(uint8_t *p, const struct storage_entry *entry);
 /* Decodes the entry at *offset of the payload, and advances *offset. Returns false if the entry is malformed. */
 bool storage_record_get_entry(const struct storage_record *record, size_t *offset, struct storage_entry *entry);
-uint64_t storage_record_chain(const struct storage_record *record); /* what the next record carries */
-/* The chain of a record that has none before it. */
+uint64_t storage_record_chain(const struct storage_record *record); /* the next record's `chain` */
+/* Returns the `chain` checksum for the first record of a chain, which has no predecessor to derive it from. */
 uint64_t storage_chain_begin(const struct storage_owner *owner, uint64_t segment, uint64_t sequence);
 
-/* Where the log begins. Every snapshot names it. */
+/* Where the log begins: the segment, sequence number and chain checksum of its first record. Each snapshot's header
+ * stores this. */
 struct storage_begin {
     uint64_t segment;
     uint64_t sequence;

@@ -1,7 +1,8 @@
-/* One data directory in the place of another, by renames alone.
+/* replace: replaces the contents of a data directory with those of a subdirectory, by renaming files.
  *
- * The old identity goes first and the new one comes last, and at every moment in between something of ours is here: a start
- * that finds a log, a vote or snapshots without an identity refuses them. What was done is seen by what is left in `from`. */
+ * The old identity is moved away first, and the new one is moved in last. In between, the directory always has a log, a
+ * vote or snapshots but no identity, which storage_open refuses. After an interruption, the names that are still in
+ * `from` show which steps remain. */
 #include <errno.h>
 #include <stdio.h>
 
@@ -11,8 +12,8 @@ struct replace {
     const struct disk *disk;
     const char *from;
     const char *keep;
-    struct storage_names names;     /* here */
-    struct storage_names new_names; /* in `from` */
+    struct storage_names names;     /* the names in the data directory */
+    struct storage_names new_names; /* the names in `from` */
     struct storage_failure failure;
 };
 
@@ -27,7 +28,8 @@ static enum error rename_between(struct replace *r, const char *from, const char
     return storage_io_rename(r->disk, old_path, new_path, &r->failure);
 }
 
-/* Overlayfs can't rename a directory that is in a lower layer, but it can move its files, and replace it once it is empty. */
+/* Moves the files of `directory` to `keep` one by one. This is the fallback for overlayfs, which can't rename a
+ * directory of a lower layer, but can move its files and replace it once it is empty. */
 static enum error put_away_files(struct replace *r, const char *directory)
 {
     char kept[STORAGE_PATH_BYTES];
@@ -49,9 +51,9 @@ static enum error put_away_files(struct replace *r, const char *directory)
 static enum error put_away(struct replace *r, const char *name)
 {
     if (!storage_names_contain(&r->names, name) || !storage_names_contain(&r->new_names, name)) {
-        return ERROR_NONE; /* there was none, or it is the new one already */
+        return ERROR_NONE; /* there is no old file, or the new one is already in place */
     }
-    if (r->keep == NULL) { /* somebody took away where the old files went */
+    if (r->keep == NULL) { /* an old file must be moved, but its `keep` directory has been removed */
         return storage_failure_set(&r->failure, ERROR_EXISTS, name, 0, "putting it away", EEXIST);
     }
     enum error error = rename_between(r, ".", r->keep, name);

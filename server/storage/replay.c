@@ -1,12 +1,14 @@
-/* Reading the log back.
+/* replay: reads the log back at startup.
  *
- * From where the log begins, record after record: a record counts when it is whole, of this segment, next in sequence, and
- * its chain fits. Where none does, the log goes on at the start of the next segment, or it ends.
+ * It follows the records from the log's beginning. A record is accepted if it is intact, belongs to its segment, and
+ * has the expected sequence number and chain checksum. The next record is either at the current offset or at the start
+ * of the next segment. If neither place has it, the log ends.
  *
- * An end is judged. Whoever acknowledged a record told so in later ones (`acked`): if any whole record behind the end, in
- * this segment or a higher one, carries `acked` at or above the sequence that should stand here, then acknowledged data
- * is damaged. Else it is the torn end of a crash, and nobody misses it. Records left over from an earlier torn end can't
- * mislead: all of them carry an `acked` below where that end was cut. */
+ * Replay must then tell a torn write from corruption. Each record's `acked` field is the sequence number up to which
+ * all records were durable when it was written. A *witness* is an intact record after the end, in the same or a later
+ * segment, whose `acked` reaches the missing sequence number. If there is one, acknowledged data is damaged. Otherwise
+ * anything after the end counts as a write that a crash tore, which was never acknowledged. Records left from an
+ * earlier torn end can't be witnesses, because their `acked` is below the point where that end was cut off. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,13 +17,13 @@
 struct replay {
     struct storage *storage;
     struct error_text *text;
-    uint8_t *here;  /* the segment being read */
-    uint8_t *there; /* a look at another one */
+    uint8_t *here;  /* the contents of segment `number`, which is being replayed */
+    uint8_t *there; /* the contents of a later segment, for looking ahead */
     uint64_t number;
     size_t offset;
 };
 
-/* A damaged header is told; what is behind it is up to the caller. */
+/* Reads the whole segment `number` into `base`, and verifies its header. The caller verifies the records. */
 static enum error segment_read(const struct replay *r, uint64_t number, uint8_t *base)
 {
     const struct disk *disk = r->storage->disk;
@@ -67,7 +69,8 @@ static void loaded_push(struct storage *storage, const struct storage_entry *ent
     storage->loaded[storage->n_loaded++] = *entry;
 }
 
-/* Makes the log end before the record's first index, or empty. False: there would be a gap. */
+/* Truncates the loaded entries so that `record` can be appended: drops those from its first index on, or all of them
+ * for a STORAGE_RECORD_RESTART. Returns false if the record would leave a gap in the indexes. */
 static bool loaded_truncate(struct storage *storage, const struct storage_record *record)
 {
     if (storage->n_loaded == 0 || record->kind == STORAGE_RECORD_RESTART ||
@@ -105,7 +108,7 @@ static enum error replay_entries(struct replay *r, struct storage_record *record
     return offset == record->length ? ERROR_NONE : replay_refuse(r, "a record with malformed entries");
 }
 
-/* ---- the walk ---- */
+/* ---- the chain of records ---- */
 
 static bool follows(const struct replay *r, const struct storage_record *record)
 {
@@ -142,7 +145,8 @@ static enum error replay_take(struct replay *r, struct storage_record *record)
     return ERROR_NONE;
 }
 
-/* The next record, here or at the start of the next segment; *found says whether there was one. */
+/* Replays the next record, which is at the current offset or at the start of the next segment. Sets `*found` to false
+ * if there is none. */
 static enum error replay_step(struct replay *r, bool *found)
 {
     struct storage *storage = r->storage;
@@ -175,12 +179,12 @@ static enum error replay_step(struct replay *r, bool *found)
     return ERROR_NONE;
 }
 
-/* ---- the end ---- */
+/* ---- the end of the log ---- */
 
 struct witness {
-    bool whole;     /* there is a whole record at or behind the end */
-    bool witnessed; /* one that says that this end was acknowledged */
-    bool torn;      /* something stood there */
+    bool whole;     /* there is an intact record at or after the end of the log */
+    bool witnessed; /* such a record proves that the missing record was acknowledged */
+    bool torn;      /* there is a trace of a record, intact or not, at or after the end */
 };
 
 static void look_for_witness(const struct replay *r, const uint8_t *base, uint64_t number, size_t offset,
@@ -199,9 +203,12 @@ static void look_for_witness(const struct replay *r, const uint8_t *base, uint64
     }
 }
 
-/* Scans what lies behind the end, and notes those segments: they are ready for use. Segments are used in order; so when
- * nothing at the end looks like a record, and the next segment doesn't begin with a whole one, but there are some later,
- * then the damaged one stood there: r->number and offset move to it, for the sentence. */
+/* Scans everything after the end of the log to fill in `witness`, and adds the later segments to storage->segments as
+ * ready for use.
+ *
+ * It also locates the damaged record for the caller's message. Suppose that the scan finds traces of a record, but none
+ * in the current segment, and the next segment doesn't begin with an intact record. Segments are used in order, so the
+ * damaged record was then at the start of the next segment, and r->number and r->offset are moved there. */
 static enum error replay_look_behind(struct replay *r, struct witness *witness)
 {
     struct storage *storage = r->storage;
@@ -260,7 +267,8 @@ static enum error replay_judge(struct replay *r)
 
 /* ---- the log and the snapshot ---- */
 
-/* What the log holds is void: the snapshot covers it, and the next record says so. */
+/* Drops all loaded entries, because the snapshot at `index` replaces them. They stay on disk, so the next record with
+ * entries will be a STORAGE_RECORD_RESTART, which discards them in later replays. */
 static void log_forget(struct storage *storage, uint64_t index, const char *why)
 {
     storage_note(storage, "the log %s the snapshot of %" PRIu64 ": the log is dropped, the snapshot covers it", why,
@@ -275,7 +283,7 @@ static enum error replay_fit(struct replay *r)
     const struct storage_snapshot_info none = {0};
     const struct storage_snapshot_info *snapshot = storage->snapshots == NULL ? &none : &storage->snapshots->info;
     uint64_t next = storage->loaded_first + storage->n_loaded;
-    /* A log that begins empty begins with a marker. */
+    /* Even an empty log starts with a marker. So if there is neither a snapshot nor any record, the log was lost. */
     bool is_lost = snapshot->index == 0 && storage->sequence == storage->begin.sequence;
     if (storage->n_loaded == 0 ? is_lost : storage->loaded_first > snapshot->index + 1) {
         return replay_refuse(r, "the entries after the snapshot are missing");
@@ -297,7 +305,7 @@ static enum error replay_fit(struct replay *r)
     return ERROR_NONE;
 }
 
-/* ---- all of it ---- */
+/* ---- entry points ---- */
 
 static struct replay replay_init(struct storage *storage, struct error_text *text)
 {
@@ -353,7 +361,9 @@ enum error storage_replay_check_unused(struct storage *storage, uint64_t number,
     replay_close(&r);
     storage_path_segment(path, number);
     if (error != ERROR_NONE && error != ERROR_CORRUPT) {
-        return error; /* it can't be read, or is somebody else's; without a whole header nobody has used it */
+        /* The file is unreadable, or belongs to another node or format. ERROR_CORRUPT from a damaged header is ignored,
+         * because a segment without an intact header was never used. */
+        return error;
     }
     return witness.whole
                ? error_set(text, ERROR_CORRUPT,

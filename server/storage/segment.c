@@ -18,7 +18,9 @@
 #define SEGMENT_CHECKSUM (STORAGE_PREFIX_BYTES + 16u)
 #define FILL_BYTES       (256u * 1024u)
 #define SPACE_RETRY_MS   1000u
-#define RECYCLE_WAIT_NS  2000000000ull /* many ticks of who takes snapshots */
+/* How long a log that is blocked by a full disk waits for a snapshot to start. The replica checks on every tick whether
+ * a snapshot is due, so this gives it many chances. */
+#define RECYCLE_WAIT_NS  2000000000ull
 
 void storage_segment_header_encode(uint8_t *block, uint64_t number, uint64_t bytes, const struct storage_owner *owner)
 {
@@ -73,7 +75,7 @@ static enum error segment_fill(const struct disk *disk, struct disk_file *file, 
     return error;
 }
 
-/* Header, zeros when it is new, sync. */
+/* Writes a segment's header and syncs the file. With `fresh`, it creates the file and fills the rest with zeros. */
 static enum error segment_write(const struct disk *disk, const struct storage_owner *owner, uint64_t number,
                                 uint64_t bytes, const char *path, bool fresh, struct storage_failure *failure)
 {
@@ -95,7 +97,8 @@ static enum error segment_write(const struct disk *disk, const struct storage_ow
     return error;
 }
 
-/* Where the bytes of segment `number` are made ready: in the oldest spare, or in a new file. */
+/* Sets `path` to the file in which a segment is prepared: the spare segment number `spare`, or a temporary file if
+ * `spare` is 0. */
 static void segment_source(char path[STORAGE_PATH_BYTES], uint64_t spare)
 {
     if (spare != 0) {
@@ -105,7 +108,8 @@ static void segment_source(char path[STORAGE_PATH_BYTES], uint64_t spare)
     }
 }
 
-/* Until it is put in its place nobody counts on it. */
+/* Prepares the contents of segment `number` in a spare or a temporary file. Nothing depends on that file until
+ * segment_place renames it. */
 static enum error segment_make_ready(const struct disk *disk, const struct storage_owner *owner, uint64_t number,
                                      uint64_t bytes, uint64_t spare, struct storage_failure *failure)
 {
@@ -144,10 +148,11 @@ void storage_segment_add(struct storage *storage, const struct storage_segment *
     storage->segments[storage->n_segments++] = *segment;
 }
 
-/* ---- making the next one ---- */
+/* ---- preparation of the next segment ---- */
 
-/* On the pool. Without a spare it first looks whether there is room: a full disk isn't a failed write yet, as long as the
- * log has where to go. */
+/* Prepares the next segment, on the thread pool. Without a spare to recycle, it first checks for free space. A full
+ * disk sets `no_space` instead of counting as a failed write, because the log may still have room in its current
+ * segment. */
 static void prepare_run(struct work *work)
 {
     struct storage *storage = work->data;
@@ -173,7 +178,7 @@ static void prepare_run(struct work *work)
     enum error error = segment_make_ready(disk, &storage->owner, prepare->number, storage->options.segment_bytes,
                                           prepare->spare, &prepare->failure);
     if (error == ERROR_NO_SPACE && prepare->spare == 0) {
-        /* Somebody took what was free a moment ago: the unfinished file gives back what it has. */
+        /* The disk filled up after the check. Delete the unfinished file to release its space. */
         struct storage_failure unlinking = {0};
         prepare->no_space = storage_io_unlink(disk, STORAGE_PATH_SEGMENT_TMP, true, &unlinking) == ERROR_NONE;
         return;
@@ -187,11 +192,12 @@ static void prepare_run(struct work *work)
     if (error == ERROR_NONE) {
         error = storage_io_open(disk, path, DISK_LOG, &prepare->file, &prepare->failure);
     }
-    CHECK(error == prepare->failure.error); /* prepare_done goes by the latter */
+    CHECK(error == prepare->failure.error); /* prepare_done looks only at `failure` */
 }
 
-/* The log stands still, and a snapshot may free a segment for it. (An install waits for the appends before it, so it
- * frees nothing for them.) */
+/* For a log that is blocked by a full disk: whether a snapshot may soon free a segment to recycle. That needs a segment
+ * before the current one, and a snapshot that is in progress or may start within RECYCLE_WAIT_NS. The install of the
+ * leader's snapshot doesn't help, because it waits for the blocked appends itself. */
 static bool recycling_may_come(const struct storage *storage)
 {
     const struct storage_publishing *publishing = &storage->publishing;
@@ -266,7 +272,7 @@ void storage_segment_prepare(struct storage *storage)
                                         .number = storage->segments[storage->n_segments - 1].number + 1,
                                         .urgent = prepare_is_urgent(storage)};
     prepare->keep_bytes = prepare->urgent ? 0 : storage_reserve_bytes(storage);
-    if (storage->n_spares > 0) { /* the oldest */
+    if (storage->n_spares > 0) { /* recycle the oldest spare */
         prepare->spare = storage->spares[0];
         memmove(storage->spares, storage->spares + 1, --storage->n_spares * sizeof storage->spares[0]);
     }
@@ -276,7 +282,7 @@ void storage_segment_prepare(struct storage *storage)
     loop_work(storage->loop, &prepare->work);
 }
 
-/* ---- dropping ---- */
+/* ---- dropped segments and spares ---- */
 
 static void segment_sweep(struct storage *storage, uint64_t number)
 {
@@ -313,5 +319,5 @@ void storage_segment_drop(struct storage *storage, size_t n)
     storage->n_segments -= n;
     storage->current -= n;
     memmove(storage->segments, storage->segments + n, storage->n_segments * sizeof *storage->segments);
-    storage_segment_prepare(storage); /* it may have waited for a spare */
+    storage_segment_prepare(storage); /* on a full disk, the next segment may have been waiting for a spare */
 }

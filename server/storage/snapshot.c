@@ -1,8 +1,10 @@
-/* A snapshot's file: a header block, chunks with a header each, and a closing record with the members' configuration.
+/* snapshot: writes, verifies and reads snapshot files. A file consists of a header block, the chunks with a header
+ * each, and a closing record with the Raft configuration.
  *
- * It is written under a temporary name: chunks as they come, the closing record and a sync by finish. The header block
- * comes last, when it is published (publish.c), because only then is it known where the log begins that goes with
- * it. At start the newest file is read and verified whole; later reads verify each chunk again. */
+ * The file is written under a temporary name. Chunks are appended as they arrive, and storage_snapshot_finish adds the
+ * closing record and syncs. The header block is written last, by publish.c, because it records where the log begins,
+ * which is known only when the snapshot is published. At startup, the newest file is verified completely, and later
+ * reads verify each chunk again. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,7 +18,7 @@
 #define CHUNK_HEADER_BYTES     32u
 
 #define END_MAGIC                  0x53444e45u /* "ENDS" */
-#define END_CONFIGURATION          4u          /* its length */
+#define END_CONFIGURATION          4u          /* the configuration's length */
 #define END_CHUNKS                 8u
 #define END_SIZE                   16u
 #define END_SUM                    24u
@@ -36,7 +38,9 @@
 #define HEADER_LOG_CHAIN           (STORAGE_PREFIX_BYTES + 72u)
 #define HEADER_CHECKSUM            (STORAGE_PREFIX_BYTES + 80u)
 
-#define SYNC_EVERY_BYTES (4u * 1024u * 1024u) /* so that finish doesn't push out everything at once, beside the log */
+/* A writer syncs after this many bytes, so that the final sync doesn't flush the whole file at once and delay the log's
+ * writes. */
+#define SYNC_EVERY_BYTES (4u * 1024u * 1024u)
 
 struct end {
     uint64_t chunks, size, checksum;
@@ -92,7 +96,7 @@ static enum error chunk_header(const struct disk *disk, struct disk_file *file, 
     return ERROR_NONE;
 }
 
-/* `*next` is where the chunk after it begins. */
+/* Reads and verifies chunk `number`, which is at `offset`, into `chunk`. Sets `*next` to the offset after it. */
 static enum error chunk_read(const struct disk *disk, struct disk_file *file, const char *path, uint64_t number,
                              uint64_t offset, struct buffer *chunk, uint64_t *next, struct error_text *text)
 {
@@ -141,7 +145,7 @@ enum error storage_snapshot_begin(struct storage *storage, bool received, struct
     if (error == ERROR_NONE) {
         error = storage_io_open(storage->disk, path, DISK_CREATE, &file, &failure);
     }
-    if (error == ERROR_NONE) { /* the header's place: once the chunks are there, a full disk must have room for it */
+    if (error == ERROR_NONE) { /* reserve the header block now: the disk may be full when it is written */
         static const uint8_t nothing[STORAGE_SNAPSHOT_FIRST_CHUNK];
         error = storage_io_write(storage->disk, file, path, 0, nothing, sizeof nothing, &failure);
         if (error != ERROR_NONE) {
@@ -253,7 +257,7 @@ void storage_snapshot_discard(struct storage_snapshot_writer *writer)
     struct storage *storage = writer->storage;
     struct storage_failure failure;
     storage->disk->close(writer->file);
-    /* What can't be removed is met again, and its error told, by the next begin or start. */
+    /* A failure is ignored here. The next storage_snapshot_begin or startup tries again, and reports the error. */
     (void)!storage_io_unlink(storage->disk, writer->path, true, &failure);
     storage_snapshot_writer_free(writer);
 }
@@ -444,7 +448,7 @@ void storage_snapshot_reader_info(const struct storage_snapshot_reader *reader, 
     *info = reader->snapshot->info;
 }
 
-/* Walks over the headers until the chunk's offset is known. */
+/* Follows the chunk headers from the last known offset, until reader->offsets has the offset of chunk `number`. */
 static enum error reader_seek(struct storage_snapshot_reader *reader, const char *path, uint64_t number,
                               struct error_text *text)
 {

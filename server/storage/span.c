@@ -1,5 +1,7 @@
-/* How much log lies behind the newest snapshot, in bytes of segments and of entries: what decides when the next one is
- * due, and how much of the log it keeps. One span for each record, popped at either end. */
+/* span: tracks the size of the log, both in bytes of WAL records and in bytes of entries. These sizes decide when the
+ * next snapshot is due, and how many of the entries that it covers stay in the log. A *span* describes one WAL record
+ * with entries, and the spans form an array in log order. A truncation removes spans at the array's end, and a snapshot
+ * removes them at its start. */
 #include <stdlib.h>
 #include <string.h>
 

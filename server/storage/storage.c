@@ -1,8 +1,9 @@
-/* The life of a storage: open, close, crash; and its figures.
+/* storage: opens and closes a storage, and reports its statistics.
  *
- * Open takes the lock, reads who we are, and, once the directory is initialised, verifies all of it (load.c).
- * Close waits for everything in flight, cancels what is queued, ends the log with a closed record, and frees. A failed
- * write in between tells `fatal` and leaves a dead storage that calls nobody back. */
+ * storage_open locks the directory and reads the identity. If the directory is initialized, load.c then verifies all of
+ * it. storage_close waits for everything in flight, cancels what is queued, ends the log with a STORAGE_RECORD_CLOSED
+ * if the shutdown is orderly, and frees the storage. If a write fails while the storage is open, `fatal` is called and
+ * the storage is marked `dead`: it completes no further request. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +13,7 @@
 
 #define LOOK_EVERY_NS 1000000000ull
 
-/* ---- telling ---- */
+/* ---- errors and log messages ---- */
 
 void storage_fail(struct storage *storage, const struct storage_failure *failure)
 {
@@ -46,7 +47,7 @@ static void snapshots_free(struct storage *storage)
     }
 }
 
-/* Memory only. */
+/* Frees the storage's memory and timers. Closes no files. */
 static void storage_free(struct storage *storage)
 {
     loop_timer_close(storage->loop, storage->marker);
@@ -78,7 +79,7 @@ static void files_close(struct storage *storage)
 
 /* ---- opening ---- */
 
-/* What should not be there without an identity. */
+/* Checks a directory that has no identity file. It is corrupt if it has a vote, a log or snapshots. */
 static enum error fresh_check(const struct storage_names *names, struct error_text *text)
 {
     const char *ours[] = {STORAGE_PATH_VOTE, STORAGE_PATH_LOG, STORAGE_PATH_SNAPSHOT};
@@ -91,8 +92,8 @@ static enum error fresh_check(const struct storage_names *names, struct error_te
     return ERROR_NONE;
 }
 
-/* Whoever put another directory in the place of this one was stopped. Its identity moves last, so that without it what is left
- * of `new` means nothing. */
+/* Returns ERROR_CORRUPT if `batond restore` or `batond recover` was interrupted while it replaced this directory's
+ * contents. They move the identity out of `new` last, so a `new` without an identity is a harmless leftover. */
 static enum error replacing_check(const struct storage *storage, const struct storage_names *names,
                                   struct error_text *text)
 {
@@ -114,7 +115,9 @@ static enum error replacing_check(const struct storage *storage, const struct st
                : ERROR_NONE;
 }
 
-/* Peers are about to learn an incarnation whose writer may have died before it synced the name. */
+/* Syncs the data directory when its identity is not yet initialized. The previous process may have died between
+ * renaming the identity file and syncing the directory. The file must be durable, because peers are about to learn the
+ * incarnation in it. */
 static enum error begun_sync(struct storage *storage, struct error_text *text)
 {
     struct storage_failure failure;
@@ -122,8 +125,9 @@ static enum error begun_sync(struct storage *storage, struct error_text *text)
     return error == ERROR_NONE ? error : storage_failure_tell(&failure, text);
 }
 
-/* Syncs a directory's files before anything of them is read: the process before may have died of a failed sync, and what
- * it wrote may stand in the cache alone (disk.h). Else a start that believes such bytes is contradicted by the next one. */
+/* Syncs storage's files in `directory` before they are read. The previous process may have exited after a failed sync,
+ * so that its data is only in the page cache (see `sync` in disk.h). Without this, one startup could load data that is
+ * gone at the next. */
 static enum error settle_directory(struct storage *storage, const char *directory, struct storage_failure *failure)
 {
     struct storage_names names;
@@ -161,7 +165,8 @@ static enum error settle(struct storage *storage, struct storage_failure *failur
     return error;
 }
 
-/* Takes the directory, so that what is read from now on is what stays. */
+/* Locks the data directory and syncs its files, so that everything read afterwards is durable and no other process
+ * changes it. */
 static enum error take_directory(struct storage *storage, struct error_text *text)
 {
     struct storage_failure failure;
@@ -252,7 +257,7 @@ enum error storage_open(const struct storage_options *options, struct storage **
     return error;
 }
 
-/* ---- what was found ---- */
+/* ---- state loaded at startup ---- */
 
 void storage_loaded(const struct storage *storage, struct storage_loaded *loaded)
 {
@@ -301,7 +306,8 @@ static void close_finish(struct storage *storage)
     }
 }
 
-/* Called when nothing is in flight, and again when what it started is over. */
+/* Continues storage_close once nothing is in flight. If it starts the write of the closing record, it is called again
+ * when that write completes. */
 static void close_go_on(struct storage *storage)
 {
     storage_log_cancel(storage);
@@ -364,7 +370,7 @@ void storage_crash(struct storage *storage)
     storage_free(storage);
 }
 
-/* ---- figures ---- */
+/* ---- statistics ---- */
 
 static void look_run(struct work *work)
 {
@@ -407,7 +413,8 @@ uint64_t storage_reserve_bytes(const struct storage *storage)
     return storage->options.snapshot_reserve_bytes + (storage->snapshots == NULL ? 0 : storage->snapshots->info.size);
 }
 
-/* Before the reserve goes, so that somebody can do something about it. */
+/* Whether to warn about free space. This becomes true well before the reserve (`need` bytes) is gone, so that an
+ * operator has time to act. */
 static bool space_is_low(const struct storage *storage, uint64_t need)
 {
     const struct storage_look *look = &storage->look;

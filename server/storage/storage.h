@@ -25,7 +25,7 @@
 #include "base/slice.h"
 #include "storage/disk.h"
 
-#define STORAGE_FORMAT 1u /* of every file; written into each header */
+#define STORAGE_FORMAT 1u /* the version of the on-disk format, written into each file's header */
 
 struct storage;
 
@@ -45,14 +45,15 @@ struct storage_identity {
     bool initialised;
     bool removed;          /* this node was removed from the cluster, and must not take part again */
     struct slice spec;     /* the member list of the node's first start, in canonical form */
-    struct slice founders; /* opaque to storage: replica's encoding of names and incarnations; may be empty */
+    struct slice founders; /* opaque to storage: the initial members' names and incarnations; may be empty */
 };
 
 struct storage_options {
     const struct disk *disk;
     const struct loop *loop;
-    uint64_t segment_bytes;          /* LIMIT_SEGMENT_BYTES; tests use less; a multiple of the block */
-    uint64_t snapshot_reserve_bytes; /* kept free besides the next segment and a snapshot as large as the newest one */
+    uint64_t segment_bytes; /* LIMIT_SEGMENT_BYTES, or less in tests; a multiple of the block size */
+    /* The disk space to keep free in addition to the next segment and a snapshot as large as the newest one. */
+    uint64_t snapshot_reserve_bytes;
     /* Called when a write, sync, rename or unlink fails (docs/internals/storage.md, rule 7). batond logs the error and
      * exits with 1. The simulator returns, and storage then calls no other callback. */
     void (*fatal)(void *arg, const char *path, uint64_t offset, const char *what, int os_error);
@@ -65,9 +66,12 @@ struct storage_options {
     bool only_look;
 };
 
-/* Reads and verifies the whole directory, synchronously. An empty or missing directory is a fresh one. On ERROR_LOCKED,
- * ERROR_CORRUPT, ERROR_FOREIGN, ERROR_VERSION, ERROR_IO or ERROR_NO_SPACE, nothing was changed, and `text` gives the
- * file, the offset and advice. With `only_look`, `*storage` may be non-NULL after an error: it then has what was read
+/* Reads and verifies the whole directory, synchronously. An empty or missing directory is a fresh one. Repairs begin
+ * only after everything is verified.
+ *
+ * Errors include ERROR_LOCKED, ERROR_CORRUPT, ERROR_FOREIGN, ERROR_VERSION, ERROR_IO and ERROR_NO_SPACE. After an
+ * error, nothing was changed unless a repair itself failed, and `text` has a message with the file, and with the offset
+ * and advice where they apply. With `only_look`, `*storage` may be non-NULL after an error: it then has what was read
  * up to the error, and the caller must free it. */
 enum error storage_open(const struct storage_options *options, struct storage **storage, struct error_text *text)
     MUST_CHECK;
@@ -81,7 +85,7 @@ void storage_close(struct storage *storage, bool orderly, void (*closed)(void *a
  * already have freed them. */
 void storage_crash(struct storage *storage);
 
-/* Returns NULL while the directory is fresh. The result is valid until the identity changes. */
+/* Returns this node's identity, or NULL if none is stored yet. The result is valid until the identity changes. */
 const struct storage_identity *storage_identity(const struct storage *storage);
 
 /* Stores the name, member list and incarnation of a new node, before it contacts any other. Durable on return. */
@@ -97,23 +101,24 @@ enum error storage_identity_remove(struct storage *storage, struct error_text *t
 enum error storage_bootstrap(struct storage *storage, const struct storage_identity *identity,
                              const struct storage_entry *first, struct error_text *text) MUST_CHECK;
 
-/* ---- what was found at start ---- */
+/* ---- state loaded at startup ---- */
 
 struct storage_snapshot_info {
-    uint64_t index; /* of the last entry that it holds; 0: there is no snapshot */
+    uint64_t index; /* the index of the last entry that it covers; 0: there is no snapshot */
     uint64_t term;
     uint64_t configuration_index;
-    struct slice configuration; /* libraft's encoding; owned by storage until the next snapshot */
-    uint64_t size;              /* bytes of all chunks' payloads */
+    struct slice configuration; /* the members, in libraft's encoding; owned by storage until the next snapshot */
+    uint64_t size;              /* the total size of the chunks' payloads, in bytes */
     uint64_t chunks;
     uint64_t checksum; /* XXH3-64 over the chunks' XXH3-64s (8 bytes little-endian each), in order */
 };
 
 struct storage_loaded {
     uint64_t term;
-    uint64_t vote; /* node id, 0: none */
+    uint64_t vote; /* the id of the node voted for in `term`; 0: none */
     struct storage_snapshot_info snapshot;
-    uint64_t first_index;                /* of entries[0]; without entries: the next index. 1 without a snapshot */
+    /* The index of entries[0], or the next index if there are no entries. It is 1 if there is no snapshot. */
+    uint64_t first_index;
     const struct storage_entry *entries; /* owned by storage until storage_loaded_release */
     size_t n_entries;
 };
@@ -146,9 +151,9 @@ enum error storage_replace(const struct disk *disk, const char *from, const char
 /* ---- term and vote ---- These calls block until both copies on disk are durable. A failure calls `fatal`. */
 void storage_set_term(struct storage *storage, uint64_t term); /* a new term clears the vote */
 void storage_set_vote(struct storage *storage, uint64_t vote);
-/* Stores a new term and the vote expected in it together, which saves an election one synchronous write. Does nothing
- * unless `term` is newer than the stored term. No candidate has been told of this vote, so storage_set_vote may still
- * replace it. */
+/* Stores a new term together with the vote that this node expects to cast in it, which saves an election one
+ * synchronous write. Does nothing unless `term` is newer than the stored term. The vote hasn't been sent to any
+ * candidate yet, so storage_set_vote may still replace it. */
 void storage_foresee_vote(struct storage *storage, uint64_t term, uint64_t vote);
 
 /* ---- log ---- */
@@ -167,15 +172,15 @@ struct storage_append {
 };
 
 /* Queues entries for the log, starting at `first_index`. If that index already exists, the log is truncated there
- * first. A gap in the indexes, or an entry above storage_entry_limit, fails a CHECK. `done` is never called before this
- * returns. The write starts at storage_flush or at the end of the loop iteration, so that a leader can send the entries
- * to its followers first. */
+ * first. A gap in the indexes fails a CHECK. No entry may exceed storage_entry_limit: one that doesn't fit into a
+ * record fails a CHECK when it is written. `done` is never called before this returns. The write starts at
+ * storage_flush or at the end of the loop iteration, so that a leader can send the entries to its followers first. */
 void storage_append(struct storage *storage, struct storage_append *append, uint64_t first_index,
                     const struct storage_entry *entries, size_t n_entries);
 /* Starts writing the queued entries now, if a write slot is free. It doesn't wait for the disk. */
 void storage_flush(struct storage *storage);
 size_t storage_entry_limit(const struct storage *storage);  /* LIMIT_ENTRY_BYTES, or less with small segments */
-uint64_t storage_next_index(const struct storage *storage); /* counts queued entries too */
+uint64_t storage_next_index(const struct storage *storage); /* the index after the last entry, queued or stored */
 
 /* ---- snapshots ----
  *
@@ -190,7 +195,7 @@ enum error storage_snapshot_begin(struct storage *storage, bool received, struct
                                   struct error_text *text) MUST_CHECK;
 enum error storage_snapshot_write(struct storage_snapshot_writer *writer, struct slice chunk, struct error_text *text)
     MUST_CHECK;
-uint64_t storage_snapshot_written(const struct storage_snapshot_writer *writer); /* chunks so far */
+uint64_t storage_snapshot_written(const struct storage_snapshot_writer *writer); /* the number of chunks so far */
 /* Reads back and verifies chunk `number` of a snapshot that is being received. Runs on the pool. */
 enum error storage_snapshot_reread(struct storage_snapshot_writer *writer, uint64_t number, struct buffer *chunk,
                                    struct error_text *text) MUST_CHECK;
@@ -198,7 +203,8 @@ enum error storage_snapshot_reread(struct storage_snapshot_writer *writer, uint6
  * other fields. Runs on the pool. */
 enum error storage_snapshot_finish(struct storage_snapshot_writer *writer, struct storage_snapshot_info *info,
                                    struct error_text *text) MUST_CHECK;
-void storage_snapshot_discard(struct storage_snapshot_writer *writer); /* closes and unlinks the temporary file */
+/* Closes and unlinks the temporary file, and frees the writer. Runs on the pool or the loop. */
+void storage_snapshot_discard(struct storage_snapshot_writer *writer);
 
 /* storage_snapshot_publish durably makes a finished snapshot the newest one, and drops the older snapshot and the
  * segments that are no longer needed. It takes ownership of the writer. A failure calls `fatal`.
@@ -208,7 +214,7 @@ void storage_snapshot_discard(struct storage_snapshot_writer *writer); /* closes
  * before `done`. Such an install needs no free space, and is allowed only if the log doesn't contain the snapshot's
  * last entry (same index and term). */
 struct storage_publish {
-    void (*done)(struct storage_publish *publish, enum error error); /* NONE or CANCELED */
+    void (*done)(struct storage_publish *publish, enum error error); /* ERROR_NONE or ERROR_CANCELED */
     void *data;
     /* private */
     struct work work;
@@ -220,9 +226,11 @@ void storage_snapshot_publish(struct storage *storage, struct storage_publish *p
 
 struct storage_trailing {
     unsigned entries;
-    uint64_t bytes; /* of their records in the log, which is more than they take in memory */
+    uint64_t bytes; /* the size of the entries' WAL records, which is more than the entries take in memory */
 };
-/* The `trailing` for a snapshot at `index` that stays within both bounds; at least 1. */
+/* Computes the `trailing` argument of storage_snapshot_publish for a snapshot at `index`: how many of the entries that
+ * the snapshot covers can stay in the log without exceeding `most.entries` or `most.bytes`. The result is at least
+ * 1. */
 unsigned storage_snapshot_trailing(const struct storage *storage, uint64_t index, struct storage_trailing most);
 
 /* Whether a snapshot with this size and number of chunks fits on the disk, by the last check of free space. */
@@ -256,8 +264,8 @@ struct storage_figures {
     uint64_t oldest_last_index;              /* dropping the log up to this index frees a segment */
     bool appending;                          /* an append is in flight or queued */
     uint64_t writes;                         /* records written since start */
-    const struct histogram *write_durations; /* of those records, until durable; owned and updated by storage */
-    uint64_t slow_write_ms;                  /* how long a write takes while the disk is slow (latency.h); else 0 */
+    const struct histogram *write_durations; /* the time until each record was durable; owned and updated by storage */
+    uint64_t slow_write_ms;                  /* a write's duration if the disk counts as slow (latency.h); else 0 */
     const char *log_mode;                    /* "aio" or "pool" */
 };
 void storage_figures(struct storage *storage, struct storage_figures *figures);

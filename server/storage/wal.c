@@ -191,7 +191,7 @@ static struct plan log_plan(const struct storage *storage)
         for (; i < append->n_entries; i++) {
             size_t more = STORAGE_ENTRY_HEADER_BYTES + append->entries[i].data.len;
             if (storage_record_bytes(plan.payload + more) > record_limit(storage)) {
-                CHECK(plan.count > 0); /* one entry always fits: storage_entry_limit */
+                CHECK(plan.count > 0); /* an entry within storage_entry_limit always fits */
                 return plan;
             }
             plan.payload += more;
@@ -286,7 +286,7 @@ static void log_deliver(struct storage *storage)
             append->done(append, storage->closing ? ERROR_CANCELED : ERROR_NONE);
             append = next;
         }
-        i = 0; /* the other one may be next */
+        i = 0; /* rescan, because an earlier slot may hold the next record */
     }
 }
 

@@ -26,26 +26,27 @@ struct storage_queue {
 };
 
 void storage_log_init(struct storage *storage);
-/* Called once the log is loaded or created. Prepares the next segment, and schedules a marker if one is needed. */
+/* Called once the log is loaded or created. Prepares the next segment, and schedules a STORAGE_RECORD_MARKER if the
+ * log's last record has entries. */
 void storage_log_start(struct storage *storage);
 /* Moves the write position, the sequence and the checksum chain past `record`, which must be sealed and placed at the
  * current position. */
 void storage_log_follow(struct storage *storage, const struct storage_record *record);
-/* Accounts for a record in the current segment. Updates each segment's last valid index, since the record may replace
- * earlier entries, and the size of the log since the newest snapshot. */
+/* Updates the bookkeeping for a record in the current segment: each segment's `last_index`, since the record may
+ * replace earlier entries, and the size of the log since the newest snapshot. */
 void storage_log_account(struct storage *storage, const struct storage_record *record);
 /* Writes queued entries for as long as a slot is free and a segment has room. */
 void storage_log_pump(struct storage *storage);
 void storage_log_cancel(struct storage *storage); /* ends all queued and held appends with ERROR_CANCELED */
 bool storage_log_in_flight(const struct storage *storage);
 void storage_log_write_closed(struct storage *storage);
-/* Called when an installed snapshot is durable. Continues with an empty log after the snapshot's index, and queues the
- * appends that were held back. The log's files now start at `begin`. */
+/* Called when a snapshot from the leader is durable. Continues with an empty log after the snapshot's index, and queues
+ * the appends that were held back. `begin` is where the log begins according to that snapshot's header. */
 void storage_log_install(struct storage *storage, const struct storage_begin *begin);
 /* Discards all entries in the segments, because a snapshot replaces them. The next record with entries is a
- * STORAGE_RECORD_RESTART, which tells replay so. */
+ * STORAGE_RECORD_RESTART, which makes replay discard them too. */
 void storage_log_void(struct storage *storage);
-/* Starts the marker's timer if the log is idle and its last record has entries. */
+/* Starts the timer that writes a STORAGE_RECORD_MARKER, if the log is idle and its last record has entries. */
 void storage_log_quiet(struct storage *storage);
 
 #endif
