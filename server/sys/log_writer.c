@@ -1,5 +1,5 @@
-/* A line that finds nothing waiting goes straight to write(2), which is nearly all of them. What write(2) doesn't take
- * waits, and each later line first tries to send off what stands in front of it. */
+/* log_writer: if no earlier lines are buffered, which is nearly always so, a line goes straight to write(2). Whatever
+ * write(2) doesn't accept is buffered, and each later line first tries to flush the buffer. */
 #include "sys/log_writer.h"
 
 #include <errno.h>
@@ -17,7 +17,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-enum { DROPPED_LINE_BYTES = 256 }; /* what the line about dropped ones takes at most */
+enum { DROPPED_LINE_BYTES = 256 }; /* the maximum size of the warning about dropped lines */
 
 static int64_t log_writer_wall_ms(void *data)
 {
@@ -34,9 +34,9 @@ static int64_t mono_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-/* ---- writing without waiting ---- */
+/* ---- non-blocking writes ---- */
 
-/* As write(2) on a descriptor that doesn't block. */
+/* Behaves like write(2) on a non-blocking descriptor, whichever kind of descriptor the writer has. */
 static ssize_t log_writer_try(const struct log_writer *log_writer, const void *bytes, size_t len)
 {
     struct pollfd writable = {.fd = log_writer->fd, .events = POLLOUT};
@@ -48,7 +48,7 @@ static ssize_t log_writer_try(const struct log_writer *log_writer, const void *b
             errno = EAGAIN;
             return -1;
         }
-        return write(log_writer->fd, bytes, len < PIPE_BUF ? len : PIPE_BUF); /* a writable pipe has room for that */
+        return write(log_writer->fd, bytes, len < PIPE_BUF ? len : PIPE_BUF); /* a writable pipe accepts PIPE_BUF */
     case LOG_WRITER_DIRECTLY:
     case LOG_WRITER_REOPENED:
         break;
@@ -56,7 +56,8 @@ static ssize_t log_writer_try(const struct log_writer *log_writer, const void *b
     return write(log_writer->fd, bytes, len);
 }
 
-/* Writes as much of `bytes` as is taken now; returns how much. `*failed`: the descriptor takes nothing of it, ever. */
+/* Writes as much of `bytes` as possible without blocking, and returns the number of bytes written. Sets `*failed` after
+ * any error other than EAGAIN, since retrying is then pointless. */
 static size_t log_writer_put(const struct log_writer *log_writer, const uint8_t *bytes, size_t len, bool *failed)
 {
     size_t done = 0;
@@ -73,7 +74,7 @@ static size_t log_writer_put(const struct log_writer *log_writer, const uint8_t 
     return done;
 }
 
-/* ---- lines that wait ---- */
+/* ---- buffered lines ---- */
 
 static size_t count_lines(const uint8_t *bytes, size_t len)
 {
@@ -84,7 +85,8 @@ static size_t count_lines(const uint8_t *bytes, size_t len)
     return n;
 }
 
-/* How much of what waits goes into one write: whole lines, as many as a pipe takes in one piece, at least one. */
+/* Returns how many buffered bytes to pass to one write: as many whole lines as fit into PIPE_BUF, which a pipe writes
+ * atomically, but at least one line. */
 static size_t waiting_piece(const struct buffer *waiting)
 {
     size_t most = waiting->len < PIPE_BUF ? waiting->len : PIPE_BUF;
@@ -136,7 +138,8 @@ static void log_writer_wait(struct log_writer *log_writer, const uint8_t *rest, 
     }
 }
 
-/* The line about those that are missing stands where they are missing. */
+/* Logs how many lines were dropped. It is called before the next line is accepted, so the warning appears at the
+ * gap. */
 static void log_writer_tell_dropped(struct log_writer *log_writer)
 {
     uint64_t dropped = log_writer->dropped;
@@ -144,7 +147,7 @@ static void log_writer_tell_dropped(struct log_writer *log_writer)
     log_writer->dropped = 0;
     log_warning(log_writer->log, "log lines were dropped", LOG_U64("lines", dropped));
     if (log_writer->dropped > 0) {
-        log_writer->dropped = dropped; /* told in vain */
+        log_writer->dropped = dropped; /* the warning was dropped too: restore the counts for a later attempt */
         log_writer->dropped_total = dropped_total;
     }
 }
@@ -178,7 +181,7 @@ bool log_writer_flush(struct log_writer *log_writer)
     return log_writer->waiting.len == 0;
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
 void log_writer_open(struct log_writer *log_writer, int fd, enum log_writer_format format, enum log_level level,
                      struct log *log)

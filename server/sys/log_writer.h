@@ -35,7 +35,8 @@ struct log_writer {
     void *waits_arg;
 };
 
-/* Fills in `log`, which writes to `fd` through `log_writer`; both must outlive it. */
+/* Fills in `log`, which writes to `fd` through `log_writer`. `fd` and `log_writer` must stay valid while `log` is
+ * used. */
 void log_writer_open(struct log_writer *log_writer, int fd, enum log_writer_format format, enum log_level level,
                      struct log *log);
 /* Calls `waits` (may be NULL) when lines begin to be buffered. The caller must then call log_writer_flush periodically.

@@ -34,13 +34,15 @@ struct loop_uv {
     void *reload_arg;
     struct post *first; /* queued posts, oldest first */
     struct post *last;
-    int mark; /* 1 or 2: what posts that are queued now carry */
+    /* The current round's mark, which alternates between 1 and 2. A new post gets it in `queued`, so that posts_run can
+     * leave the posts that arrive during a round for the next one. */
+    int mark;
     void (*turn_ended)(void *arg, const struct loop_uv_turn *turn);
     void *turn_arg;
-    uint64_t turn_wall_ns; /* when the last turn ended … */
-    uint64_t turn_idle_ns; /* … and how long libuv had slept by then, in all */
-    uint64_t read_cpu_ns;  /* the CPU time when it was read last … */
-    uint64_t unread_ns;    /* … and what the turns since then took */
+    uint64_t turn_wall_ns; /* when the last iteration ended */
+    uint64_t turn_idle_ns; /* libuv's total sleep time at that moment */
+    uint64_t read_cpu_ns;  /* the last reading of this thread's CPU time */
+    uint64_t unread_ns;    /* the busy time of all iterations since that reading */
     uint8_t random[RANDOM_BUFFER_BYTES];
     size_t random_left; /* unused bytes at the end of `random` */
 };
@@ -51,7 +53,7 @@ struct timer {
     void *arg;
 };
 
-/* ---- posts ---- */
+/* ---- posted callbacks ---- */
 
 static void keep_awake(uv_idle_t *idle)
 {
@@ -89,8 +91,9 @@ static uint64_t cpu_ns(void)
     return (uint64_t)used.tv_sec * 1000000000u + (uint64_t)used.tv_nsec;
 }
 
-/* The end of a turn. What it took is the time since the last one ended, less what libuv slept in between. The clock of CPU
- * time is a system call, and most turns are some microseconds: it is read when they add up. */
+/* Measures the loop iteration that is ending, and reports it to `turn_ended`. Its busy time is the time since the
+ * previous iteration ended, minus the time that libuv slept. Reading the CPU clock takes a system call, and most
+ * iterations last only microseconds, so that clock is read only once they add up to CPU_READ_NS. */
 static void turn_measure(struct loop_uv *uv)
 {
     uint64_t wall_ns = uv_hrtime();
@@ -161,7 +164,7 @@ static void loop_uv_post_cancel(void *impl, struct post *post)
     post->queued = 0; /* the idle handle is stopped at the end of the next round */
 }
 
-/* ---- clocks and chance ---- */
+/* ---- clocks and random numbers ---- */
 
 static uint64_t loop_uv_mono_ns(void *impl)
 {
@@ -204,7 +207,7 @@ static void loop_uv_random(void *impl, void *bytes, size_t len)
     }
     uint8_t *from = uv->random + sizeof uv->random - uv->random_left;
     memcpy(bytes, from, len);
-    memset(from, 0, len); /* what was given out may be a secret */
+    memset(from, 0, len); /* the caller may use these bytes as a secret, so keep no copy */
     uv->random_left -= len;
 }
 
@@ -230,7 +233,8 @@ static void timer_fired(uv_timer_t *handle)
 
 static void loop_uv_timer_start(struct timer *timer, uint64_t delay_ms)
 {
-    /* libuv counts from the time it remembers, which is as old as this turn: a long turn would make the timer early. */
+    /* libuv counts the delay from the time that it cached earlier in this iteration. Refresh that time, or a long
+     * iteration would make the timer fire early. */
     uv_update_time(timer->handle.loop);
     CHECK(uv_timer_start(&timer->handle, timer_fired, delay_ms, 0) == 0);
 }
@@ -252,7 +256,7 @@ static void loop_uv_timer_close(struct timer *timer)
     }
 }
 
-/* ---- work ---- */
+/* ---- thread pool work ---- */
 
 static void work_run(uv_work_t *request)
 {
@@ -262,7 +266,7 @@ static void work_run(uv_work_t *request)
 
 static void work_done(uv_work_t *request, int status)
 {
-    CHECK(status == 0); /* nobody cancels */
+    CHECK(status == 0); /* work is never cancelled */
     struct work *work = request->data;
     free(request);
     work->impl = NULL;
@@ -286,8 +290,9 @@ static void nothing_run(uv_work_t *request)
     (void)request;
 }
 
-/* libuv's threads begin with the first work, and keep the signal mask of that moment. With the program's signals blocked in
- * them, these reach the loop's thread only, and whoever blocks them there has blocked them. */
+/* Starts libuv's thread pool with SIGTERM and SIGINT blocked. libuv creates the threads for the first work request, and
+ * they inherit the signal mask of that moment. The two signals then reach only the loop's thread, so blocking them
+ * there blocks them for the whole process. */
 static void pool_start(uv_loop_t *loop)
 {
     sigset_t ours;
@@ -297,7 +302,7 @@ static void pool_start(uv_loop_t *loop)
     CHECK(pthread_sigmask(SIG_BLOCK, &ours, &before) == 0);
     CHECK(uv_queue_work(loop, &nothing, nothing_run, NULL) == 0);
     CHECK(pthread_sigmask(SIG_SETMASK, &before, NULL) == 0);
-    CHECK(uv_run(loop, UV_RUN_DEFAULT) == 0); /* until it is done */
+    CHECK(uv_run(loop, UV_RUN_DEFAULT) == 0); /* returns when the empty work request is done */
 }
 
 struct loop_uv *loop_uv_open(struct loop *loop)
@@ -395,7 +400,7 @@ void loop_uv_close(struct loop_uv *uv)
     for (int i = 0; i < SIGNALS; i++) {
         uv_close((uv_handle_t *)&uv->signals[i], NULL);
     }
-    (void)uv_run(&uv->loop, UV_RUN_DEFAULT); /* closing takes a turn; timers closed before are freed here, too */
+    (void)uv_run(&uv->loop, UV_RUN_DEFAULT); /* completes the closes, and frees timers that were closed earlier */
     CHECK(uv_loop_close(&uv->loop) == 0);
     free(uv);
 }

@@ -1,9 +1,10 @@
-/* loop_uv: batond's event loop. It implements struct loop (base/loop.h) with libuv, and handles signals. node_run owns
- * the one instance; the simulator has its own implementation of struct loop.
+/* loop_uv: batond's event loop. It implements struct loop (base/loop.h) with libuv, and handles signals. A process has
+ * one instance, which node_run or a subcommand owns. The simulator has its own implementation of struct loop.
  *
- * Open the loop before anything else adds handles to its uv_loop_t. libuv runs the newest prepare handle first, so a
- * callback that is posted while the HTTP server handles requests then runs in the same iteration, before the loop
- * sleeps. Timers have a resolution of one millisecond. */
+ * Open the loop before anything else adds handles to its uv_loop_t. libuv runs the newest prepare handle first, so the
+ * loop's own handle, which runs the posted callbacks, then comes last. A callback that is posted while the HTTP server
+ * handles requests thus runs in the same iteration, before the loop sleeps. Timers have a resolution of one
+ * millisecond. */
 #ifndef BATON_SYS_LOOP_UV_H
 #define BATON_SYS_LOOP_UV_H
 
@@ -12,7 +13,7 @@
 struct loop_uv;
 struct uv_loop_s; /* uv_loop_t */
 
-/* Fills in `loop`. Never NULL. */
+/* Creates the event loop, and fills in `loop` with its functions. Never returns NULL. */
 struct loop_uv *loop_uv_open(struct loop *loop);
 struct uv_loop_s *loop_uv_handle(struct loop_uv *uv);
 

@@ -1,5 +1,5 @@
-/* Everything here is quick but for one thing: before Linux 6.2 the only way to learn how many files are open is to list
- * them, which costs some 0.7 µs for each. Past PROCESS_LISTED_FILES that is done once a minute. */
+/* proc_stats: all readings are cheap, except the number of open files before Linux 6.2. There the only way is to list
+ * them, at about 0.7 µs each. From PROCESS_LISTED_FILES files on, they are therefore listed at most once a minute. */
 #include "sys/proc_stats.h"
 
 #include <dirent.h>
@@ -25,7 +25,8 @@ static uint64_t clock_ns(clockid_t clock)
     return (uint64_t)now.tv_sec * 1000000000u + (uint64_t)now.tv_nsec;
 }
 
-/* The start of a file of /proc, terminated; false when it can't be read. */
+/* Reads the start of a /proc file into `text`, as a NUL-terminated string. Returns false if it is unreadable or
+ * empty. */
 static bool proc_read(const char *path, char *text, size_t size)
 {
     FILE *file = fopen(path, "re");
@@ -38,7 +39,8 @@ static bool proc_read(const char *path, char *text, size_t size)
     return len > 0;
 }
 
-/* The number in the field `at` of words with one space between; 0 when there is none. */
+/* Returns the number in field `at` of `text`, or 0 if there is none. Fields are separated by single spaces, and counted
+ * from 0. */
 static uint64_t field_number(const char *text, unsigned at)
 {
     for (unsigned i = 0; i < at && text != NULL; i++) {
@@ -48,8 +50,9 @@ static uint64_t field_number(const char *text, unsigned at)
     return text == NULL ? 0 : strtoull(text, NULL, 10);
 }
 
-/* Field 22 of /proc/self/stat says how long after the machine's start this process began. The second field is the name in
- * parentheses, which may hold anything. */
+/* Returns when this process started, in Unix milliseconds, or 0 if unknown. Field 22 of /proc/self/stat has that time
+ * in clock ticks since boot. Field 2 is the program's name in parentheses and may contain any character, so fields are
+ * counted from the last closing parenthesis. */
 static int64_t started_wall_ms(void)
 {
     enum { FIELD_BEHIND_NAME = 20 };
@@ -75,7 +78,7 @@ uint64_t process_list_files(void)
         n += entry->d_name[0] != '.';
     }
     (void)closedir(directory);
-    return n - 1; /* without the one that was opened to look */
+    return n - 1; /* minus the descriptor of `directory` itself */
 }
 
 static uint64_t process_count_files(struct process *process, uint64_t now_ms)

@@ -20,7 +20,7 @@ void notify_manager(const char *format, ...)
         return;
     }
     memcpy(address.sun_path, path, len);
-    if (path[0] == '@') { /* a name that isn't in the file system */
+    if (path[0] == '@') { /* a socket in the abstract namespace */
         address.sun_path[0] = 0;
     }
     char message[MESSAGE_BYTES];
@@ -30,7 +30,7 @@ void notify_manager(const char *format, ...)
     va_end(arguments);
     int manager = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (manager >= 0) {
-        /* A manager that stands still must not stop this node. */
+        /* Don't block: a hung service manager must not stall this node. */
         (void)sendto(manager, message, strlen(message), MSG_DONTWAIT | MSG_NOSIGNAL, (const struct sockaddr *)&address,
                      (socklen_t)(offsetof(struct sockaddr_un, sun_path) + len));
         (void)close(manager);
