@@ -10,7 +10,8 @@
 
 /* ---- flags ---- */
 
-/* How many of the arguments from `argv[0]` on are this flag and its value; 0: it is another one. */
+/* Checks whether `argv[0]` is `flag`, and if so stores its value. Returns the number of arguments consumed, or 0 if it
+ * is not this flag. */
 static int take_flag(int argc, char *argv[], const struct tool_flag *flag)
 {
     size_t len = strlen(flag->name);
@@ -109,7 +110,7 @@ void tool_disk_close(struct tool_world *world, struct disk *disk)
     loop_uv_run(world->uv);
 }
 
-/* ---- a backup's file ---- */
+/* ---- backup files ---- */
 
 static enum error file_read(void *arg, void *base, size_t len, size_t *got, struct error_text *text)
 {

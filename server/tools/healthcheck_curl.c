@@ -1,5 +1,6 @@
-/* batond health: asks the node that runs here, with the same flags and environment, whether it can serve. For the health
- * checks of containers, whose images have no other program that finds the port and speaks TLS. */
+/* batond health: sends GET /health to the local node, and exits with 0 if the node can serve. It finds the node from
+ * the same flags and environment that the node was given. It is meant for health checks of containers, whose images
+ * have no other program that finds the port and speaks TLS. */
 #include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,9 +21,11 @@ static void url_print(const struct options *options, const struct endpoints *end
     (void)snprintf(url, size, "%s://%s/health", options->tls_cert == NULL ? "http" : "https", address.text);
 }
 
-/* Prints the answer, which says why. The certificate isn't looked at: it may carry the names only by which others come, no
- * secret is sent, and whoever could answer here could as well stop the node. libcurl would parse the system's CAs all
- * the same, which takes most of this command's CPU time. */
+/* Requests `url`, and prints the response body, which explains the node's status. Returns the exit code.
+ *
+ * The certificate isn't verified, because it may list only the names that remote clients use. That is safe: no secret
+ * is sent, and anyone who could impersonate the node here could also stop it. The CA paths are cleared because libcurl
+ * would otherwise still parse the system's CAs, which takes most of this command's CPU time. */
 static int ask(const char *url)
 {
     CHECK(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
@@ -46,10 +49,10 @@ static int ask(const char *url)
     return status == 200 ? EXIT_ASKED : EXIT_RUNTIME;
 }
 
-/* ---- where it listens ---- */
+/* ---- the node's address ---- */
 
-/* Of the node's flags and variables these alone are looked at. The others may name files that are being changed, and a node that
- * runs is none the worse for that. */
+/* The only settings of the node that this command reads, as variables or as flags. The others may name files that are
+ * being changed. That doesn't affect a running node, so it must not fail the check. */
 static const char *const asked[] = {"BATON_HTTP", "BATON_CLUSTER", "BATON_NODE", "BATON_TLS_CERT", "BATON_TLS_KEY"};
 
 static char *environment(const char *name)

@@ -1,7 +1,9 @@
-/* batond inspect DIR|FILE: what a data directory or a backup holds, and where it is damaged. Changes nothing.
+/* batond inspect DIR|FILE: prints the contents of a data directory or a backup, and any damage. Changes nothing.
  *
- * A node may be at work in the directory: then a look can meet a file that was just renamed, or a record whose witness came
- * later than its own page. So damage counts when two looks in a row find the same. */
+ * A node may be running in the directory, and its writes can look like damage. For example, the node may rename a file
+ * just before this command opens it. Or this command may miss a record that is being written, but see a later record
+ * that declares it durable. So after an error the directory is read again, up to LOOKS times in all, until a read finds
+ * no damage or the same damage as the previous one. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -21,8 +23,8 @@ struct look {
     struct lock_table *table;
     bool has_state;
     enum error error;
-    struct error_text text; /* the damage */
-    struct buffer notes;    /* sentences, each ended by a zero */
+    struct error_text text; /* the message for `error` */
+    struct buffer notes;    /* storage's log messages, each NUL-terminated */
 };
 
 static void storage_noted(void *arg, const char *sentence)
@@ -58,7 +60,7 @@ static void look_begin(struct look *look, const struct tool_world *world, const 
 static void look_end(struct look *look)
 {
     if (look->storage != NULL) {
-        storage_crash(look->storage); /* no file is open */
+        storage_crash(look->storage); /* a read-only storage has no open files to close */
     }
     lock_table_close(look->table);
     buffer_close(&look->notes);
@@ -77,7 +79,7 @@ static void look_until_sure(struct look *look, const struct tool_world *world, c
     }
 }
 
-/* ---- telling ---- */
+/* ---- output ---- */
 
 static void tell_state(struct printer *printer, const struct lock_table *table)
 {
@@ -148,7 +150,8 @@ static void tell_entries(struct printer *printer, const struct storage_loaded *l
     buffer_close(&what);
 }
 
-/* What was read before the damage, if there is any: the rest is zero. */
+/* Prints the vote, snapshot, log, members and the last `shown` entries. For a damaged directory, these are the values
+ * that were read before the damage was found, and the rest are zero. */
 static void tell_storage(struct printer *printer, const struct storage *storage, uint64_t shown)
 {
     struct storage_loaded loaded;
@@ -165,7 +168,7 @@ static void tell_storage(struct printer *printer, const struct storage *storage,
     printer_number(printer, "bytes", loaded.snapshot.size);
     printer_number(printer, "chunks", loaded.snapshot.chunks);
     printer_end(printer);
-    bool is_empty = loaded.n_entries == 0; /* then the snapshot is where the log ends */
+    bool is_empty = loaded.n_entries == 0; /* an empty log ends at the snapshot's index and term */
     printer_begin(printer, "log");
     printer_number(printer, "first_index", is_empty ? 0 : loaded.first_index);
     printer_number(printer, "last_term", is_empty ? loaded.snapshot.term : loaded.entries[loaded.n_entries - 1].term);
@@ -200,7 +203,7 @@ static void tell_look(struct printer *printer, const struct look *look, uint64_t
     printer_word(printer, "damage", look->error == ERROR_NONE ? NULL : look->text.text);
 }
 
-/* ---- what is looked at ---- */
+/* ---- directories, backups and arguments ---- */
 
 static int inspect_directory(const char *path, uint64_t shown, struct printer *printer)
 {

@@ -1,9 +1,11 @@
-/* A new cluster of one node in a data directory.
+/* new_cluster: creates a new single-node cluster in a data directory, for `batond restore` and `batond recover`.
  *
- * The new directory is made whole below the data directory (new.tmp), gets the name that says so (new), and then takes its
- * place by renames. A start refuses to go on beside either, whatever else is there, until the same command was run again: it
- * begins anew, unless the old identity has gone already; then `recover` finishes. What was there before stays beside it, in
- * before-recovery-1 and so on. */
+ * The new files are built in the subdirectory `new.tmp`, which is renamed to `new` when it is complete. storage_replace
+ * then moves them up into the data directory. Any old files are kept in the subdirectory `before-recovery-N`, where N
+ * counts from 1.
+ *
+ * After an interruption, a node refuses to start on the directory until the same command is run again. That command
+ * starts over, except that `recover` finishes the replacement if the old identity has already been moved away. */
 #include <errno.h>
 #include <ftw.h>
 #include <stdio.h>
@@ -40,7 +42,7 @@ static int arguments_read(struct new_cluster *tool, int argc, char *argv[], bool
     }
     switch (options_parse(&tool->options, argc, argv, getenv, &text)) {
     case OPTIONS_RUN:
-        tool->options.insecure = true; /* nothing listens */
+        tool->options.insecure = true; /* no port is opened, so no authentication is needed */
         return EXIT_ASKED;
     case OPTIONS_WRONG:
         return tool_fail(ERROR_INVALID, "", &text);
@@ -69,7 +71,7 @@ enum error new_cluster_choose_self(struct new_cluster *tool, const struct spec *
     return ERROR_NONE;
 }
 
-/* ---- the state ---- */
+/* ---- the lock table ---- */
 
 static void state_revive(struct new_cluster *tool)
 {
@@ -91,7 +93,8 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
     return remove(path);
 }
 
-/* What can't be removed is in the way of what comes next, and told then. */
+/* Deletes `name` in the data directory, recursively. Errors are ignored: anything that remains makes a later step fail,
+ * which reports it. */
 static void tree_remove(const struct new_cluster *tool, const char *name)
 {
     char path[PATH_BYTES];
@@ -163,7 +166,8 @@ enum error new_cluster_look(struct new_cluster *tool, const struct disk *disk, s
     return storage_open(&look, storage, &tool->text);
 }
 
-/* As the first start will: what it would refuse takes nobody's place. */
+/* Verifies the new directory by loading it as the node's first start will, so that a directory that the node would
+ * refuse never replaces the old files. */
 static enum error new_read(struct new_cluster *tool)
 {
     struct storage *storage = NULL;
@@ -201,14 +205,14 @@ static enum error new_make(struct new_cluster *tool)
     return error;
 }
 
-/* ---- its place ---- */
+/* ---- replacement of the data directory's contents ---- */
 
 static enum error disk_refuse(struct new_cluster *tool, enum error error, const char *what, int os_error)
 {
     return error_set(&tool->text, error, "%s: %s", what, strerror(os_error));
 }
 
-static const char *const parts[] = {"log", "snapshot", "vote", NULL}; /* of a node, besides its identity */
+static const char *const parts[] = {"log", "snapshot", "vote", NULL}; /* a node's files besides `identity` */
 static const char *const nobodys[] = {"lock", "lost+found", SETUP_DATA_MARK, STORAGE_NEW, STORAGE_NEW_TMP, NULL};
 
 static bool is_one_of(const char *name, const char *const *names)
@@ -265,7 +269,8 @@ enum error new_cluster_read_names(struct new_cluster *tool, struct names *names)
     return error;
 }
 
-/* Of the new directory nothing is left but what its own process locked. */
+/* Removes the subdirectory `new` after its contents have been moved. Only the lock file that storage_open created is
+ * still in it. */
 static void new_remove(struct new_cluster *tool)
 {
     char path[PATH_BYTES];
@@ -314,7 +319,7 @@ enum error new_cluster_make(struct new_cluster *tool, unsigned kept)
     return error == ERROR_NONE ? new_take_place(tool, kept) : error;
 }
 
-/* ---- beginning and end ---- */
+/* ---- setup, report and cleanup ---- */
 
 int new_cluster_begin(struct new_cluster *tool, int argc, char *argv[], bool is_restore)
 {

@@ -1,4 +1,5 @@
-/* What restore and recover share: restore.c says what for. */
+/* new_cluster: the steps that `batond restore` and `batond recover` (restore.c) share. Both turn a saved lock table
+ * into the data directory of a new single-node cluster. */
 #ifndef BATON_TOOLS_NEW_CLUSTER_H
 #define BATON_TOOLS_NEW_CLUSTER_H
 
@@ -6,53 +7,59 @@
 
 struct new_cluster {
     struct options options;
-    const char *min_token; /* NULL: not given */
+    const char *min_token; /* the value of --min-token; NULL: not given */
     const char *from;
     uint64_t next_token;
     struct tool_world world;
     struct disk disk; /* the data directory */
     bool has_disk;
-    struct spec self; /* of one */
+    struct spec self; /* the new cluster's member list, which has only this node */
     struct lock_table *table;
-    struct buffer reason; /* of the freeze */
-    /* the new directory */
+    struct buffer reason; /* the reason text for the freeze that the new cluster starts with */
+    /* the new directory, while it is built in `new.tmp` */
     struct disk new_disk;
     struct storage *storage;
     enum error error;
-    struct error_text text; /* what is wrong; of the data directory */
+    struct error_text text; /* the error message; printed after the data directory's path */
 };
 
-/* Reads the arguments and opens the loop and an empty table; else the exit code, and there is nothing to end. */
+/* Parses the arguments, and opens the event loop and an empty lock table. Returns EXIT_ASKED on success. Any other
+ * result is the exit code, and new_cluster_end must then not be called. */
 int new_cluster_begin(struct new_cluster *tool, int argc, char *argv[], bool is_restore);
-int new_cluster_end(struct new_cluster *tool, enum error error); /* says what is wrong; gives the exit code */
+/* Prints the error if there is one, frees everything, and returns the exit code. */
+int new_cluster_end(struct new_cluster *tool, enum error error);
 
-/* Where the others will find this node: its entry in `spec`, or, when that is NULL, as it would listen. */
+/* Sets tool->self to the name and address at which other nodes will reach this one. They come from this node's entry in
+ * `spec`, or from its listen addresses if `spec` is NULL. */
 enum error new_cluster_choose_self(struct new_cluster *tool, const struct spec *spec) MUST_CHECK;
 
-/* Opens the data directory, and keeps everybody else out. */
+/* Opens the data directory, and locks it against other processes. */
 enum error new_cluster_take_directory(struct new_cluster *tool, enum disk_uv_io io) MUST_CHECK;
 struct names {
-    unsigned kept; /* the highest number of what was kept */
+    unsigned kept; /* the highest N of the subdirectories `before-recovery-N`; 0: none */
     bool has_identity;
-    bool has_parts;            /* log, vote or snapshots */
-    bool has_others;           /* the identity, what was kept, or something that isn't ours */
-    bool has_new, has_new_tmp; /* an earlier attempt was stopped, … */
-    bool is_half;              /* … when the old identity had gone and the new one hadn't come */
-    bool is_free;              /* for a restore: there is nothing, or what an earlier one left */
+    bool has_parts;            /* there is a log, a vote or a snapshot directory */
+    bool has_others;           /* there is an identity, a `before-recovery-N`, or an unknown file */
+    bool has_new, has_new_tmp; /* an interrupted attempt has left `new` or `new.tmp` */
+    bool is_half;              /* stopped halfway: `new` has an identity, and the data directory has none */
+    bool is_free;              /* a restore may proceed: there is nothing but an earlier attempt's leftovers */
 };
 enum error new_cluster_read_names(struct new_cluster *tool, struct names *names) MUST_CHECK;
-/* Removes what an earlier attempt left. Where there is no identity, the parts that there are belong to it, too: a restore's, who
- * begins with nothing. `new.tmp` goes last, so that nobody takes the rest for anything else. */
+/* Removes the leftovers of an interrupted attempt. If the directory has no identity, they include its log, vote and
+ * snapshots, because a restore starts from an empty directory. `new` is first renamed to `new.tmp`, which is removed
+ * last, so that the other files still count as leftovers if this is interrupted too. */
 enum error new_cluster_clear(struct new_cluster *tool, const struct names *names) MUST_CHECK;
 
-/* Opens what is on `disk` to be looked at; storage_crash ends that. */
+/* Opens the storage on `disk` read-only (`only_look`). The caller frees it with storage_crash. */
 enum error new_cluster_look(struct new_cluster *tool, const struct disk *disk, struct storage **storage) MUST_CHECK;
 
-/* Makes a new cluster of the table, and puts it into the data directory. `kept`: the number of where the old files go; 0: there
- * are none. */
+/* Creates a new cluster from tool->table, and moves it into the data directory. The old files go to
+ * `before-recovery-N`, where N is `kept`. Pass 0 if there are no old files. */
 enum error new_cluster_make(struct new_cluster *tool, unsigned kept) MUST_CHECK;
-enum error new_cluster_resume(struct new_cluster *tool, unsigned kept) MUST_CHECK; /* after an interruption */
+/* Moves the contents of `new` into the data directory. This is the last step of new_cluster_make, and can be repeated
+ * after an interruption. */
+enum error new_cluster_resume(struct new_cluster *tool, unsigned kept) MUST_CHECK;
 void new_cluster_print(const struct new_cluster *tool, unsigned kept);
-void new_cluster_print_reboots(const struct new_cluster *tool); /* restore_reboots.c */
+void new_cluster_print_reboots(const struct new_cluster *tool); /* defined in restore_reboots.c */
 
 #endif

@@ -1,4 +1,4 @@
-/* Both forms come from the same calls, so that neither can tell more than the other. */
+/* printer: the same calls produce both the text and the JSON, so that the two formats always have the same content. */
 #include "tools/printer.h"
 
 #include <inttypes.h>

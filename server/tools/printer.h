@@ -1,4 +1,4 @@
-/* printer: names and values for people or for programs: an indented text, or JSON. */
+/* printer: formats nested names and values, as indented text for people or as JSON for programs. */
 #ifndef BATON_TOOLS_PRINTER_H
 #define BATON_TOOLS_PRINTER_H
 
@@ -17,20 +17,21 @@ struct printer {
 };
 
 void printer_open(struct printer *printer, bool is_json);
-void printer_print(struct printer *printer); /* to standard output, and frees it */
+void printer_print(struct printer *printer); /* writes the result to standard output, and frees the buffer */
 
-/* An object, or with `name` NULL one item of the list that it stands in. */
+/* Begins an object. With `name` NULL, the object is an item of the enclosing list. */
 void printer_begin(struct printer *printer, const char *name);
 void printer_end(struct printer *printer);
 void printer_begin_list(struct printer *printer, const char *name);
 void printer_end_list(struct printer *printer);
 
-/* With `name` NULL an item of a list. The absent slice is null. */
+/* Adds a string. With `name` NULL, it is an item of the enclosing list. An absent slice (NULL base) is printed as null
+ * in JSON, and as "-" in text. */
 void printer_text(struct printer *printer, const char *name, struct slice value);
 void printer_word(struct printer *printer, const char *name, const char *value);
 void printer_number(struct printer *printer, const char *name, uint64_t value);
 void printer_instant(struct printer *printer, const char *name, int64_t wall_ms);
-/* As text alone, to the second. */
+/* The buffer size for printer_instant_text, which formats a time in UTC, to the second, without a printer. */
 #define PRINTER_INSTANT_BYTES 32u
 void printer_instant_text(int64_t wall_ms, char text[PRINTER_INSTANT_BYTES]);
 void printer_digits(struct printer *printer, const char *name, const uint8_t bytes[16]);

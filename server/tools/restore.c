@@ -1,4 +1,5 @@
-/* batond restore, batond recover: a new cluster of one node, from a backup or from what a node of a lost cluster still has. */
+/* batond restore and batond recover: create a new single-node cluster. `restore` takes the state from a backup, and
+ * `recover` from the data directory of a node whose cluster has lost its majority. */
 #include <stdio.h>
 #include <string.h>
 
@@ -30,7 +31,7 @@ static enum error restore(struct new_cluster *tool)
     if (error != ERROR_NONE) {
         return error;
     }
-    /* All of it, before anything is made. */
+    /* Read and verify the whole backup before anything is created on disk. */
     error = tool_read_backup(tool->from, tool->table, &info, &why);
     if (error != ERROR_NONE) {
         return error_set(&tool->text, error, "nothing was restored: %.100s: %.300s", tool->from, why.text);
@@ -80,7 +81,8 @@ static void warn(const struct lock_table *table)
                   (unsigned long long)counts.index);
 }
 
-/* Whose directory is it, and is there anything in it? A node that joined has nothing before it was sent all. */
+/* Checks that the directory has state to recover, and that its node wasn't removed and matches --node. Copies the
+ * node's name into the options. A node that joined a cluster has no state until the leader has sent it some. */
 static enum error check_owner(struct new_cluster *tool, const struct storage *storage)
 {
     struct storage_loaded loaded = {.n_entries = 0};
@@ -118,7 +120,8 @@ static enum error choose_self(struct new_cluster *tool, struct slice first_spec)
     return error;
 }
 
-/* The lost cluster's last word, as this node has it. */
+/* Loads the lost cluster's latest state, as far as this node has it, into tool->table. Also checks the directory's
+ * owner, and chooses the new cluster's address. */
 static enum error state_read(struct new_cluster *tool)
 {
     struct storage *storage = NULL;

@@ -1,5 +1,7 @@
-/* What a restored state says of machines that were rebooting: no freeze outlasts a lock without an end, so whoever lifts the
- * freeze has to know of them. */
+/* restore_reboots: after a restore or recovery, lists the non-expiring locks of machines that were rebooting
+ * (FleetLock). The new cluster starts with a freeze, which by default lasts until any lock that the saved state lacks
+ * has expired. That doesn't work for locks that never expire, so the operator who lifts the freeze must know about
+ * these machines. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* batond setup and batond service: their command lines. The installer is client/shared/setup. */
+/* setup: parses the command lines of `batond setup` and `batond service`. The installer is in client/shared/setup. */
 #include "shared/setup/setup.h"
 
 #include <stdio.h>

@@ -25,7 +25,8 @@ bool tool_is_named(const char *word)
 
 int tool_run(int argc, char *argv[])
 {
-    /* Who is stopped in the middle hasn't done what it was asked to. */
+    /* A node exits with 0 on these signals. An interrupted subcommand has failed, so let them kill the process
+     * instead. */
     CHECK(signal(SIGTERM, SIG_DFL) != SIG_ERR && signal(SIGINT, SIG_DFL) != SIG_ERR);
     for (size_t i = 0; i < N_TOOLS; i++) {
         if (strcmp(tools[i].name, argv[1]) == 0) {
