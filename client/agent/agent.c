@@ -1,7 +1,7 @@
-/* `baton agent`: beginning and end.
+/* The command line, startup and shutdown of `baton agent`.
  *
- * The agent asks for locks, but confirms none and runs no job itself. So a job has the whole promise of `baton run`, and whatever
- * befalls the agent, what runs goes on under its lock, to its end. */
+ * The agent requests locks, but a `baton run` process confirms each grant and runs the job. So every job has all the
+ * guarantees of `baton run`, and a running job continues to its end under its lock, whatever happens to the agent. */
 #include "agent/agent.h"
 
 #include <errno.h>
@@ -45,7 +45,7 @@ static int signals_open(void)
     (void)sigemptyset(&set);
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
         (void)sigaddset(&set, numbers[i]);
-        (void)signal(numbers[i], SIG_DFL); /* an ignored SIGCHLD would take the exit codes with it */
+        (void)signal(numbers[i], SIG_DFL); /* if SIGCHLD stayed ignored, the children's exit codes would be lost */
     }
     (void)signal(SIGPIPE, SIG_IGN);
     (void)sigprocmask(SIG_SETMASK, &set, NULL);
@@ -144,7 +144,8 @@ static void recall_given_up(struct agent *agent)
     }
 }
 
-/* Owns `config`, and may replace it. EXIT_DONE: it is ready. */
+/* Opens the agent's descriptors and threads, and activates `config`. Takes ownership of `config`, and may replace it
+ * (`legacy_ids_restore`). Returns EXIT_DONE if the agent is ready, otherwise the exit code. */
 static int begin(struct agent *agent, struct config *config)
 {
     char why[256];
@@ -177,7 +178,8 @@ static int begin(struct agent *agent, struct config *config)
     return EXIT_DONE;
 }
 
-/* A file that hangs delays the end only briefly. */
+/* Closes the background tasks and writes the state files a last time. Each wait is short, so a hung file system does
+ * not block the exit. */
 static void end_tasks(struct agent *agent)
 {
     enum { PATIENCE_MS = 1000 };
@@ -233,7 +235,7 @@ static int serve(struct agent *agent, struct config *loaded)
     return code;
 }
 
-/* Removes the last entry of a list that ends with NULL. NULL: the list is empty. */
+/* Removes and returns the last entry of a NULL-terminated list. Returns NULL if the list is empty. */
 static const char *pop_last(const char **list)
 {
     while (list[0] != NULL && list[1] != NULL) {
@@ -244,7 +246,8 @@ static const char *pop_last(const char **list)
     return last;
 }
 
-/* --crontab overrides BATON_CONFIG, but not --config. */
+/* Chooses between the YAML file and the crontabs of the command line. --crontab overrides a YAML file from
+ * BATON_CONFIG, but together with --config it is a usage error. */
 static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 {
     const char *crontab = agent->options.paths[0];

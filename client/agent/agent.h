@@ -1,8 +1,12 @@
-/* agent: what the parts of `baton agent` share: its configuration, and what it knows of each job.
+/* agent: the state of `baton agent`, and the functions that its source files share.
  *
- * One loop (loop.c) owns all of it. It wakes for a signal, a clock that was set, a request for its page, an event of a
- * `baton run`, a notice of the sync thread, a response of the link, the end of a task, or a time that has come. Each file below calls only those
- * that precede it. */
+ * One event loop (loop.c) owns all of this state. It wakes for a signal, a step of the clock, a monitoring request, an
+ * event from a child `baton run`, a notice from the sync thread, a response from the link, the end of a task, or a
+ * timeout. A *pending* is a firing that this host has not finished with (pending.h).
+ *
+ * The functions are grouped by file, and each file calls only the files listed before it. Details are at the
+ * definitions. A function that returns a `uint64_t` returns the milliseconds until the loop must call it again, or
+ * UINT64_MAX for no deadline. */
 #ifndef BATON_AGENT_AGENT_H
 #define BATON_AGENT_AGENT_H
 
@@ -26,24 +30,24 @@
 #include "base/words.h"
 #include "run/job/user.h"
 
-struct hook;      /* hook.c */
-struct obstacles; /* obstacles.c */
-struct survivor;  /* survivors.c */
+struct hook;      /* defined in hook.c */
+struct obstacles; /* defined in obstacles.c */
+struct survivor;  /* defined in survivors.c */
 
 struct watch {
-    json_t *stamps;   /* config_stamps at the last poll */
-    json_t *changing; /* by path: the poll at which a changed file counts as complete */
+    json_t *stamps;   /* the configuration files' stamps at the last poll; a stamp changes whenever its file does */
+    json_t *changing; /* by path of a changed file: the value of `polls` at which the file counts as stable */
     json_int_t polls;
     uint64_t due_ms;
-    struct task *poll, *load;                           /* at most one of them */
-    bool has_signal, has_other_ids, has_settled_change; /* each asks for a load */
+    struct task *poll, *load;                           /* at most one of the two is running */
+    bool has_signal, has_other_ids, has_settled_change; /* the reasons for which a load is wanted */
 };
 
-/* For an agent that runs the lines of `baton adopt`. */
+/* State that is only used if the agent runs crontab lines that `baton adopt` has taken over from cron. */
 struct adopted {
     bool is_active;
     struct receipts receipts;
-    char stale[CONFIG_WHY_BYTES]; /* how cron's files differ from the agent's; "": they don't */
+    char stale[CONFIG_WHY_BYTES]; /* describes how cron's files differ from the adopted lines; "" if they don't */
 };
 
 struct agent {
@@ -51,26 +55,26 @@ struct agent {
     struct adopted adopted;
     struct config_options options;
     struct config *config;
-    struct job_state **job_states; /* one for each job, in the file's order, then those that only run to their end */
+    struct job_state **job_states; /* the configured jobs in file order, then removed jobs that still have firings */
     int job_state_count;
-    void *job_index; /* a tsearch tree of the same, by schedule */
+    void *job_index; /* a tsearch tree of the job states, by schedule id */
     struct log log;
     struct moment now;
     struct moment began;
-    int64_t booted_ms;                /* as in struct heartbeat_news */
-    int64_t early_ms;                 /* what follows from it for the host's clock as it is now */
-    int64_t loaded_s;                 /* when the configuration in force was read */
-    char refused[CONFIG_WHY_BYTES];   /* why the last reload was refused; "": it wasn't */
-    char rejection[CONFIG_WHY_BYTES]; /* the same for the service; if there is none, a copy of `adopted.stale` */
-    json_t *kept_jobs;                /* see warnings/file_errors.h */
+    int64_t booted_ms;                /* boot time by the cluster's clock; 0 unless the host is over a minute ahead */
+    int64_t early_ms;                 /* how far the host's clock is ahead of the cluster's; 0 if `booted_ms` is 0 */
+    int64_t loaded_s;                 /* when the active configuration was loaded */
+    char refused[CONFIG_WHY_BYTES];   /* the last load's error, for monitoring; "" if it had none */
+    char rejection[CONFIG_WHY_BYTES]; /* why the last reload failed, for the heartbeat; otherwise `adopted.stale` */
+    json_t *kept_jobs;                /* jobs that an error keeps from loading; see warnings/file_errors.h */
     enum rejection_support rejection_support;
-    uint64_t instance;        /* of this process, for the service to find clones */
-    struct web *web;          /* NULL: none */
+    uint64_t instance;        /* identifies this process, so that the service can detect cloned agents */
+    struct web *web;          /* the monitoring server, or NULL */
     int signals;              /* signalfd */
-    int clock;                /* timerfd that tells when somebody sets the wall clock */
-    int channels;             /* epoll set of the children's channels */
+    int clock;                /* timerfd that becomes readable when the wall clock is set */
+    int channels;             /* epoll set of the sockets to the `baton run` processes */
     int checks;               /* epoll set of the running checks */
-    struct pending *children; /* those that have a process */
+    struct pending *children; /* list of the firings that have a `baton run` process */
     struct hook *hooks;
     struct survivor *survivors;
     struct sync *sync;
@@ -80,20 +84,20 @@ struct agent {
     struct state_writer given_up_writer, reboot_checks_writer;
     struct obstacles *obstacles;
     struct given_up given_up;
-    uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
+    uint64_t unrivalled_runs; /* runs of any job on this host since it last lost a firing to another host */
     bool stops;
-    int stop_signal;  /* while it stops: the one that says which `drain` applies; SIGINT after a second one */
-    bool detaches;    /* while it stops: running commands are neither stopped nor awaited */
-    uint64_t stop_ms; /* CLOCK_BOOTTIME of the last signal to stop */
+    int stop_signal;  /* while stopping: the signal, which selects the `drain` time; SIGINT after a second one */
+    bool detaches;    /* while stopping: running commands are neither stopped nor awaited */
+    uint64_t stop_ms; /* when the last stop signal arrived, on CLOCK_BOOTTIME */
 };
 
-/* The configuration that a state's job belongs to. */
+/* Returns the configuration that owns `job_state->job`. For a retiring crontab line, that is an older one. */
 static inline struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state)
 {
     return job_state->former != NULL ? job_state->former : agent->config;
 }
 
-/* NULL: none. */
+/* Returns the state of the job with this schedule id, or NULL. */
 static inline struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule)
 {
     struct job_state key;
@@ -102,144 +106,142 @@ static inline struct job_state *agent_find_job_state(const struct agent *agent, 
     return found != NULL ? *found : NULL;
 }
 
-/* firing_log.c. `text` is a reason, or a whole sentence of the service's, or "". */
+/* firing_log.c: logs what happens to firings, and records their refusals. */
 void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
                      enum outcome_skip reason, const char *text);
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
-/* Records a refusal or an outage as the firing's last one, and logs it unless it repeats that. */
+/* Stores a refusal or an outage as the firing's latest refusal, and logs it unless it repeats the previous one. */
 void firing_record_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal);
 void firing_record_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
-/* `code` as in acquire_warn, or "". */
+/* Logs a warning about a firing. `code` is a warning code of `acquire_warn` (lib/acquire.h), or "". */
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text);
-/* The end of what a check has printed, unless that is nothing. */
+/* Logs `output`, the end of what the check command named `check` has printed, unless it is empty. */
 void firing_log_output(struct agent *agent, const struct pending *pending, enum log_level level, const char *check,
                        const char *output);
-/* Also tells the service, unless the error is too small to matter. `early_ms` is negative for a late clock. */
+/* If the host's clock is over 2 s off, logs that and reports it to the service. `early_ms` > 0 means ahead. */
 void firing_report_clock(struct agent *agent, int64_t early_ms);
-/* Once, until a declaration has succeeded. */
+/* Logs a warning about the job's timetable. Further ones are suppressed until a declaration has caused no warning. */
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text);
 
-/* hook.c */
+/* hook.c: runs a job's `on_failure` command (a hook), and builds the environment of hooks and checks. */
 enum { HOOK_LIMIT_MS = 60000 };
-/* A check or on_failure gets the variables of the firing, and then those of the job's command in their order of precedence. */
+/* These two add the firing's variables and the job's. The first value of a name wins, so call them in this order. */
 void hook_add_firing(struct words *environment, const struct pending *pending, const struct config *config,
                      const struct config_job *job);
 void hook_add_job(struct words *environment, const struct preparation *preparation);
-/* `*input` is a file for its standard input, or -1. A hook that takes the file sets it to -1. */
+/* Starts the hook for a failed attempt. `*input` is its standard input or -1, and becomes -1 if the hook takes it. */
 void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int *input);
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status);
-/* Starts those that are prepared, and kills those that are over their limit. Returns the time until the next limit. */
+/* Starts the hooks that are prepared, and kills those that are over their time limit, or all with `kills_all`. */
 uint64_t hooks_tend(struct agent *agent, bool kills_all);
 
-/* condition.c. Each result goes to firing_decide. */
-void condition_start(struct agent *agent, struct pending *pending); /* sets its `preparation` or `check`, or declines */
-void condition_poll(struct agent *agent, struct pending *pending);  /* clears each once it has ended */
-void condition_stop(struct agent *agent, struct pending *pending);  /* while it has one of them */
+/* condition.c: runs a firing's checks before its lock request, and passes each result to `firing_decide`. */
+void condition_start(struct agent *agent, struct pending *pending); /* starts the checks, or declines the firing */
+void condition_poll(struct agent *agent, struct pending *pending);  /* advances the checks, if any are under way */
+void condition_stop(struct agent *agent, struct pending *pending);  /* aborts the checks, which must be under way */
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
 void condition_decline_as_busy(struct agent *agent, struct pending *pending);
 
-/* launch.c: starts the `baton run` for the grant in pending->request, and sets the child's pid and channel. The process holds
- * the lock, watches the command and ends it in time, also when the agent is gone. With `turn` it resumes that
- * stored one instead. False: errno says why. */
+/* launch.c: starts the `baton run` process for a grant or a stored turn. On failure, returns false and sets errno. */
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn);
 
-/* obstacles.c */
-struct obstacles *obstacles_open(const char *agent_name); /* NULL: errno says why */
+/* obstacles.c: finds the jobs that this host cannot start, and warnings about the others. */
+struct obstacles *obstacles_open(const char *agent_name); /* on failure, returns NULL and sets errno */
 void obstacles_close(struct obstacles *obstacles);        /* NULL is allowed */
-void obstacles_reset(struct obstacles *obstacles);        /* after a load: forgets failed starts, and checks at once */
-json_t *obstacles_report(const struct agent *agent);      /* a heartbeat's `cannot_start` and `warnings` */
+void obstacles_reset(struct obstacles *obstacles);        /* after a load: forgets failed starts, and rechecks */
+json_t *obstacles_report(const struct agent *agent);      /* the heartbeat's `cannot_start` and `warnings` */
 void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code);
 void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt);
-uint64_t obstacles_work(struct agent *agent); /* returns the time until the next check */
+uint64_t obstacles_work(struct agent *agent);
 
-/* child.c */
-bool child_start(struct agent *agent, struct pending *pending, json_t *turn); /* false: the error was logged */
+/* child.c: starts a firing's `baton run` process, and handles its events and its exit. */
+bool child_start(struct agent *agent, struct pending *pending, json_t *turn); /* logs the error if it fails */
 void children_read(struct agent *agent);
 void child_drain(struct pending *pending);
-/* After the process has ended: forgets it, and returns what follows for its firing. */
+/* Cleans up after the firing's process has exited, and returns the event to pass to `firing_decide`. */
 enum firing_event child_end(struct agent *agent, struct pending *pending, int wait_status);
 void child_forget(struct agent *agent, struct pending *pending);
 
-/* request.c */
+/* request.c: builds a firing's acquire request, and interprets the reply. */
 struct baton_timetable request_timetable(const struct config_job *job);                    /* borrows from `job` */
-struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: `result` says why */
-/* For --check: complains of each job whose ttl the service would refuse, or whose lock could not be extended for a reboot. */
-bool request_check_policies(const struct config *config); /* false: it has */
-/* Both give the request to the link, from which dispatch.c takes it back. */
+struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: see `result` */
+/* For --check: warns of each job whose `ttl` the service would refuse, or whose lock can't be extended for a reboot. */
+bool request_check_policies(const struct config *config); /* returns false if it printed a warning */
+/* These two pass the request to the link. dispatch.c takes it back from the link once it has finished. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
 void request_return_grant(struct agent *agent, struct pending *pending);
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending); /* borrows from the reply */
 void request_log_refusal(struct agent *agent, struct pending *pending);
-/* After a reload: takes the present job if that makes the same request, and else has the firing begin anew. */
+/* After a reload: switches the firing to the reloaded job, or makes it start over if its request would differ. */
 void request_compare(const struct agent *agent, struct pending *pending);
 
-/* declaration.c: the jobs and timetables of the configuration in force. */
+/* declaration.c: declares the jobs and timetables of the active configuration to the service. */
 void agent_declare(struct agent *agent);
-void agent_declare_rejection(struct agent *agent, const char *rejection); /* after a reload */
+void agent_declare_rejection(struct agent *agent, const char *rejection); /* reports a failed reload */
 void agent_set_rejection_support(struct agent *agent, enum rejection_support support);
-/* At the start, where no configuration is in force. It does nothing unless the file or the environment names the service. */
+/* Reports to the service that the agent could not start, because its configuration is invalid. */
 void agent_declare_failed_start(const struct agent *agent, const char *rejection);
 
-/* survivors.c */
-void survivors_find(struct agent *agent); /* at the start */
+/* survivors.c: tracks the `baton run` processes that an earlier agent has left running. */
+void survivors_find(struct agent *agent); /* call once, at startup */
 int survivors_count(const struct agent *agent, const char *limit);
-uint64_t survivors_prune(struct agent *agent); /* returns the time until the next call */
+uint64_t survivors_prune(struct agent *agent); /* forgets the processes that have exited */
 
-/* slots.c */
+/* slots.c: enforces `limit`, which caps how many commands run at once on this host. */
 void slots_assign(struct agent *agent);                                     /* sets each pending firing's `slot` */
-bool slots_admit(const struct agent *agent, const struct pending *pending); /* whether its grant may start */
+bool slots_admit(const struct agent *agent, const struct pending *pending); /* whether its `limit` has a free slot */
 
-/* dispatch.c */
-void dispatch_plan(struct agent *agent);           /* makes what is due pending */
-void dispatch_compare_clocks(struct agent *agent); /* sets `early_ms` */
-/* Acts on responses and on all pending firings. Returns how long that will do. */
+/* dispatch.c: drives each pending firing through its checks, its request and its process. */
+void dispatch_plan(struct agent *agent);           /* creates a pending for each firing that has come due */
+void dispatch_compare_clocks(struct agent *agent); /* recomputes `agent->early_ms` */
+/* Calls `dispatch_plan`, handles the link's responses, and takes the next step for each pending firing. */
 uint64_t dispatch_work(struct agent *agent);
-bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status); /* false: it isn't a `baton run` */
+bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status); /* false if `pid` is not a `baton run` */
 bool dispatch_is_idle(const struct agent *agent);
 
-/* stop.c */
+/* stop.c: shuts the agent down after a stop signal. */
 void stop_begin(struct agent *agent, int signal_number);
-uint64_t stop_tend(struct agent *agent); /* returns the time until its next step */
-/* Once the port and the threads are closed: forks a process that logs the end of the remaining runs and starts their on_failure. */
+uint64_t stop_tend(struct agent *agent); /* stops the commands whose `drain` time is over */
+/* If runs remain at exit, forks a process that logs their end and starts their `on_failure`. */
 void stop_detach(struct agent *agent);
 
-/* report.c: GET /health and /metrics. A web_answer, whose context is the agent. */
+/* report.c: serves GET /health and /metrics. This is a `web_answer` callback, whose context is the agent. */
 bool report_answer(void *context, const char *path, struct web_page *page);
 
-/* reload.c */
+/* reload.c: activates a configuration, and maintains the list of job states. */
 
-/* Puts `config` in force, and keeps what goes on: runs, counts, and what waits. False: no memory, and nothing has changed. */
+/* Activates `config`, and takes ownership of it. If memory runs out, returns false and changes nothing. */
 bool agent_take_config(struct agent *agent, struct config *config);
-/* Puts the result of the load in force. If that was rejected, the reason is logged, and the old configuration stays. */
+/* Activates the configuration that `load` has read. If it is rejected, logs the reason and keeps the old one. */
 void agent_reload(struct agent *agent, struct load *load);
-/* Opens the page where the configuration wants it, unless it is there. False: `why` says what is in the way. */
+/* Opens, moves or closes the monitoring server to match `listen`. On failure, returns false and fills `why`. */
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size);
-/* Removes the edited crontab lines whose due firings have ended. */
+/* Removes the former job of each edited crontab line, once the firings that were due before the edit are over. */
 void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
-/* Adds a state without a job if the schedule has none. NULL: no memory. */
+/* Returns the schedule's state, and adds one without a job if there is none. Returns NULL without memory. */
 struct job_state *agent_get_job_state(struct agent *agent, const char *schedule);
-/* Forgets the jobs that aren't in the configuration and have no firing left. */
+/* Frees the states of jobs that have left the configuration and have no pending firing. */
 void agent_forget_job_states(struct agent *agent);
 
-/* legacy_ids.c */
+/* legacy_ids.c: switches a crontab line between its current id and the id that older releases gave it. */
 void legacy_ids_set(struct agent *agent, const char *id, bool is_used);
-void legacy_ids_apply(struct agent *agent, struct load *load); /* the LOAD_SAME_TEXTS that has followed */
-/* At the start: returns `config`, or replaces it by one with the legacy ids that the agent's last run used. */
+void legacy_ids_apply(struct agent *agent, struct load *load); /* `load` is a finished LOAD_SAME_TEXTS */
+/* At startup: returns `config`, or closes it and returns one with the legacy ids that the previous agent used. */
 struct config *legacy_ids_restore(struct agent *agent, struct config *config);
 
-/* resume.c. `record` is a name in the directory of records. */
+/* resume.c: resumes a turn that was stored for a reboot. `record` is a file name in the directory of lock records. */
 void agent_resume_turn(struct agent *agent, const char *record);
 
-/* notice.c */
+/* notice.c: handles the notices that the sync thread sends to the loop. */
 void agent_read_notices(struct agent *agent);
 
-/* watch.c */
-void watch_open(struct agent *agent); /* before the first load */
+/* watch.c: decides when the configuration is reloaded. */
+void watch_open(struct agent *agent); /* call before the first load */
 void watch_close(struct watch *watch);
-uint64_t watch_work(struct agent *agent); /* returns the time until the next poll */
+uint64_t watch_work(struct agent *agent);
 
-/* loop.c: until a signal asks for the end, and then until nothing runs any more. */
+/* loop.c: runs the event loop. Returns after a stop signal, once no firing or hook is left to wait for. */
 void agent_loop(struct agent *agent);
 
 #endif

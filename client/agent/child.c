@@ -1,4 +1,5 @@
-/* A `baton run` process from the agent's side: its start, the events on its channel, and its end. */
+/* The agent's side of a `baton run` process: starts it, handles the events that it sends over its socket (the
+ * *channel*), and evaluates its exit. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,7 +11,9 @@
 #include "lib/result.h"
 #include "run/handover.h"
 
-/* After so many, a longer delay gives no other host a turn. It would only leave this one idle, and then start all jobs late. */
+/* A host that ran a job's last firings delays its next request, to give other hosts a chance. After this many runs in a
+ * row without losing a firing to another host, the agent assumes that no other host competes, and drops that extra
+ * delay. The delay would only leave this host idle, and then start all its jobs late. */
 enum { UNRIVALLED_RUNS = 64 };
 
 /* ---- start ---- */
@@ -28,12 +31,13 @@ bool child_start(struct agent *agent, struct pending *pending, json_t *turn)
     }
     child->next = agent->children;
     agent->children = pending;
-    /* If this fails, its events are read when it has ended. */
+    /* If the registration fails, `child_end` still reads the events once the process has exited. */
     (void)epoll_ctl(agent->channels, EPOLL_CTL_ADD, child->channel,
                     &(struct epoll_event){.events = EPOLLIN, .data.ptr = pending});
     return true;
 }
 
+/* Tells the process to start nothing more, and to exit once its command has ended. */
 void child_drain(struct pending *pending)
 {
     if (pending->child.channel >= 0) {
@@ -64,7 +68,8 @@ static void handle_phase(struct agent *agent, struct pending *pending, const cha
               pending->firing.name, "phase", phase, NULL);
 }
 
-/* `output` is a file with the end of what the command printed, or -1. on_failure may take it. */
+/* Logs and counts an attempt that has ended, and starts `on_failure` if it failed. `*output` is a descriptor of a file
+ * with the end of the command's output, or -1. The hook may take it over, as in `hook_start`. */
 static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int *output)
 {
     pending->child.attempt = *outcome;
@@ -90,7 +95,9 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
     }
     pending->child.last_event =
         json_is_true(json_object_get(event, "hands_back")) ? FIRING_HANDED_BACK : FIRING_FINISHED;
-    /* The agent knows better why a firing was drained or came too late. */
+    /* SKIP_OTHER means that the process was told to stop, or gave no reason. SKIP_WINDOW_OVER means that it came too
+     * late to start the command. Neither is recorded as a refusal, because the agent's own state has a more precise
+     * reason. */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
         firing_record_refusal(agent, pending, skip);
     }
@@ -119,7 +126,7 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
                           result_string(event, "check"), result_string(event, "output"));
     } else if (strcmp(kind, "ended") == 0) {
         pending_tell(pending, FIRING_ENDED, &agent->now);
-        if (outcome.has_run) { /* else the grant came too late to start the command */
+        if (outcome.has_run) { /* otherwise the grant came too late, and the command never started */
             end_attempt(agent, pending, &outcome, output);
         }
     } else if (strcmp(kind, "exited") == 0) {
@@ -130,7 +137,7 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
 static void close_channel(struct agent *agent, struct child *child)
 {
     if (child->channel >= 0) {
-        /* Closing alone leaves it registered while a forked process still has a copy. */
+        /* close() alone would leave the socket in the epoll set while a forked process still has a copy. */
         (void)epoll_ctl(agent->channels, EPOLL_CTL_DEL, child->channel, NULL);
         (void)close(child->channel);
         child->channel = -1;
@@ -168,7 +175,7 @@ void children_read(struct agent *agent)
     }
 }
 
-/* ---- end ---- */
+/* ---- exit ---- */
 
 void child_forget(struct agent *agent, struct pending *pending)
 {
@@ -181,8 +188,9 @@ void child_forget(struct agent *agent, struct pending *pending)
     pending->child.pid = 0;
 }
 
-/* Asking again is safe at any moment, since the service grants an occurrence no more often than its attempts allow. A program
- * that was revoked here is left to other hosts. */
+/* Handles a `baton run` that exited without its final event, and returns the event for its firing. FIRING_ERROR makes
+ * the agent request the lock again. That is always safe, since the service grants an occurrence no more often than its
+ * attempts allow. After a revoked run, however, further attempts are left to other hosts. */
 static enum firing_event handle_crash(struct agent *agent, struct pending *pending, int wait_status)
 {
     const struct outcome *attempt = &pending->child.attempt;
@@ -194,7 +202,9 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
         end_attempt(agent, pending, &crash, &(int){-1});
-        if (!pending->child.is_resumed) { /* else it would be started again and again */
+        /* Have the sync thread release the dead process's lock, except for a resumed turn. The thread would find that
+         * turn still stored, and have it resumed again, in an endless loop. */
+        if (!pending->child.is_resumed) {
             sync_find_orphans(agent->sync);
         }
     } else if (!attempt->has_run) {
@@ -214,7 +224,9 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
         sync_report_success(agent->sync, pending->job_state->schedule, pending->config->holder, child->attempt.token,
                             child->attempt.exit_code);
     }
-    if (child->has_stored_turn) { /* a shutdown may also kill it */
+    /* The process has left its turn stored on disk for a reboot, so even a kill by the shutdown is no failure. The sync
+     * thread finds the turn, and has it resumed. */
+    if (child->has_stored_turn) {
         sync_find_orphans(agent->sync);
         return FIRING_FINISHED;
     }

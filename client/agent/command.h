@@ -1,4 +1,4 @@
-/* command: the entry point of `baton agent`, and all that other modules use of this one. */
+/* command: the entry point of `baton agent`. Other modules use nothing else of the agent. */
 #ifndef BATON_AGENT_COMMAND_H
 #define BATON_AGENT_COMMAND_H
 

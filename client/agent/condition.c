@@ -1,4 +1,6 @@
-/* only_if, skip_if, the stage command and `limit` before a lock request. The second check, under a grant, is for `baton run`. */
+/* Runs a firing's checks (`only_if`, `skip_if` and the stage command) before its lock request, and *declines* the
+ * firing on this host if they fail or its `limit` is full. If the checks must be repeated after the grant, `baton run`
+ * does that. */
 #include <stdio.h>
 #include <sys/epoll.h>
 
@@ -31,7 +33,9 @@ static void pass(struct agent *agent, struct pending *pending, const struct decl
                          &agent->now);
 }
 
-/* Only the holder of a lock can report could_not_start, so the host asks for it. A stage command can't wait until then. */
+/* Called if the job's `environment_file` can't be read. Lets the checks pass, because only the holder of the lock can
+ * report `could_not_start`, so the host has to request the lock. A stage command can't be put off until after the
+ * grant, so it is reported as failed. */
 static void defer_checks(struct agent *agent, struct pending *pending, const struct preparation *preparation)
 {
     struct decline verdict = {0};
@@ -43,7 +47,8 @@ static void defer_checks(struct agent *agent, struct pending *pending, const str
     pass(agent, pending, &verdict);
 }
 
-/* Uses the job as it was when its preparation began. An edit since then withdraws the check. */
+/* Starts the checks, using the job as it was when `preparation` began. A reload that changes the checks aborts them
+ * separately, with FIRING_EDITED. */
 static void start_checks(struct agent *agent, struct pending *pending, struct preparation *preparation)
 {
     const struct config_job *job = preparation->job;
@@ -77,7 +82,8 @@ static void start_checks(struct agent *agent, struct pending *pending, struct pr
         condition_decline(agent, pending, &decline);
         return;
     }
-    /* It only wakes the loop. If this fails, the result is read at the loop's next turn. */
+    /* The descriptor only serves to wake the loop. If the registration fails, the result is still read in the loop's
+     * next iteration. */
     (void)epoll_ctl(agent->checks, EPOLL_CTL_ADD, check_fd(pending->check), &(struct epoll_event){.events = EPOLLIN});
 }
 

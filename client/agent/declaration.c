@@ -1,4 +1,5 @@
-/* What the agent tells the service of its configuration: a timetable for each job, and the list of jobs in its heartbeat. */
+/* Builds what the agent sends to the service about its configuration: a timetable declaration for each job, and the
+ * list of jobs in the heartbeat. The sync module does the sending. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,11 +13,12 @@
 #include "run/firing/wait_table.h"
 #include "run/record/record.h"
 
-/* The service's limits. */
+/* Limits that the service imposes. */
 enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };
 enum { DEFINITION_DIGITS = 4, FAILED_START_MS = 2000 };
 
-/* Without an answer to wait for, catch-ups go on. */
+/* Called if the declarations can't be sent. Some firings are held back until the service has responded to their job's
+ * declaration. No response will come, so this lets them proceed. */
 static void give_up(struct agent *agent, const char *why)
 {
     log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, NULL);
@@ -25,7 +27,7 @@ static void give_up(struct agent *agent, const char *why)
     }
 }
 
-/* "FILE:LINE". A long path loses its beginning. */
+/* Returns the job's location as "FILE:LINE". A path that is too long is cut at its beginning. */
 static json_t *source_render(const struct config_job *job)
 {
     enum { PATH_BYTES_MAX = SOURCE_BYTES_MAX - sizeof ":2147483647" };
@@ -36,8 +38,10 @@ static json_t *source_render(const struct config_job *job)
     return job->line > 0 ? json_sprintf("%s:%d", path, job->line) : json_string(path);
 }
 
-/* Tells the service when no host will ask for a firing any more. A host that is late gives up unless its job catches up, and one
- * that is refused unless it waits for a window. */
+/* Adds two limits, from which the service knows when no host will request a firing any more. Both count from the
+ * firing's planned time, and 0 means until the window ends.
+ * - `first_request_within_ms` is for a host that is late. It is 0 if the job catches up on missed firings.
+ * - `last_request_within_ms` is for a host that was refused. It is 0 if the job waits for its whole window. */
 static bool details_add_request_limits(json_t *details, const struct config_job *job)
 {
     const struct firing_rules rules = pending_rules(job);
@@ -56,14 +60,15 @@ static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
                                          strcmp(job->legacy_id, job->spec.id) == 0)) == 0;
 }
 
-/* An entry of sync_configure's `timetables`. Its details are always there, so that one that left the file is cleared. */
+/* Returns the job's entry for the `timetables` of `sync_configure`, or NULL without memory. The entry always has all
+ * `details`, even empty ones, so that the service clears a setting that was removed from the file. */
 static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
 {
     const struct config_job *job = job_state->job;
     const struct baton_timetable timetable = request_timetable(job);
     const char *description = job->spec.description != NULL ? job->spec.description : "";
     size_t len = strlen(description);
-    while (len > 0 && description[len - 1] == '\n') { /* of a YAML block */
+    while (len > 0 && description[len - 1] == '\n') { /* a YAML block scalar ends with a newline */
         len--;
     }
     json_t *entry =
@@ -71,7 +76,8 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
                   acquire_body_timetable(&timetable, agent->config->holder), "since_s", (json_int_t)job_state->since_s,
                   "details", "expected_every_ms", (json_int_t)job->spec.expected_every_ms, "estimated_duration_ms",
                   (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
-    /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
+    /* An older service is sent `body` without `details`. A job's constraints therefore go into `body`, so that a
+     * service that cannot enforce them rejects the job. */
     json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
     if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0 ||
         !details_add_request_limits(json_object_get(entry, "details"), job) ||
@@ -79,11 +85,12 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
         json_decref(entry);
         return NULL;
     }
-    (void)json_object_set_new(entry, "file", json_string(job->file->absolute)); /* unless the path is not UTF-8 */
+    (void)json_object_set_new(entry, "file", json_string(job->file->absolute)); /* omitted if not UTF-8 */
     return entry;
 }
 
-/* The entries of the ids that have no job in the configuration: the kept ones, and the placeholder. NULL: no memory. */
+/* Returns the `timetables` entries of the ids that have no job in the configuration: the kept jobs and the placeholder
+ * job (see warnings/file_errors.h). Returns NULL without memory. */
 static json_t *unloaded_render(const struct agent *agent)
 {
     json_t *timetables = json_deep_copy(agent->kept_jobs);
@@ -98,7 +105,8 @@ static json_t *unloaded_render(const struct agent *agent)
     return timetables;
 }
 
-/* Jobs with an error go first, so that they fit into any heartbeat. NULL: no memory. */
+/* Returns the `timetables` for `sync_configure`, or NULL without memory. Jobs with an error come first, so that they
+ * are listed even if the heartbeat has no room for all jobs. */
 static json_t *timetables_render(const struct agent *agent)
 {
     json_t *timetables = unloaded_render(agent);
@@ -120,14 +128,15 @@ static int compare_ids(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* NULL: the id is only kept, or is the placeholder. */
+/* Returns the job with this schedule id, or NULL if the id is that of a kept job or of the placeholder. */
 static const struct config_job *job_of(const struct agent *agent, const char *schedule)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
     return job_state != NULL ? job_state->job : NULL;
 }
 
-/* The hashes of the jobs, in ascending order of their ids. NULL: there are none, one is unknown, or no memory. */
+/* Returns the heartbeat's `definitions`: the jobs' hashes as one hexadecimal string, in ascending order of their ids.
+ * Returns NULL if `ids` is empty, if one of them has no loaded job, or without memory. */
 static json_t *definitions_render(const struct agent *agent, const json_t *ids)
 {
     size_t count = json_array_size(ids);
@@ -155,7 +164,8 @@ static json_t *definitions_render(const struct agent *agent, const json_t *ids)
     return definitions;
 }
 
-/* The fields of a heartbeat that report a rejection; none for "". */
+/* Returns the heartbeat fields that report a configuration problem of this `kind`. The object is empty if `rejection`
+ * is "". */
 static json_t *rejection_render(const char *kind, const char *rejection)
 {
     char text[CONFIG_WHY_BYTES];
@@ -179,7 +189,8 @@ static bool has_failed_reload(const struct agent *agent)
     return agent->rejection[0] != 0 && strcmp(agent->rejection, agent->adopted.stale) != 0;
 }
 
-/* A heartbeat has room for one rejection, so the most serious one goes first. */
+/* Returns the heartbeat fields for the most serious configuration problem, since a heartbeat has room for only one.
+ * `limit` is the message about jobs that did not fit into the heartbeat, or "". */
 static json_t *rejection_choose(const struct agent *agent, const char *limit)
 {
     if (has_failed_reload(agent)) {
@@ -196,7 +207,7 @@ static json_t *rejection_choose(const struct agent *agent, const char *limit)
     return rejection_render("over_limit", limit);
 }
 
-/* The full form of a heartbeat, with as many jobs as fit. */
+/* Builds the body of a full heartbeat, which lists as many jobs as fit. Marks the other jobs as `is_unlisted`. */
 static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
 {
     const struct config *config = agent->config;
@@ -257,7 +268,8 @@ void agent_declare_rejection(struct agent *agent, const char *rejection)
     sync_amend_heartbeat(agent->sync, file_rejection_render(agent, rejection));
 }
 
-/* Every start learns the support anew, and most reports don't depend on it. */
+/* Records which of the heartbeat's fields for a rejected configuration file the service supports. The agent learns this
+ * anew after every start. This rarely affects the heartbeat, so the jobs are declared again only if it may change. */
 void agent_set_rejection_support(struct agent *agent, enum rejection_support support)
 {
     bool involves_refusal = agent->rejection_support == REJECTIONS_REFUSED || support == REJECTIONS_REFUSED;
@@ -268,7 +280,9 @@ void agent_set_rejection_support(struct agent *agent, enum rejection_support sup
     }
 }
 
-/* A heartbeat without jobs leaves those that the service knows from the agent's last run. */
+/* Reads just the agent's names and endpoints from the invalid configuration, and sends one heartbeat with the error.
+ * Does nothing unless the file or the environment names an endpoint. The heartbeat has no list of jobs, so the service
+ * keeps the list from the agent's previous run. */
 void agent_declare_failed_start(const struct agent *agent, const char *rejection)
 {
     struct config_options options = agent->options;

@@ -1,18 +1,23 @@
-/* Does what the state of each pending firing says, without blocking: checks go to condition.c, requests to the link, and grants to
- * a `baton run`. Their results come back as events. */
+/* Carries out the step that each pending firing's state calls for (run/firing/firing.h), without blocking. condition.c
+ * runs the checks, the link sends the requests, and a `baton run` process takes over each grant. Their results go back
+ * into the state machine as events. */
 #include <string.h>
 #include <sys/param.h>
 
 #include "agent/agent.h"
 
-/* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
+/* A grant lapses unless its process confirms it within START_MS. On a busy host, more grants would only make all
+ * confirmations late, so requests are held back while STARTS_MOST processes are starting. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
-/* While so many confirmations are slow, the host is overloaded and starts one process at a time. */
+/* While SLOW_MOST or more processes have been confirming their grants for SLOW_MS, the host counts as overloaded, and
+ * starts one process at a time. */
 enum { SLOW_MOST = 8, SLOW_MS = START_MS / 2 };
 
 /* ---- responses ---- */
 
-/* If the service has let this firing overtake an older one, what blocked that one is gone or has changed. */
+/* Starts a `baton run` for the grant, or returns the grant if the firing may not use it. If an older firing of the job
+ * is still blocked, the grant shows that its obstacle is gone or has changed, so the older firing requests the lock
+ * again. */
 static void handle_grant(struct agent *agent, struct pending *pending)
 {
     struct pending *predecessor = pending_predecessor(pending, &agent->now);
@@ -64,7 +69,8 @@ static void handle_replies(struct agent *agent)
     }
 }
 
-/* Two processes must never share a grant, so the key goes with the process. */
+/* Handles the exit of a child process, if it is a `baton run`. The firing's idempotency key is dropped, because a
+ * request with the same key could get the same grant, and two processes must never share a grant. */
 bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status)
 {
     struct pending *pending = agent->children;
@@ -105,7 +111,8 @@ static void cancel_if_given_up(struct agent *agent, struct pending *pending)
     }
 }
 
-/* The last refusal tells more than that the window has ended since. */
+/* Logs, counts and frees a firing that has reached FIRING_DONE. If it was refused, the last refusal is given as the
+ * reason for the skip, which is more useful than the fact that the window has ended since. */
 static void give_up(struct agent *agent, struct pending *pending)
 {
     const struct job_state *job_state = pending->job_state;
@@ -139,8 +146,8 @@ static void abort_step(struct agent *agent, struct pending *pending)
     }
 }
 
-/* Aborts a step that is no longer wanted. A command that runs is left alone unless the agent stops, since draining would also end
- * its `retry`. */
+/* Aborts the firing's current step if it is no longer wanted. The process of a running command is left alone unless the
+ * agent is stopping, since `child_drain` would also cancel the command's remaining `retry` runs. */
 static void tend_step(struct agent *agent, struct pending *pending)
 {
     pending_tell(pending, FIRING_NOTHING, &agent->now);
@@ -151,7 +158,8 @@ static void tend_step(struct agent *agent, struct pending *pending)
     }
 }
 
-/* Returns how long that will do. */
+/* Begins the next step of a firing in FIRING_WAITING, if one is due. Returns the time until the firing needs the loop
+ * again. */
 static uint64_t begin_step(struct agent *agent, struct pending *pending)
 {
     const struct firing_decision decision =
@@ -172,7 +180,8 @@ static uint64_t begin_step(struct agent *agent, struct pending *pending)
     return pending->firing.state == FIRING_WAITING ? 0 : UINT64_MAX;
 }
 
-/* A firing that is behind another one asks together with it, and after it, so that the service grants the older one. */
+/* If this firing is due while an older one of the job is blocked, makes the older one request the lock too. Its request
+ * is sent first, so that the service grants the older firing. */
 static void prompt_predecessor(const struct agent *agent, const struct pending *pending)
 {
     struct pending *predecessor = pending_predecessor(pending, &agent->now);
@@ -227,7 +236,9 @@ void dispatch_plan(struct agent *agent)
             firing_log_drop(agent, job_state, miss.occurrence, miss.reason, miss.text);
         }
         if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != NULL) {
-            sync_reconcile(agent->sync, job_state->schedule); /* the new firing is held until that is answered */
+            /* A line with a legacy id (legacy_ids.c) has a new firing. That firing is held back until the sync thread
+             * has checked which id the line must use. */
+            sync_reconcile(agent->sync, job_state->schedule);
         }
         job_state_cancel_surplus(job_state);
         for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
@@ -250,7 +261,9 @@ static bool is_overloaded(const struct agent *agent)
     return slow >= SLOW_MOST;
 }
 
-/* Sends as many requests as there is room for, with `most` starts at a time. Returns how long that will do. */
+/* Lets the link send queued requests, but only so many that at most `most` processes are starting at once. If there is
+ * no room, returns the time until the oldest of those processes reaches START_MS and stops counting. Otherwise returns
+ * UINT64_MAX. */
 static uint64_t flush(struct agent *agent, size_t most)
 {
     size_t starts = 0;
@@ -268,7 +281,7 @@ static uint64_t flush(struct agent *agent, size_t most)
 
 uint64_t dispatch_work(struct agent *agent)
 {
-    dispatch_plan(agent); /* first, so that no grant starts what is no longer wanted */
+    dispatch_plan(agent); /* first, so that no grant starts a firing that is about to be cancelled */
     if (agent->stops) {
         link_stop(agent->link);
     }

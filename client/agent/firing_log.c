@@ -1,4 +1,5 @@
-/* What is logged of a firing. A refusal is everyday life on all hosts but one; a firing that may run nowhere is a warning. */
+/* Logs what happens to a firing. A refusal is normal on all hosts but one, so it gets a low log level. If a firing is
+ * at risk of running on no host at all, that is logged as a warning. */
 #include <stdio.h>
 #include <string.h>
 
@@ -20,7 +21,7 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
     };
     const char *sentence = sentences[reason];
     char message[BATON_NAME_MAX + 640];
-    if (reason == SKIP_LOCK_HELD && text[0] != 0) { /* the contract makes this detail a whole log line */
+    if (reason == SKIP_LOCK_HELD && text[0] != 0) { /* the API defines this refusal's `detail` as a complete log line */
         (void)snprintf(message, sizeof message, "%s", text);
     } else {
         (void)snprintf(message, sizeof message, "schedule %s skipped — %s%s", schedule,
@@ -30,12 +31,14 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
               outcome_skip_names[reason], NULL);
 }
 
-/* Another host may run what this one declines. If none does, the ledger's record is the warning. */
+/* Whether the skip is a decline, such as by a check or a `limit`. A decline is not logged as a warning, since another
+ * host may run the firing. If none does, the service's record of the firing reports that. */
 static bool is_decline(enum outcome_skip reason)
 {
     return reason == SKIP_SKIPPED || reason == SKIP_DECLINED || reason == SKIP_HOSTS_BUSY;
 }
 
+/* Logs that this host will not run a firing. `text` has details of the reason, or is "". */
 void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
                      enum outcome_skip reason, const char *text)
 {
@@ -47,7 +50,7 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
              job_state->schedule, occurrence, reason, reason == SKIP_LOCK_HELD ? "" : text);
 }
 
-/* Also makes the job's health degraded. */
+/* Logs that the service is unavailable, and sets `lacks_service`, which makes /health report "degraded". */
 static void log_outage(struct agent *agent, const struct pending *pending, const struct outcome *outage, bool is_new)
 {
     struct job_state *job_state = pending->job_state;
@@ -106,7 +109,9 @@ void firing_log_warning(struct agent *agent, const struct pending *pending, cons
         job_state->has_overlap_warning = true;
     }
     bool is_about_timetable = strcmp(code, "timetable") == 0;
-    /* Sync warns of a service without a ledger, and the agent's own declaration may still be on its way. */
+    /* A "no_ledger" warning is not logged, because the sync thread already warns of a service that doesn't record
+     * firings. A "timetable" warning is logged only once the service has responded to the declaration of the job's
+     * current version, since that declaration may remove the cause. */
     if (is_about_timetable && job_state->is_declared && pending->job == job_state->job) {
         firing_log_timetable(agent, job_state, text);
     } else if (!is_about_timetable && strcmp(code, "no_ledger") != 0) {

@@ -1,4 +1,5 @@
-/* on_failure: a command for each attempt that failed on this host. It holds no lock, and nothing waits for it but a stop. */
+/* Runs a job's `on_failure` command (a *hook*) for each attempt that failed on this host. A hook holds no lock, and
+ * only a stopping agent waits for it. */
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -17,12 +18,13 @@
 
 enum { HOOKS_PER_SCHEDULE = 8 };
 
-/* A hook first waits for its preparation, and then has a process. Its time limit covers both. */
+/* A hook first waits for `preparation`, the task that reads the job's user and environment file, and then runs as a
+ * process. Its time limit covers both phases. */
 struct hook {
     struct hook *next;
     struct task *preparation;
     struct words environment;
-    int input;            /* -1: none */
+    int input;            /* the descriptor for its standard input; -1: none */
     pid_t pid;            /* 0: not started yet */
     uint64_t deadline_ms; /* CLOCK_BOOTTIME */
     bool was_killed;
@@ -55,6 +57,7 @@ static void add_facts(struct words *environment, const struct outcome *outcome)
     add_number(environment, "BATON_EXIT_CODE", outcome->exit_code);
 }
 
+/* Adds the variables that the job's command gets, from the highest precedence to the lowest. */
 void hook_add_job(struct words *environment, const struct preparation *preparation)
 {
     const struct config_job *job = preparation->job;
@@ -100,7 +103,8 @@ void hook_add_firing(struct words *environment, const struct pending *pending, c
     }
 }
 
-/* What it prints is labelled like the job's output. Its relay ends by itself, and the agent's loop reaps it. */
+/* Starts the hook's process. If the job's output is labelled, a relay process labels the hook's output in the same way.
+ * The relay exits by itself, and the agent's loop reaps it. */
 static pid_t start_process(const struct hook *hook, const struct config *config, const struct config_job *job,
                            struct process process)
 {
@@ -123,7 +127,8 @@ static pid_t start_process(const struct hook *hook, const struct config *config,
     return pid;
 }
 
-/* The hook also runs without the environment file, whose absence may be the failure to report. False: that was logged. */
+/* Starts a hook whose preparation has finished. On failure, logs the reason and returns false. The hook runs even if
+ * the environment file is unreadable, since that may be the very failure that it has to report. */
 static bool start(struct agent *agent, struct hook *hook, const struct preparation *preparation)
 {
     const struct config_job *job = preparation->job;
@@ -219,7 +224,8 @@ void hooks_reap(struct agent *agent, pid_t pid, int wait_status)
     }
 }
 
-/* False: it will never have a process. */
+/* Starts the hook once it is prepared, and kills it if `is_over`. Returns false if the hook will never get a process,
+ * so that the caller must free it. */
 static bool tend(struct agent *agent, struct hook *hook, bool is_over)
 {
     const struct preparation *preparation = task_result(hook->preparation);

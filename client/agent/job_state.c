@@ -1,3 +1,5 @@
+/* Decides which firings of a job this host handles. The job's *plan* is its position in the timetable. When a firing
+ * comes due, the host either drops it or *takes it up*, which means that it creates a `struct pending` for it. */
 #include "agent/job_state.h"
 
 #include <stdio.h>
@@ -10,11 +12,11 @@
 #include "run/firing/wait_table.h"
 
 enum { SECOND_MS = 1000, YEAR_S = 366 * 86400 };
-enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is withdrawn */
+enum { WITHDRAWAL_MS = 500 }; /* time allowed for the withdrawal of a timetable to reach the service */
 
 /* ---- the plan ---- */
 
-/* The time by which firings come due. */
+/* Returns the current time for deciding which firings are due: this host's wall clock minus `early_ms`. */
 static int64_t plan_ms(const struct job_state *job_state, const struct moment *now)
 {
     return now->wall_ms - job_state->early_ms;
@@ -34,7 +36,8 @@ static void plan_after(struct job_state *job_state, int64_t after_s)
     job_state->next_offset_s = offset_at(job_state, job_state->next_s);
 }
 
-/* After an update of tzdata, the plan goes on from the same local time: none comes twice, and none is left out. */
+/* Replans if an update of tzdata has changed the zone's UTC offsets. A timetable with fixed times of day continues from
+ * the same local time, so that no firing is repeated or left out. */
 static void follow_zone(struct job_state *job_state, const struct moment *now)
 {
     int64_t shift_s = job_state->after_offset_s - offset_at(job_state, job_state->after_s);
@@ -53,7 +56,8 @@ static int64_t on_time_ms(const struct config_job *job)
     return job->spec.window_ms != 0 ? MIN(ms, FIRING_ON_TIME_MS + (int64_t)job->spec.window_ms) : ms;
 }
 
-/* A new line of a crontab never runs a firing that it may have run under another id. A YAML job does if the cluster knew it. */
+/* A job with a new id may already have run its latest past firing under another id (see `since_s`). A crontab line
+ * never runs such a firing. A YAML job does, but only if the cluster already knew the new id at the planned time. */
 void job_state_begin(struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
@@ -94,7 +98,8 @@ static void set_back(struct job_state *job_state, const struct moment *now)
     }
 }
 
-/* A clock that is set back by much was wrong before, and so was all of the plan. */
+/* If the clock was set back by more than JOB_STATE_STEP_MS, it is assumed to have been wrong before, so the plan starts
+ * over. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now)
 {
     bool was_late = job_state->next_s * SECOND_MS + on_time_ms(job_state->job) < plan_ms(job_state, now) - by_ms;
@@ -107,7 +112,8 @@ void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struc
     }
 }
 
-/* What was planned by the early clock comes due again. The service knows which of it has run. */
+/* If the host's clock turns out to be further ahead than was known, the plan moves back, and firings that the wrong
+ * clock has already made due come due again. That is safe, because the service knows which of them have run. */
 bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
@@ -131,7 +137,7 @@ bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, con
 
 /* ---- the pending firings ---- */
 
-/* NULL: no memory. */
+/* Inserts a copy of `model` into the job's list, in order of planned time. Returns NULL without memory. */
 static struct pending *pending_insert(struct job_state *job_state, const struct pending *model)
 {
     struct pending **link = &job_state->pendings;
@@ -148,7 +154,7 @@ static struct pending *pending_insert(struct job_state *job_state, const struct 
     return pending;
 }
 
-/* Inserts one, with its delay. NULL: no memory. */
+/* Inserts a copy of `model` as a new firing, and sets the time of its first request. Returns NULL without memory. */
 static struct pending *pending_add(struct job_state *job_state, const struct pending *model, const struct moment *now)
 {
     struct pending *pending = pending_insert(job_state, model);
@@ -237,9 +243,10 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
     }
 }
 
-/* ---- what is due ---- */
+/* ---- firings that come due ---- */
 
-/* Whether the schedule had no such firing, as far as the service has told. */
+/* Whether the firing was planned before the timetable's last change, or before the cluster knew the schedule id, as far
+ * as the service has reported those times. Such a firing never belonged to this schedule. */
 static bool predates_schedule(const struct job_state *job_state, int64_t planned_ms)
 {
     int64_t planned_s = planned_ms / SECOND_MS;
@@ -256,7 +263,9 @@ static bool drop(struct job_state *job_state, int64_t planned_s, enum outcome_sk
     return true;
 }
 
-/* After a pause or a step of the clock: the oldest due firing that is on time and within its window, else the latest. */
+/* Chooses the first firing to take up. Several may be due at once after the process was suspended or the clock was
+ * stepped. For a job with a `window`, returns the oldest one that is on time and still fits into its window. Otherwise
+ * returns the latest one. */
 static int64_t first_worth_asking(const struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
@@ -272,8 +281,11 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     return MIN(first_s, latest_s);
 }
 
-/* Whether an agent that has just started must read the ledger before it asks. If windows overlap, older firings go first. And only
- * the ledger tells whether a past firing was already waiting, and so outlasts a drain. */
+/* Whether an agent that has just started must read the ledger (the service's record of firings) before it requests this
+ * firing. Either of two reasons is enough:
+ * - The job's windows overlap, so an older firing may still be open, and has to go first.
+ * - The firing is in the past, and may already have been waiting for a constraint or a `limit`. Only the ledger shows
+ *   that, and such a firing keeps waiting through a drain. */
 static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
 {
     const struct firing_rules *rules = &pending->firing.rules;
@@ -282,7 +294,8 @@ static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
     return may_have_backlog || (may_have_waited && !rules->has_window && !rules->is_participant);
 }
 
-/* Moves the plan on by one firing, or over all that were passed. Returns as job_state_advance. */
+/* Advances the plan by one firing, which it takes up or drops, or past all firings that are too old. Returns true if it
+ * has filled `miss`. */
 static bool take_up_next(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss)
 {
     int64_t planned_s = job_state->next_s;
@@ -332,7 +345,7 @@ static bool is_waiting(const struct pending *pending)
     return !pending_is_running(pending) && pending->cancelled_by == NULL;
 }
 
-/* Each pending firing may be a connection, so a job that hangs must not collect them without a bound. */
+/* Each pending firing may hold a connection, so a job that hangs must not accumulate them without limit. */
 void job_state_cancel_surplus(struct job_state *job_state)
 {
     int surplus = job_state_count(job_state, is_waiting) - JOB_STATE_PENDING_MAX;
@@ -348,7 +361,8 @@ void job_state_cancel_surplus(struct job_state *job_state)
     }
 }
 
-/* It ends before the next planned instant, which the ledger would record as missed. */
+/* The old id of an edited crontab line must be withdrawn shortly before its next firing at the latest. Otherwise the
+ * service would record that firing as missed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
 {
     for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
@@ -368,7 +382,7 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
     return has_next ? (uint64_t)MAX(job_state->next_s * SECOND_MS - plan_ms(job_state, now), 0) : UINT64_MAX;
 }
 
-/* ---- what the service says ---- */
+/* ---- notices from the service ---- */
 
 void job_state_declared(struct job_state *job_state, int64_t changed_ms)
 {
@@ -377,14 +391,15 @@ void job_state_declared(struct job_state *job_state, int64_t changed_ms)
     for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
         next = pending->next;
         if (pending->is_catch_up && predates_schedule(job_state, pending->firing.planned_ms)) {
-            pending_remove(job_state, pending); /* it never was a firing, so nothing is dropped */
+            pending_remove(job_state, pending); /* it never was a firing of this schedule, so no skip is counted */
         } else {
             pending->is_catch_up = false;
         }
     }
 }
 
-/* Whether a host that met the obstacle would still be asking `late_ms` after the planned instant. */
+/* Whether a host that was refused for `obstacle` would still be requesting the lock `late_ms` after the planned
+ * time. */
 static bool still_waits(const struct config_job *job, enum wait_obstacle obstacle, int64_t late_ms)
 {
     const struct firing_rules rules = pending_rules(job);
@@ -394,17 +409,21 @@ static bool still_waits(const struct config_job *job, enum wait_obstacle obstacl
 static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress, int64_t late_ms)
 {
     switch (progress) {
-    case JOB_STATE_UNASKED: /* no other host, or no later firing, makes up for it */
+    /* No other host can make up for a rolling job's turn, and an `@at` job has no later firing. */
+    case JOB_STATE_UNASKED:
         return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
         return job->spec.constraints.after != NULL;
-    case JOB_STATE_PAUSED: /* the service closes a turn that a pause has skipped, so an open one is only delayed */
+    /* If a pause makes a host skip its turn in a round, the service closes that firing. So a firing that is still open
+     * was only delayed by the pause. */
+    case JOB_STATE_PAUSED:
         return still_waits(job, WAIT_FOR_PAUSE_IN_ROUND, late_ms);
     case JOB_STATE_BLOCKED:
         return still_waits(job, WAIT_FOR_EARLIER_RUN, late_ms);
     case JOB_STATE_REBOOTING:
         return still_waits(job, WAIT_FOR_REBOOT, late_ms) || timetable_is_at(&job->timetable);
-    case JOB_STATE_REFUSED: /* the firing may have been waiting for its turn before that */
+    /* The firing may already have been waiting for a constraint or a `limit` before that refusal. */
+    case JOB_STATE_REFUSED:
     case JOB_STATE_WAITING:
         return still_waits(job, job->limit != NULL ? WAIT_FOR_LIMIT : WAIT_FOR_SLOT, late_ms);
     default:
@@ -434,7 +453,8 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }
-    /* The next firing of an earlier expression is unknown. */
+    /* If the firing was planned by an earlier cron expression, its successor is unknown, and so is the end of its
+     * default window. Keep that window open for at least FIRING_ON_TIME_MS from the present. */
     bool is_planned = timetable_fires_at(&job->timetable, planned_s);
     struct pending pending = pending_planned(
         job_state, planned_s, is_planned ? 0 : (plan_ms(job_state, now) + FIRING_ON_TIME_MS) / SECOND_MS);
@@ -472,7 +492,7 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, int6
     }
 }
 
-/* ---- what becomes of a firing ---- */
+/* ---- the progress and end of a firing ---- */
 
 struct pending *job_state_adopt(const struct pending *model)
 {
@@ -488,7 +508,7 @@ struct pending *job_state_adopt(const struct pending *model)
     }
     if (job_state->job != NULL) {
         if (!pending->is_trigger && timetable_fires_at(&job_state->job->timetable, pending->planned_at_s)) {
-            /* The stored end is by the clock of the last boot. */
+            /* Recompute the window's end, because the stored one was based on the clock before the reboot. */
             (void)timetable_next(&job_state->job->timetable, pending->planned_at_s, &pending->ends_s);
         }
         pending->firing.early_ms = pending->is_trigger ? 0 : job_state->early_ms;

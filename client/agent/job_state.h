@@ -1,5 +1,7 @@
-/* job_state: one job of the configuration as it lives in the agent: when it is due next, its pending firings, and its counts.
- * It decides which firings this host takes up. It starts and logs nothing, and takes the time as it is given. */
+/* job_state: the agent's runtime state of one job: when it is due next, its pending firings, and its counters.
+ *
+ * This module decides which firings this host takes up, that is, creates a `struct pending` for. It starts no process,
+ * logs nothing, and gets the time from its caller. */
 #ifndef BATON_AGENT_JOB_STATE_H
 #define BATON_AGENT_JOB_STATE_H
 
@@ -9,51 +11,60 @@
 #include "agent/pending.h"
 
 enum {
-    JOB_STATE_STEP_MS = 3 * 3600 * 1000, /* a change of the clock up to this makes nobody late */
-    JOB_STATE_PENDING_MAX = 16,          /* firings that don't run; beyond it the oldest is dropped */
-    JOB_STATE_TRIGGERS = 16,             /* twice as many as the service keeps open */
+    JOB_STATE_STEP_MS = 3 * 3600 * 1000, /* a forward step of the clock up to this size makes no firing late */
+    JOB_STATE_PENDING_MAX = 16,          /* limit on a job's firings that are not running; the oldest are cancelled */
+    JOB_STATE_TRIGGERS = 16,             /* remembered triggers: twice as many as the service keeps open */
     JOB_STATE_TRIGGER_BYTES = 64,
 };
 
 struct job_state {
     char *schedule;
-    const struct config_job *job; /* borrowed; NULL: it left the configuration, and only its processes remain */
-    const char *holder;           /* borrowed; who draws the delay */
-    struct config *former;        /* retained by reload.c: the owner of `job` while an edited line retires; else NULL */
-    bool outlives_timetable;      /* it was removed with firings under way, whose requests may declare it again */
+    const struct config_job *job; /* borrowed; NULL if the job was removed, and only its firings remain */
+    const char *holder;           /* borrowed; this host's name, which seeds the random delay of its requests */
+    /* The older configuration that owns `job` while the job *retires*, otherwise NULL. An edit gives a crontab line a
+     * new id, and the old id retires: it only finishes the firings that were already due. reload.c retains this
+     * configuration. */
+    struct config *former;
+    /* The job was removed while it had pending firings, whose requests may declare its timetable again. */
+    bool outlives_timetable;
 
-    /* The plan: `next_s` is the first firing after `after_s`, under the zone's rules that gave the two offsets. */
-    int64_t early_ms; /* the plan runs so far behind this host's clock, which is early */
+    /* The *plan*: `next_s` is the first firing after `after_s`. The two offsets are the time zone's UTC offsets at
+     * those instants when the plan was made, so that a change of the zone's rules can be detected. */
+    int64_t early_ms; /* how far this host's clock is ahead of the cluster's; the plan subtracts it */
     bool has_next;
     int64_t next_s;
     int64_t after_s;
     int64_t next_offset_s;
     int64_t after_offset_s;
-    int64_t excused_ms;   /* wall clock; until then a firing was not due, or the clock was set forward over it */
-    int64_t dealt_from_s; /* firings that followed one another, and were dealt with one by one, … */
-    int64_t dealt_to_s;   /* … the last of them; 0: none yet */
+    /* A firing's lateness counts from this wall-clock time at the earliest. It is set when a step of the clock or new
+     * zone rules make a firing due at once. */
+    int64_t excused_ms;
+    int64_t dealt_from_s; /* the first of the latest unbroken series of firings that the plan has handled */
+    int64_t dealt_to_s;   /* the last of that series; 0: none yet */
 
-    /* Which past firings are this schedule's. */
-    int64_t since_s;       /* those up to then may have run under another id; 0: none did */
-    int64_t switched_s;    /* those up to then were this host's under the job's other schedule; see job_state_switch */
-    int64_t new_until_s;   /* those up to then count only … */
-    int64_t known_since_s; /* … if the cluster knew the id by then */
-    int64_t changed_ms;    /* when expression or zone last changed in the service; 0: never */
-    bool is_accepted;      /* the service has ever taken its declaration, or keeps none */
-    bool is_declared;      /* the service has answered its declaration, if only with a refusal */
+    /* The next five fields decide whether a past firing belongs to this schedule id, and so may be caught up. */
+    int64_t since_s;       /* firings up to this time may have run under another id; 0: none did */
+    int64_t switched_s;    /* firings up to this time belonged to the job's previous schedule (`job_state_switch`) */
+    int64_t new_until_s;   /* firings up to this time count only if they are not before `known_since_s` */
+    int64_t known_since_s; /* since when the cluster has known this id */
+    int64_t changed_ms;    /* when the cron expression or time zone last changed in the service; 0: never */
+    bool is_accepted;      /* the service has accepted a declaration of the timetable, or does not store timetables */
+    bool is_declared;      /* the service has accepted or refused the latest declaration */
     bool was_ever_declared;
-    uint64_t trusted_until_ms; /* CLOCK_BOOTTIME; until then no refusal has it declared again */
+    /* Until this time on CLOCK_BOOTTIME, a refusal that names an unknown group or parent does not make the agent
+     * declare the timetable again (request.c). */
+    uint64_t trusted_until_ms;
 
-    struct pending *pendings; /* owned */
-    unsigned recent_runs;     /* bit N: this host ran the firing N before the newest */
-    unsigned recent_losses;   /* bit N: another host had it */
-    char triggers[JOB_STATE_TRIGGERS][JOB_STATE_TRIGGER_BYTES]; /* a ring of those that were taken up */
+    struct pending *pendings; /* owned; a list in order of planned time */
+    unsigned recent_runs;     /* bit N is set if this host ran the Nth most recent firing, where 0 is the newest */
+    unsigned recent_losses;   /* likewise, bit N is set if another host got that firing */
+    char triggers[JOB_STATE_TRIGGERS][JOB_STATE_TRIGGER_BYTES]; /* ring of the triggers already taken up */
     unsigned trigger_count;
 
-    bool lacks_service; /* the last request got no answer … */
-    char why[512];      /* … for this reason */
-    bool cannot_start;  /* by the last check of obstacles.c */
-    bool is_unlisted;   /* it did not fit into the heartbeat */
+    bool lacks_service; /* the last request failed because the service was unavailable */
+    char why[512];      /* the error message for `lacks_service` */
+    bool cannot_start;  /* the last check in obstacles.c found that the job cannot start on this host */
+    bool is_unlisted;   /* the job did not fit into the heartbeat's list of jobs */
     bool has_timetable_warning;
     bool has_overlap_warning;
 
@@ -66,78 +77,91 @@ struct job_state {
     int64_t last_success_s; /* 0: none yet */
 };
 
-/* For a job that is new to this agent. Its latest firing is due if it is on time, or with misfire: run within its window. */
+/* Makes the first plan for a job that is new to this agent. The job's latest past firing is still due if it is *on
+ * time*, that is, late by no more than a minute plus the job's `jitter` and `wait`. With `misfire: run`, it is due for
+ * as long as its window is open. */
 void job_state_begin(struct job_state *job_state, const struct moment *now);
-/* After that, for a job that had another schedule here, because `hosts` or the holder has changed. Of the past firings, it only
- * takes over those that `previous` was still waiting for. That is NULL after a restart. */
+/* Call after `job_state_begin` if the job had another schedule id on this host, because `hosts` or the holder has
+ * changed. Of the past firings, the new schedule takes over only those that `previous`, the old id's state, was still
+ * waiting to start. `previous` is NULL after a restart. */
 void job_state_switch(struct job_state *job_state, struct job_state *previous, const struct moment *now);
-/* After the timetable changed, or the clock was set back far: what is due begins at `now`. Pending firings stay. */
+/* Restarts the plan with the first firing after `now`, and keeps the pending firings. Used when the timetable has
+ * changed, or the clock was set far back. */
 void job_state_plan(struct job_state *job_state, const struct moment *now);
-/* The wall clock was set by `by_ms`. A firing that the step has skipped is still due, and none is due twice. */
+/* Adjusts the plan after the wall clock was stepped by `by_ms`. A firing that a forward step has jumped over is still
+ * due. After a backward step of up to JOB_STATE_STEP_MS, the firings just handled do not come due again. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now);
-/* This host's clock is `early_ms` ahead of the cluster's. Returns whether that changes the job's plan. */
+/* Corrects the plan for a host clock that is `early_ms` ahead of the cluster's. This applies only to rolling jobs and
+ * jobs with a `window`. Returns whether the correction has changed. */
 bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, const struct moment *now);
-int job_state_compare(const void *one, const void *other); /* by schedule, for tsearch */
-void job_state_close(struct job_state *job_state);         /* frees what it owns */
+int job_state_compare(const void *one, const void *other); /* orders by schedule id, for tsearch */
+void job_state_close(struct job_state *job_state);         /* frees the contents, but not the struct */
 
-/* A firing that was not taken up. */
+/* A firing that came due, and that this host dropped without requesting the lock. */
 struct job_state_miss {
     char occurrence[32];
     enum outcome_skip reason;
     const char *text; /* details, or "" */
 };
 
-/* Makes what is due pending. True: it dropped and counted a firing instead; call it again. */
+/* Creates a pending for each firing that has come due. If it has to drop a firing instead, it counts the skip, fills
+ * `miss` and returns true. Call it until it returns false. */
 bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss);
 
-/* Cancels the firings of a job that was removed or has an error, and the oldest ones beyond JOB_STATE_PENDING_MAX. */
+/* Cancels all firings of a job that was removed or has an error. For any other job, cancels the oldest waiting firings
+ * beyond JOB_STATE_PENDING_MAX. */
 void job_state_cancel_surplus(struct job_state *job_state);
 
-/* How long the pending firings may still keep their edited line in force; 0: no longer. */
+/* Returns how much longer the old id of an edited crontab line may stay active for its pending firings (see `former`).
+ * 0 means that it is to be removed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 
-/* Until its next firing, or the end of its retirement. */
+/* Returns the time until the job's next firing, or for a retiring job until its removal. UINT64_MAX: never. */
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now);
 
-/* ---- what the service says ---- */
+/* ---- notices from the service ---- */
 
-/* The declaration was answered. Catch-ups go on, unless they are older than the id, or than `changed_ms` by over a minute. */
+/* Records that the service has responded to the timetable's declaration, and lets the firings proceed that were held
+ * back until then (`is_catch_up`). Such a firing is removed instead if it was planned before the cluster knew the
+ * schedule id, or over a minute before `changed_ms`, the timetable's last change. */
 void job_state_declared(struct job_state *job_state, int64_t changed_ms);
 
-/* How far a firing has come that the ledger shows as open or running. */
+/* The progress of a firing that the ledger (the service's record of firings) shows as open or running. */
 enum job_state_progress {
     JOB_STATE_UNASKED,
     JOB_STATE_SERVICE_DOWN,
     JOB_STATE_REBOOTING, /* a planned reboot has kept a host from starting it */
     JOB_STATE_SKIPPED,
-    JOB_STATE_PAUSED,  /* the job itself, not one in its `after` */
-    JOB_STATE_BLOCKED, /* for all hosts, by its earlier run or cool-down */
-    JOB_STATE_REFUSED, /* only drained hosts asked, or a condition was not met */
-    JOB_STATE_WAITING, /* for a constraint or a limit */
+    JOB_STATE_PAUSED,  /* the job itself is paused, as opposed to a job in its `after` */
+    JOB_STATE_BLOCKED, /* blocked on all hosts by the job's earlier run or cool-down */
+    JOB_STATE_REFUSED, /* only drained hosts requested it, or a condition was not met */
+    JOB_STATE_WAITING, /* waiting for a constraint, such as a group or a parent job, or for a `limit` */
     JOB_STATE_ATTEMPTED
 };
 
-/* Takes up a firing from before the agent's start, if an agent that had stayed up would still ask for it. */
+/* Takes up an open firing from before the agent's start, if an agent that had stayed up would still be requesting
+ * it. */
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now);
-/* Takes up a trigger, once. `planned_at_s` is the instant that the job is to work for. */
+/* Takes up a trigger, unless it was taken up before. `planned_at_s` becomes the command's BATON_PLANNED_AT. */
 void job_state_trigger(struct job_state *job_state, const char *occurrence, int64_t planned_at_s, bool is_rerun,
                        const struct moment *now);
 
-/* ---- what becomes of a firing ---- */
+/* ---- the progress and end of a firing ---- */
 
-struct pending *job_state_find(const struct job_state *job_state, const char *occurrence); /* NULL: none */
+struct pending *job_state_find(const struct job_state *job_state, const char *occurrence); /* NULL if not found */
 int job_state_count(const struct job_state *job_state, bool (*matches)(const struct pending *pending));
 
-/* Adds a copy of `model` for an attempt that is under way already. It replaces one that is waiting for the same firing. NULL: no
- * memory. */
+/* Adds a copy of `model` as the pending of an attempt that is already under way, such as a resumed turn. Cancels an
+ * existing pending for the same firing. Returns NULL without memory. */
 struct pending *job_state_adopt(const struct pending *model);
 void job_state_started(struct pending *pending);
-void job_state_lost(struct job_state *job_state); /* another host has a firing */
-/* The next firing is not delayed for this host's recent runs, unless another host has had one of the last 32. */
+void job_state_lost(struct job_state *job_state); /* records that another host got the newest firing */
+/* Clears `recent_runs`, which lengthens the delay of the job's next request. Does nothing if another host got one of
+ * the job's last 32 firings. */
 void job_state_drop_handicap(struct job_state *job_state);
 void job_state_attempt_ended(struct pending *pending, const struct outcome *outcome, const struct moment *now);
-/* Frees it. Without an attempt on this host it counts as skipped for `reason`. */
+/* Removes and frees `pending`. Counts it as skipped for `reason`, unless `is_accounted` is set. */
 void job_state_finish(struct pending *pending, enum outcome_skip reason);
 
 #endif

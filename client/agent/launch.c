@@ -1,4 +1,5 @@
-/* The command line, environment and descriptors of a `baton run`. It is this program, executed anew. */
+/* Builds the command line, environment and descriptors of a `baton run` process, and starts it by executing the agent's
+ * own binary again. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,7 +33,8 @@ static void add_keys(struct words *arguments, const struct config_job *job)
     }
 }
 
-/* survivors.c reads --holder, --endpoint, --handover and the schedule, also from the processes of other releases. */
+/* Adds the arguments that don't come from the job's keys. survivors.c parses --holder, --endpoint, --handover and the
+ * schedule id from running processes, which another release may have started, so their form must stay the same. */
 static void add_settings(struct words *arguments, const struct pending *pending)
 {
     const struct config *config = pending->config;
@@ -44,11 +46,12 @@ static void add_settings(struct words *arguments, const struct pending *pending)
     add(arguments, "--ca-file", config->ca_file);
     add(arguments, "--handover", "--standby");
     words_add(arguments, "--progress-fd=%d", CHANNEL_FD);
-    add(arguments, "--log-level", "error"); /* the agent says what became of it */
+    add(arguments, "--log-level", "error"); /* the agent logs the outcome itself */
     add(arguments, "--log-format", config->logs_json ? "json" : NULL);
 }
 
-/* Its command has run already. `job` may be NULL. */
+/* Adds the arguments for a resumed turn. Its command has already run, so `true` takes its place. `job` is NULL if the
+ * job was removed. */
 static void add_resumed_job(struct words *arguments, const char *schedule, const struct config_job *job)
 {
     if (job != NULL) {
@@ -74,7 +77,8 @@ static void add_job(struct words *arguments, const struct config_job *job)
     }
 }
 
-/* The job's variables are wrapped, so that none of them, such as http_proxy, has an effect on `baton run`. */
+/* Builds the environment of `baton run`. The job's variables get a prefix, which `baton run` removes for the command,
+ * so that a variable such as http_proxy has no effect on `baton run` itself. */
 static void add_variables(struct words *environment, const struct config_job *job)
 {
     char **variables = config_job_environment(job);
@@ -96,7 +100,7 @@ static void close_file(int fd)
     errno = error;
 }
 
-/* -1: errno says why. */
+/* Returns a descriptor of an in-memory file that contains `text`, or -1 with errno set. */
 static int open_input(const char *text)
 {
     int fd = memfd_create("input", MFD_CLOEXEC);
@@ -135,7 +139,9 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     return pid;
 }
 
-/* Checks under the grant, `retry` and the wait for a reboot end with the cluster's window, if this host's clock is late or it learned late of a trigger. */
+/* Sends the grant and its firing to the process. The service may have less of the window left than this host has
+ * computed, if the host's clock is behind or it learned of a trigger late. The window is then shortened to match, which
+ * limits the checks after the grant, `retry`, and the wait for a reboot. */
 static bool send_grant(int channel, const struct agent *agent, const struct pending *pending, struct handover *handover)
 {
     struct firing firing = pending->firing;
@@ -172,6 +178,9 @@ static bool send_handover(int channel, const struct agent *agent, const struct p
                         : send_grant(channel, agent, pending, &handover);
 }
 
+/* Starts the `baton run` for the grant in `pending->request`, and sets the child's `pid` and `channel`. The process
+ * holds the lock, supervises the command and ends it in time, even if the agent dies. If `turn` is not NULL, the
+ * process resumes that stored turn instead. */
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn)
 {
     int ends[2];

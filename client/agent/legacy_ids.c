@@ -1,6 +1,11 @@
-/* A crontab line with a legacy id (agent/crontab/crontab.h) uses it exactly while the cluster has a timetable of that id, since an older
- * agent may run the line. The sync thread looks for those timetables before it declares anything, when one of them changes, and for
- * each firing, which is held meanwhile. If the answer differs from the ids in use, the texts in force are loaded again. */
+/* Switches crontab lines between their current id and their *legacy id*, which releases up to 0.5.0 derived for some
+ * lines (agent/crontab/crontab.h). A line uses its legacy id for exactly as long as the cluster has a timetable with
+ * that id, since an older agent may still run the line under it.
+ *
+ * The sync thread looks for those timetables before it declares anything, when one of them changes, and for each firing
+ * of such a line. That firing is *held*: it may not request its lock until the result is known. If the result differs
+ * from the ids in use, the agent parses the texts of its active configuration again, with the right ids
+ * (LOAD_SAME_TEXTS). */
 #include <stdio.h>
 #include <string.h>
 
@@ -38,7 +43,8 @@ struct config *legacy_ids_restore(struct agent *agent, struct config *config)
     return again != NULL ? again : config;
 }
 
-/* Ends the held firings of a job whose id is about to change. Returns the newest that came due in this process; 0: none. */
+/* Cancels the held firings of a job whose id is about to change. Returns the planned time of the newest one that came
+ * due after the agent's start, or 0. */
 static int64_t cancel_held(const struct agent *agent, struct job_state *job_state)
 {
     int64_t planned_s = 0;
@@ -52,7 +58,8 @@ static int64_t cancel_held(const struct agent *agent, struct job_state *job_stat
     return planned_s;
 }
 
-/* A held firing moves to the new id when the legacy id has gone. In the other direction, the legacy id's ledger says what is due. */
+/* Activates the configuration with the changed ids. If a line leaves its legacy id, its held firing moves to the new
+ * id. If a line switches to its legacy id, the service's record of that id's firings determines what is due. */
 void legacy_ids_apply(struct agent *agent, struct load *load)
 {
     char rejection[CONFIG_WHY_BYTES];

@@ -1,3 +1,5 @@
+/* Sends the agent's acquire requests in the background (link.h). The *batch thread* sends most of them, several in one
+ * HTTP request. A *waiter* is a request that may wait in the service's queue, and has a thread of its own. */
 #include "agent/link.h"
 
 #include <errno.h>
@@ -17,12 +19,14 @@
 
 enum {
     HURRY_MS = 1000,
-    RETURN_MS = 5000,       /* of one try, which a stop awaits */
-    UNSUPPORTED_MS = 60000, /* an upgrade of the service is noticed after so long */
+    RETURN_MS = 5000, /* timeout of one try to return a grant; a stopping agent waits for it */
+    /* A service without the batch route gets single requests for this long. The route is then tried again, in case the
+     * service was upgraded. */
+    UNSUPPORTED_MS = 60000,
     WAITER_STACK_BYTES = 1 << 20,
 };
 
-/* FIFO. */
+/* A FIFO queue of requests. */
 struct queue {
     struct link_request *first;
     struct link_request *last;
@@ -31,31 +35,32 @@ struct queue {
 
 struct link {
     pthread_t thread;
-    int wake;                    /* eventfd: the thread is to look at what follows */
-    int news;                    /* eventfd: `done` is not empty */
-    _Atomic uint64_t give_up_ms; /* the end of the batch that is under way; 0: none was set */
+    int wake;                    /* eventfd that makes the batch thread look at the shared fields below */
+    int news;                    /* eventfd that is readable while `done` is not empty */
+    _Atomic uint64_t give_up_ms; /* when to cancel the batch in flight, on CLOCK_BOOTTIME; 0: no deadline */
     atomic_bool is_stopping;
 
-    pthread_mutex_t mutex; /* guards this group */
+    pthread_mutex_t mutex; /* guards the fields from here to `is_closing` */
     struct queue queued;
     struct queue done;
-    size_t room; /* see link_flush */
+    size_t room; /* see `link_flush` */
     struct baton *next_client;
     bool is_reconfigured;
     bool is_closing;
 
-    /* the loop's */
+    /* Used only by the loop's thread. */
     struct queue unflushed;
     bool is_waiting_suspended;
-    struct baton *template;      /* for the clients of waiters; NULL: there is no client … */
-    struct baton_result failure; /* … for this reason */
+    struct baton *template;      /* copied to make each waiter's client; NULL if no client could be opened */
+    struct baton_result failure; /* the result of every request while `template` is NULL */
 
-    /* the thread's */
+    /* Used only by the batch thread. */
     struct baton *client;
     uint64_t unsupported_until_ms;
 };
 
-/* Waiters may use only the lowest quarter of the descriptors. The rest is kept for starting processes. */
+/* Whether a waiter may use `fd`. Waiters may use only the lowest quarter of the descriptor range. The rest is kept for
+ * starting processes. */
 static bool is_spare_descriptor(int fd)
 {
     struct rlimit files;
@@ -87,7 +92,7 @@ static void queue_move(struct queue *from, struct queue *to)
     }
 }
 
-/* False: it isn't there. */
+/* Returns false if `request` is not in the queue. */
 static bool queue_remove(struct queue *queue, const struct link_request *request)
 {
     struct link_request *before = NULL;
@@ -104,7 +109,7 @@ static bool queue_remove(struct queue *queue, const struct link_request *request
     return true;
 }
 
-/* Gives them back to the loop. */
+/* Moves the requests to `done`, and wakes the loop so that it takes them. */
 static void finish_all(struct link *link, struct queue *requests)
 {
     (void)pthread_mutex_lock(&link->mutex);
@@ -122,7 +127,7 @@ static void finish(struct link *link, struct link_request *request)
     finish_all(link, &one);
 }
 
-/* ---- the thread ---- */
+/* ---- the batch thread ---- */
 
 static bool is_batch_cancelled(void *context)
 {
@@ -133,7 +138,7 @@ static bool is_batch_cancelled(void *context)
     return give_up_ms != 0 && clock_boot_ms() >= give_up_ms;
 }
 
-/* By 0.3.0, or by a proxy that passes on only the paths that it knows. */
+/* Whether the batch route itself was refused, by a 0.3.0 node or by a proxy that forwards only the paths it knows. */
 static bool is_route_refused(const struct acquire_reply *reply)
 {
     int status = reply->result.http_status;
@@ -150,7 +155,9 @@ static bool is_in_time(const struct link_request *request)
     return deadline_now_ns() < request->item.repeat_until_ns;
 }
 
-/* An old node rejects fields that it does not know. The single route explains that, and spares the other requests. */
+/* Whether an acquire that got status 400 in a batch must be repeated on its own route. An old node rejects fields that
+ * it does not know. The single route handles and explains that for each request, so the other requests of the batch
+ * don't fail with it. */
 static bool needs_single_route(const struct acquire_item *item)
 {
     return item->reply.result.http_status == 400 &&
@@ -159,7 +166,7 @@ static bool needs_single_route(const struct acquire_item *item)
             json_object_get(item->body, "start_within_ms") != NULL);
 }
 
-/* Those that it leaves without a reply are to be sent one by one. */
+/* Sends the batch as one HTTP request. Requests that this leaves without `has_reply` must then be sent one by one. */
 static void send_together(struct link *link, const struct queue *batch)
 {
     struct acquire_item *items[ACQUIRE_BATCH_MAX];
@@ -175,7 +182,8 @@ static void send_together(struct link *link, const struct queue *batch)
     link->unsupported_until_ms = is_served ? 0 : clock_boot_ms() + UNSUPPORTED_MS;
 }
 
-/* Returns the reply of an outage, or NULL. */
+/* Sends the batch, as one HTTP request if possible and otherwise one by one. Stops at the first reply that shows an
+ * outage, and returns that reply, or NULL if there was none. */
 static const struct acquire_reply *send_batch(struct link *link, const struct queue *batch)
 {
     baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
@@ -196,7 +204,9 @@ static const struct acquire_reply *send_batch(struct link *link, const struct qu
     return NULL;
 }
 
-/* Each further request would take a whole timeout to find the same. A call that link_hurry has cut short is no outage. */
+/* Gives the outage as the reply to the rest of the batch and to all queued requests, since each would take a whole
+ * timeout to get the same result. If `link_hurry` has cut the call short, there was no real outage: the batch's
+ * remaining requests then finish without a reply, and the queue is left alone. */
 static void share_outage(struct link *link, struct queue *batch, const struct acquire_reply *outage)
 {
     bool is_real = !atomic_load(&link->client->stopping);
@@ -214,7 +224,8 @@ static void share_outage(struct link *link, struct queue *batch, const struct ac
     }
 }
 
-/* Adopts what the loop has handed over. False: the thread is to end. */
+/* Switches to a new client if the loop has configured one, and moves queued requests into `batch`. Requests whose
+ * deadline has passed finish without a reply. Returns false if the thread must exit. */
 static bool take_over(struct link *link, struct queue *batch)
 {
     eventfd_t count;
@@ -273,8 +284,9 @@ static bool ignore_cancellation(void *context)
     return false;
 }
 
-/* The service may have granted the lock just as the connection was closed. A repeat under the same key finds that grant. The least
- * wait keeps it from overtaking other waiters, and its stage may be outdated. */
+/* Repeats the request of a waiter that was cancelled because the agent is stopping. The service may have granted the
+ * lock just as the connection was closed, and a repeat with the same idempotency key finds that grant. The repeat has a
+ * `wait_ms` of 1, so that it does not overtake other waiters, and leaves out `stage`, which may be outdated. */
 static void fetch_lost_grant(struct link_request *request)
 {
     request->waiter->timeout_ms = HURRY_MS;
@@ -297,7 +309,8 @@ static void *waiter_run(void *context)
     return NULL;
 }
 
-/* The reason keeps the ledger from taking it for a failed start. A service that does not know it releases nothing. */
+/* Releases an unused grant. `reason=returned` keeps the service from recording a failed start. An older service rejects
+ * that reason with 400 and releases nothing, so the request is then repeated without it. */
 static enum baton_status return_grant(const struct link_request *request)
 {
     struct baton_result result;
@@ -331,7 +344,8 @@ static void waiter_free(struct link_request *request)
     }
 }
 
-/* Takes over `client`, which may be NULL. */
+/* Starts a thread for the request, which runs `run`. Takes ownership of `client`. Returns false if `client` is NULL, or
+ * no descriptor or thread is available. */
 static bool waiter_start(struct link *link, struct link_request *request, struct baton *client, void *(*run)(void *))
 {
     pthread_attr_t attributes;
@@ -351,7 +365,7 @@ static bool waiter_start(struct link *link, struct link_request *request, struct
     return is_started;
 }
 
-/* ---- the loop's side ---- */
+/* ---- functions for the loop's thread ---- */
 
 static void link_free(struct link *link)
 {
@@ -394,7 +408,7 @@ void link_close(struct link *link)
     link_free(link);
 }
 
-/* The batch that is under way has one more second. */
+/* Cancels the batch in flight unless it finishes within HURRY_MS. */
 static void link_hurry(struct link *link)
 {
     uint64_t none = 0;

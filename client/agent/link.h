@@ -1,8 +1,9 @@
-/* link: sends the agent's acquires in the background.
+/* link: sends the agent's acquire requests in the background.
  *
- * One thread sends the queued ones together, over a connection that it keeps. An acquire that waits has a thread and a connection
- * of its own, so it keeps its place in the service's queue. So has the return of a grant. The threads know nothing of jobs and log
- * nothing. All functions here are for the loop's thread. */
+ * One thread sends the queued requests in batches, over a persistent connection. A request that may wait in the
+ * service's queue (a *waiter*) gets its own thread and connection, so that it keeps its place there. A request that
+ * returns an unused grant also gets its own. The threads know nothing of jobs and log nothing. Only the loop's thread
+ * may call these functions. */
 #ifndef BATON_AGENT_LINK_H
 #define BATON_AGENT_LINK_H
 
@@ -11,47 +12,52 @@
 
 #include "lib/acquire_batch.h"
 
-/* Belongs to the link from link_ask until link_take returns it. */
+/* The link owns a request from `link_ask` or `link_return` until `link_take` returns it. */
 struct link_request {
     struct acquire_item item;
     void *context;
-    bool has_reply; /* false: it was cancelled, its time ran out, or the configuration changed */
-    /* private */
+    bool has_reply; /* false if a cancellation, its deadline or a reload ended the request without a reply */
+    /* The remaining fields are private to link.c. */
     struct link *link;
     struct link_request *next;
     struct baton *waiter; /* the client of a request that has its own thread */
-    uint64_t token;       /* of the grant that it returns */
+    uint64_t token;       /* the fencing token of the grant to return */
     pthread_t thread;
-    int cancel; /* eventfd */
+    int cancel; /* eventfd that cancels the request's own thread */
 };
 
-struct link *link_open(void);       /* with signals blocked. NULL: errno says why */
-void link_close(struct link *link); /* once all requests are taken; NULL is allowed */
+struct link *link_open(void);       /* call with signals blocked; on failure, returns NULL and sets errno */
+void link_close(struct link *link); /* call once all requests are taken; NULL is allowed */
 
-/* Takes over `client`. If that is NULL, every request gets `failure`. */
+/* Switches the link to `client`, and takes ownership of it. Queued requests finish without a reply. If `client` is
+ * NULL, every later request gets `failure` as its result. */
 void link_configure(struct link *link, struct baton *client, const struct baton_result *failure);
 
-/* Queues it. Nothing is sent before link_flush, unless it waits. While descriptors are scarce, it does not wait. */
+/* Submits a request. A waiter (`item.wait_ms` > 0) is sent at once, and any other request is queued until `link_flush`.
+ * While descriptors are scarce, a waiter is turned into a request that does not wait. */
 void link_ask(struct link *link, struct link_request *request);
 
-/* Gives back the grant that the request has brought, through `client`, which it takes over and which may be NULL. It tries until
- * `item.repeat_until_ns`, or until link_cancel, but at least once. */
+/* Releases the unused grant with fencing token `token`, which `request` has received. Takes ownership of `client`,
+ * which sends the release; if that is NULL, nothing is sent. Tries at least once, and during an outage retries until
+ * `item.repeat_until_ns` or `link_cancel`. */
 void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token);
 
-/* While suspended, new requests do not wait in the service, so that link_flush limits their grants too. */
+/* While suspended, new requests do not wait in the service's queue. They are batched like the others, so the limit of
+ * `link_flush` applies to their grants too. */
 void link_suspend_waiting(struct link *link, bool is_suspended);
 
-/* Sends what is queued, FIFO. Until the next call, at most `room` more requests are sent or taken. */
+/* Lets the link's thread send the queued requests, in FIFO order. `room` limits how many are sent until the next call.
+ * Finished requests that the loop takes after this call count against that limit too. */
 void link_flush(struct link *link, size_t room);
 
-/* Has it returned soon. It may still bring a grant. */
+/* Asks the link to finish the request early. A request that was already sent may still bring a grant. */
 void link_cancel(struct link *link, struct link_request *request);
 
-/* The agent will not ask again. The batch that is under way, and each waiter that is cancelled from now on, has one more second to
- * learn of a grant. */
+/* Call when the agent will send no more acquires. The batch in flight, and each waiter that is cancelled from then on,
+ * gets one more second to learn whether it was granted. */
 void link_stop(struct link *link);
 
-int link_fd(const struct link *link);              /* readable when there is a request to take */
-struct link_request *link_take(struct link *link); /* NULL: none; never blocks */
+int link_fd(const struct link *link);              /* readable when a request has finished */
+struct link_request *link_take(struct link *link); /* returns a finished request or NULL; never blocks */
 
 #endif

@@ -1,4 +1,6 @@
-/* The agent's one loop: it waits, reads the clocks, signals and channels, and lets each part act. What may wait for a disk is a task (tasks/task.h). */
+/* The agent's event loop. Each iteration waits for an event, reads the clocks, the signals and the children's events,
+ * and then lets each module do its work. Anything that may block on a disk runs as a task on another thread
+ * (tasks/task.h). */
 #include <poll.h>
 #include <signal.h>
 #include <sys/param.h>
@@ -11,13 +13,14 @@
 #include "base/clock.h"
 
 enum {
-    LOOK_MOST_MS = 30000, /* a step of the clock that nobody announces is noticed so late */
+    LOOK_MOST_MS = 30000, /* the longest sleep, which bounds how late an unsignalled clock step is noticed */
     TICK_MS = 50,         /* timeouts end on a multiple of this, so that the requests of many firings share a batch */
     STEP_LEAST_MS = 1000,
     STEP_FAR_MS = 86400000,
 };
 
-/* A timer that never fires, and is cancelled when somebody sets the wall clock or the machine wakes up. */
+/* Arms `agent->clock` with a timer that never expires. The kernel cancels it, and so wakes the loop, when the wall
+ * clock is set or the machine resumes from suspend. */
 static void watch_clock(struct agent *agent)
 {
     const struct itimerspec never = {.it_value.tv_sec = (time_t)INT32_MAX * (sizeof(time_t) > 4 ? 100 : 1)};
@@ -34,7 +37,7 @@ static void read_time(struct agent *agent)
     }
     log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", LOG_NUMBER(set_ms / 1000), NULL);
     if (set_ms < -STEP_FAR_MS ||
-        set_ms > STEP_FAR_MS) { /* no job can be planned until the zones' tables cover the new time */
+        set_ms > STEP_FAR_MS) { /* jobs can't be planned until the time zone tables cover the new time */
         zone_cache_refresh(&agent->config->zones, now.wall_ms / 1000);
         host_files_reset(&agent->host_files, agent->config);
     }
@@ -64,7 +67,9 @@ static void read_signals(struct agent *agent)
         if (info.ssi_signo == SIGCHLD) {
             reap(agent);
         } else if (info.ssi_signo != SIGHUP && info.ssi_signo != SIGUSR2) {
-            if (!agent->stops || info.ssi_code != SI_QUEUE) { /* --stop may be repeated */
+            /* `baton agent --stop` signals with sigqueue, and may be repeated. That must not count as a second stop
+             * signal. */
+            if (!agent->stops || info.ssi_code != SI_QUEUE) {
                 stop_begin(agent, (int)info.ssi_signo);
             }
         } else if (!agent->stops) {
@@ -82,7 +87,7 @@ static void collect_tasks(struct agent *agent)
     }
 }
 
-/* Acts on the state as it is now. Returns how long that will do. */
+/* Lets each module do the work that is due. Returns the timeout for the next poll(), in milliseconds. */
 static int work(struct agent *agent)
 {
     uint64_t watch_ms = watch_work(agent);
@@ -100,7 +105,7 @@ static int work(struct agent *agent)
     timeout_ms = MIN(MIN(timeout_ms, files_ms), MIN(given_up_ms, reboot_checks_ms));
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
-    uint64_t now_ms = clock_boot_ms(); /* starting many jobs takes a while */
+    uint64_t now_ms = clock_boot_ms(); /* read again, since starting many jobs takes a while */
     timeout_ms = due_ms > now_ms ? due_ms - now_ms : 0;
     int web_ms = agent->web != NULL ? web_run(agent->web) : -1;
     return (int)(web_ms >= 0 ? MIN(timeout_ms, (uint64_t)web_ms) : timeout_ms);

@@ -1,4 +1,5 @@
-/* What the sync thread's notices mean for the jobs: accepted declarations, open and closed firings, and triggers. */
+/* Applies the sync thread's notices (sync/sync.h) to the jobs: results of declarations, open and closed firings, and
+ * triggers. */
 #include <string.h>
 
 #include "agent/agent.h"
@@ -53,7 +54,9 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
-    if (strcmp(notice->reason, "frozen") == 0 && !notice->has_message) { /* a message would name a parent */
+    /* The reason `frozen` may also mean that a parent job is paused. The record then has a message that names the
+     * parent. */
+    if (strcmp(notice->reason, "frozen") == 0 && !notice->has_message) {
         return JOB_STATE_PAUSED;
     }
     if (strcmp(notice->reason, "previous_running") == 0 || strcmp(notice->reason, "cooling_down") == 0) {
@@ -79,7 +82,8 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
               notice->holder[0] != 0 ? notice->holder : NULL, "count",
               notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, "hint",
               strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : NULL, NULL);
-    /* Only the service knows when a trigger's window began. That of a planned firing is for this host's clock. */
+    /* Only the service knows when a trigger's window began, so a trigger is cancelled when the service closes it. A
+     * planned firing is not, because the agent works out the end of its window itself. */
     struct pending *pending = job_state_find(job_state, notice->occurrence);
     if (pending != NULL && pending->is_trigger) {
         pending_cancel(pending, "the service closed it");
@@ -97,7 +101,7 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
     } else if (notice->kind == SYNC_CLOCK) {
         agent->booted_ms = notice->booted_ms;
         dispatch_compare_clocks(agent);
-        dispatch_plan(agent); /* before the notices of open firings */
+        dispatch_plan(agent); /* update the plan before any notices of open firings are handled */
     } else if (notice->kind == SYNC_SUPPORT) {
         agent_set_rejection_support(agent, notice->rejection_support);
     } else if (notice->kind == SYNC_TURN && !agent->stops) {

@@ -1,9 +1,9 @@
-/* The jobs that this host cannot start, and what is likely to fail in the others, for the heartbeat's `cannot_start` and
- * `warnings`.
+/* Finds the jobs that this host cannot start, and what is likely to fail in the other jobs. The heartbeat reports them
+ * as `cannot_start` and `warnings`.
  *
- * A check looks for each job's user, environment file, directory and program, after a load and then periodically. It is a task,
- * since a network file system or a directory service can hang. What it cannot see, such as a missing interpreter, shows when a
- * start fails. */
+ * A check looks for each job's user, environment file, directory and program, after a load and then periodically. It
+ * runs as a task on another thread, since a network file system or a directory service can hang. A problem that the
+ * check cannot see, such as a missing interpreter, is reported once a start has failed. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,18 +22,18 @@
 enum {
     CHECK_MS = 10000,
     CHECK_PER_JOB_MS = 10,
-    REPORTED_MAX = 16, /* both as the service has them */
-    MESSAGE_BYTES_MAX = 256,
+    REPORTED_MAX = 16,       /* the service's limit on the entries of each list */
+    MESSAGE_BYTES_MAX = 256, /* the service's limit on a message */
 };
 
-/* `found` and `failed` are objects of messages by schedule. */
+/* `found` and `failed` are JSON objects that map a schedule id to a message. */
 struct obstacles {
-    json_t *found;    /* by the last check */
-    json_t *failed;   /* the job's last start on this host */
-    json_t *warnings; /* of the last check: an array for each schedule */
+    json_t *found;    /* the obstacles that the last check found */
+    json_t *failed;   /* the jobs whose last start on this host failed */
+    json_t *warnings; /* from the last check: an array of messages for each schedule id */
     struct reboot_checks reboot_checks;
     uint64_t due_ms;
-    struct task *task; /* of a struct inspection; NULL: none */
+    struct task *task; /* the running check, whose data is a `struct inspection`; or NULL */
 };
 
 struct inspection {
@@ -50,7 +50,7 @@ static json_t *message_of(const char *text)
     return json_string(message);
 }
 
-/* ---- the check's thread ---- */
+/* ---- the check, on its task's thread ---- */
 
 static bool check_files(const struct config_job *job, const struct user *user, const struct words *file_variables,
                         char why[PROGRAM_WHY_BYTES])
@@ -109,7 +109,7 @@ static void check_jobs(void *data)
     environment_file_close(&file);
 }
 
-/* ---- the loop's side ---- */
+/* ---- functions for the loop's thread ---- */
 
 struct obstacles *obstacles_open(const char *agent_name)
 {
@@ -157,7 +157,8 @@ static void list_add_id(const char *id, const char *message, json_t *list)
     }
 }
 
-/* `message` may be NULL. The service takes only jobs that the heartbeat lists. */
+/* Adds `message` about a job to `list`, unless it is NULL. Skips a job that the heartbeat does not list, since the
+ * service accepts messages only about listed jobs. */
 static void list_add(const struct agent *agent, int job_index, const char *message, json_t *list)
 {
     if (message != NULL && !agent->job_states[job_index]->is_unlisted) {
@@ -165,7 +166,8 @@ static void list_add(const struct agent *agent, int job_index, const char *messa
     }
 }
 
-/* Appends the jobs that have an error in their file, or the others. */
+/* Appends the jobs that cannot start to `list`. With `wants_errors`, these are the jobs with an error in their
+ * definition, and otherwise those with an obstacle on this host. */
 static void list_append(const struct agent *agent, bool wants_errors, json_t *list)
 {
     for (int i = 0; i < agent->config->job_count && json_array_size(list) < REPORTED_MAX; i++) {
@@ -228,14 +230,17 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
     bool was_failed = json_object_del(obstacles->failed, schedule) == 0;
     if (attempt->run == RUN_ABANDONED) {
         (void)json_object_set_new(obstacles->failed, schedule, message_of(attempt->text));
-        obstacles->due_ms = was_failed ? obstacles->due_ms : 0; /* a check may find the cause, and later its end */
+        /* After the first failure, check at once. If the check finds the cause, a later one can notice that it was
+         * fixed. */
+        obstacles->due_ms = was_failed ? obstacles->due_ms : 0;
     } else if (!was_failed) {
         return;
     }
     sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
-/* A start that failed for a cause that the last check saw is over when that cause is. */
+/* Stores the result of a check, and updates the heartbeat. If the previous check had found an obstacle for a job, its
+ * failed start is attributed to that obstacle and forgotten, so that the report ends when the obstacle is gone. */
 static void apply_result(struct agent *agent, const struct inspection *inspection)
 {
     struct obstacles *obstacles = agent->obstacles;

@@ -14,7 +14,7 @@
 const char *const outcome_run_names[RUN_KINDS] = {OUTCOME_RUNS(OUTCOME_NAME)};
 const char *const outcome_skip_names[SKIP_KINDS] = {OUTCOME_SKIPS(OUTCOME_NAME)};
 
-/* `count` when there is none. */
+/* Returns the index of `name` in `names`, or `count` if it is not there. */
 static int name_find(const char *const *names, int count, const char *name)
 {
     int i = 0;
@@ -24,7 +24,7 @@ static int name_find(const char *const *names, int count, const char *name)
     return i;
 }
 
-/* -1: there is none. */
+/* Returns the integer under `key`, or -1 if there is none. */
 static int64_t number_get(const json_t *object, const char *key)
 {
     const json_t *number = json_object_get(object, key);
@@ -65,7 +65,8 @@ void outcome_parse(const json_t *event, struct outcome *outcome)
     }
 }
 
-/* The service reports these as `frozen`. */
+/* Returns the skip reason for a refusal. The service reports the obstacles in the table under a general code, mostly
+ * `frozen`, so only `blocked_by` tells them apart. */
 static enum outcome_skip skip_of_refusal(const struct baton_result *result)
 {
     static const struct {

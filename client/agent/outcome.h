@@ -1,4 +1,5 @@
-/* outcome: what became of one `baton run`, from its events, or of a request of the agent's own. */
+/* outcome: the result of an attempt to run a firing. It comes from the events of a `baton run` process, or from the
+ * reply to the agent's own acquire request. */
 #ifndef BATON_AGENT_OUTCOME_H
 #define BATON_AGENT_OUTCOME_H
 
@@ -8,7 +9,8 @@
 
 #include "baton.h"
 
-/* The command was started, and ended so. Names are those of the status file; "unknown": `baton run` was killed. */
+/* The ways in which a run can end. The names are the outcomes of `baton run --status-file`, except for "unknown", which
+ * means that `baton run` ended without a result, for example because it was killed. */
 #define OUTCOME_RUNS(X)                                                                                                \
     X(SUCCEEDED, "succeeded")                                                                                          \
     X(FAILED, "failed")                                                                                                \
@@ -19,7 +21,8 @@
     X(ABANDONED, "abandoned")                                                                                          \
     X(UNKNOWN, "unknown")
 
-/* It wasn't started. The first are codes and reasons of the contract, then come outcomes of the status file, then the agent's own. */
+/* The reasons why a firing's command was not started. The list begins with refusal codes and reasons of the HTTP API,
+ * continues with outcomes of `baton run --status-file`, and ends with the agent's own reasons. */
 #define OUTCOME_SKIPS(X)                                                                                               \
     X(LOCK_HELD, "lock_held")                                                                                          \
     X(GROUP_FULL, "group_full")                                                                                        \
@@ -52,33 +55,34 @@ extern const char *const outcome_skip_names[SKIP_KINDS];
 
 struct outcome {
     bool has_run;
-    enum outcome_run run;   /* has_run */
-    enum outcome_skip skip; /* otherwise */
-    char text[512];         /* why, or "" */
+    enum outcome_run run;   /* valid if `has_run` */
+    enum outcome_skip skip; /* valid unless `has_run` */
+    char text[512];         /* an explanation, or "" */
     char endpoint_error[16];
 
-    char reason[32]; /* of a failed attempt, as the ledger names it; else "" */
+    char reason[32]; /* the reason code of a failed attempt, as the service records it; otherwise "" */
     uint64_t duration_ms;
-    uint64_t token;        /* 0: no lock */
-    int exit_code;         /* the command's; -1: none */
-    int64_t attempt;       /* of the firing, on any host; -1: unknown */
+    uint64_t token;        /* the fencing token; 0: no lock was held */
+    int exit_code;         /* the command's exit code; -1: none */
+    int64_t attempt;       /* the attempt's number within the firing, counted over all hosts; -1: unknown */
     int64_t attempts_left; /* -1: unknown */
 
     bool is_drained;          /* refused because an operator has drained this host */
-    bool is_conditional;      /* refused by a check or a parent, whose verdict on the next firing may differ */
-    bool is_other_occurrence; /* holds the lock that refused it, … */
-    bool is_held_here;        /* … and runs on this host */
+    bool is_conditional;      /* refused by a check, a `limit`, a parent or `overlap: skip`; the next firing may pass */
+    bool is_other_occurrence; /* refused because another firing of the job holds the lock */
+    bool is_held_here;        /* that other firing is running on this host */
 };
 
-void outcome_parse(const json_t *event, struct outcome *outcome); /* of any event but "warning" */
+void outcome_parse(const json_t *event, struct outcome *outcome); /* `event` is from a `baton run` process */
 
-/* Of a refusal or an outage that the agent has met itself, without its text. */
+/* Fills `outcome` from a refusal or an outage that the agent's own request has met. Leaves `text` empty. */
 void outcome_of_result(const struct baton_result *result, struct outcome *outcome);
 
-/* Of a `baton run` that ended without its last event. `wait_status` is waitpid's. */
+/* Fills `outcome` for a `baton run` that ended without sending its final event. `wait_status` is from waitpid. */
 void outcome_of_crash(int wait_status, struct outcome *outcome);
 
-/* False for a skip which shows that another host has or had the firing. */
+/* Whether a firing that was skipped here is at risk of running on no host at all. Returns false if the skip shows that
+ * another host is running the firing or has run it. */
 bool outcome_is_dropped(const struct outcome *skip);
 
 #endif

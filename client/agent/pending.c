@@ -7,7 +7,8 @@
 
 enum { SECOND_MS = 1000, ASKING_MS = 2000 };
 
-/* Each of two checks may take its time before the request. */
+/* A job with both `only_if` and `skip_if` gets an extra CHECK_LIMIT_S, since each of the two may use up its time limit
+ * before the request is sent. */
 uint64_t pending_patience_ms(const struct config_job *job)
 {
     const struct spec *spec = &job->spec;
@@ -43,9 +44,10 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     bool has_window = job->spec.window_ms != 0;
     bool had_constraints = firing->rules.has_constraints;
     firing->rules = pending_rules(job);
-    /* The service enforces constraints that an edit removes until it has the new declaration. */
+    /* If an edit has removed the constraints, the service still enforces them until it gets the new declaration. */
     firing->rules.has_constraints |= had_constraints;
-    /* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
+    /* A trigger waits for a run that is under way to end, because an operator asked for it, and no later firing makes
+     * up for it. */
     if (pending->is_trigger) {
         firing->rules.wait_ms = FIRING_TRIGGER_WAIT_MS;
         firing->rules.jitter_ms = 0;
@@ -87,7 +89,8 @@ bool pending_is_given_up(const struct pending *pending)
         return false;
     }
     if (pending->was_refused) {
-        /* A rejected request never reached the ledger, so the round still waits for this host. */
+        /* A request that was rejected as unauthorized or invalid is not recorded by the service, so a rolling job's
+         * round still waits for this host. */
         bool is_awaited = pending->firing.rules.is_participant &&
                           (pending->refusal.skip == SKIP_DENIED || pending->refusal.skip == SKIP_INVALID);
         return outcome_is_dropped(&pending->refusal) && !is_awaited && pending->cancelled_by == NULL;
@@ -96,7 +99,9 @@ bool pending_is_given_up(const struct pending *pending)
            (attempt->run == RUN_REVOKED || (attempt->run == RUN_ABANDONED && pending->cancelled_by == NULL));
 }
 
-/* Parents and checks are judged for each firing, so one that they keep out must not hold up the next. */
+/* Whether the firing is part of its job's *backlog*: the planned firings that wait within an explicit `window`, and run
+ * oldest first. A firing that was refused because of a parent job, a check or a `limit` is not. Those conditions are
+ * judged separately for each firing, so it must not hold up the next one. */
 static bool is_in_backlog(const struct pending *pending)
 {
     return pending->firing.rules.has_window && !pending->is_trigger && pending->cancelled_by == NULL &&
@@ -150,7 +155,8 @@ void pending_drop_key(struct pending *pending)
     pending->request.item.body = NULL;
 }
 
-/* A random delay alone lets a slightly fast clock win too often, so a host that ran lately draws from the upper part only. */
+/* With a purely random delay, a host whose clock is slightly fast would win too often. So a host that ran one of the
+ * last three firings draws only from the upper part of the range. */
 uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
                           unsigned recent_runs)
 {
@@ -160,7 +166,8 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
     if (job->spec.is_rolling) {
-        /* The service keeps a slot for only a few seconds, so hosts that take turns share their jitter. */
+        /* If the hosts of a rolling job take turns, they all draw the same jitter, so that their requests arrive
+         * together. The service waits only a few seconds for the request of a host whose turn is next. */
         bool takes_turns = job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != NULL;
         return firing_times_draw_ms(takes_turns ? "" : holder, job->spec.id, firing->name,
                                     MAX(jitter_ms, spread_ms) - spread_ms) +
@@ -171,9 +178,11 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     return least_ms + firing_times_draw_ms(holder, job->schedule, firing->name, MAX(jitter_ms, spread_ms) - least_ms);
 }
 
-/* In whole seconds, so that a start on time has the window's full length. With several attempts the window is no default, since
- * it would leave no time for a takeover. In a crontab it ends with the next firing, which a dead host's lock would block.
- * A dead host of a rolling job would keep its slot for the whole round. */
+/* For a job with a `window`, the TTL is at most the rest of the window, which is also its default. The lateness is
+ * rounded down to whole seconds, so that a start on time gets the window's full length. There are three exceptions:
+ * - A rolling job ignores the window, since a dead host would keep its slot for the whole round.
+ * - With several attempts, the window is not the default, since it would leave no time for another host to take over.
+ * - For a crontab line, the default ends at the next firing, which a dead host's lock would otherwise block. */
 struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms)
 {
     if (job->spec.window_ms == 0 || job->spec.is_rolling || (job->spec.ttl_ms == 0 && job->spec.attempts > 1)) {

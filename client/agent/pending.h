@@ -1,5 +1,5 @@
-/* pending: a firing that this agent has not finished with, and what its present step needs: a check, a request or a process.
- * run/firing/firing.h has the states. */
+/* pending: a firing that this agent has not finished with, together with the check, request or process of its current
+ * step. run/firing/firing.h describes the states. */
 #ifndef BATON_AGENT_PENDING_H
 #define BATON_AGENT_PENDING_H
 
@@ -13,95 +13,107 @@
 #include "run/firing/firing.h"
 #include "run/ttl.h"
 
-enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's window for a trigger, unless the job has its own */
+enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's default window for a trigger */
 
-/* What the agent's stop has done about a process. */
-enum child_stop { CHILD_LEFT_ALONE, CHILD_AWAITED /* beyond the bound, which was logged */, CHILD_SIGNALLED };
+/* What the stopping agent has done about a `baton run` process. CHILD_AWAITED: the agent has logged that it waits
+ * beyond its usual time limit, so that the process can report a success. */
+enum child_stop { CHILD_LEFT_ALONE, CHILD_AWAITED, CHILD_SIGNALLED };
 
 /* One `baton run` process. */
 struct child {
-    pid_t pid;                    /* 0: there is none */
-    int channel;                  /* -1: closed */
-    struct pending *next;         /* of all that have a process */
-    uint64_t launched_ms;         /* CLOCK_BOOTTIME */
-    bool is_confirming;           /* its grant */
-    bool is_resumed;              /* it was started for a stored turn */
-    bool has_stored_turn;         /* which outlives it, until the attempt ends */
-    bool is_unreported;           /* its success, as far as the agent knows */
+    pid_t pid;                    /* 0: there is no process */
+    int channel;                  /* the socket to the process; -1: closed */
+    struct pending *next;         /* the next entry in `agent->children` */
+    uint64_t launched_ms;         /* when the process was started, on CLOCK_BOOTTIME */
+    bool is_confirming;           /* the process has not yet finished confirming its grant */
+    bool is_resumed;              /* the process resumes a turn that was stored for a reboot */
+    bool has_stored_turn;         /* its unfinished turn is stored on disk, so another process can resume it */
+    bool is_unreported;           /* the attempt succeeded, but the service may not know that yet */
     bool lacks_user;              /* the job's account was missing or had expired */
-    struct outcome attempt;       /* since its start; `has_run` once it has ended */
-    enum firing_event last_event; /* what it reported before its exit; FIRING_NOTHING: that has not come */
-    struct decline decline;       /* with FIRING_DECLINED: of the check under the grant */
+    struct outcome attempt;       /* set when the command starts; `has_run` is true once it has ended */
+    enum firing_event last_event; /* the result in the process's final event; FIRING_NOTHING until that arrives */
+    struct decline decline;       /* for FIRING_DECLINED: the verdict of the checks that ran after the grant */
     enum child_stop stop;
 };
 
 struct pending {
-    struct pending *next; /* of its job, by planned time */
+    struct pending *next; /* the job's next pending firing, in order of planned time */
     struct job_state *job_state;
     struct firing firing;
-    int64_t ends_s;       /* the end of its window if the job has no explicit one */
-    int64_t planned_at_s; /* BATON_PLANNED_AT */
+    int64_t ends_s;       /* the end of the window if the job sets no `window`; normally the next firing */
+    int64_t planned_at_s; /* the value of BATON_PLANNED_AT */
     bool is_trigger;
-    bool is_catch_up;         /* held until the service has said whether it is a firing of this schedule */
-    const char *cancelled_by; /* static; NULL: it is wanted */
-    bool is_accounted;        /* an attempt was made here, or it has moved to another schedule: its end is no skip */
-    bool has_yielded;         /* its last process let other hosts go first */
-    bool has_deferred_checks; /* they lacked their environment_file, and are left to `baton run` */
-    bool could_not_start;     /* here, so it is held while its job cannot start */
+    /* The firing is held back until the service has responded to the job's declaration. That response shows whether the
+     * firing belongs to this schedule id. */
+    bool is_catch_up;
+    const char *cancelled_by; /* why the firing was cancelled (a static string); NULL if it was not */
+    bool is_accounted;        /* its end is not counted as a skip, as after an attempt here or a change of id */
+    bool has_yielded;         /* after a failure, its last process has already let other hosts try first */
+    bool has_deferred_checks; /* the checks are left to `baton run`, since `environment_file` was unreadable */
+    bool could_not_start;     /* a start failed here, so the firing is held while the job has `cannot_start` */
     bool was_refused;
-    struct outcome refusal; /* the last one */
-    enum firing_slot slot;  /* in this turn of the loop */
+    struct outcome refusal; /* the latest refusal, if `was_refused` */
+    enum firing_slot slot;  /* what the job's `limit` allows in this iteration of the loop */
 
-    /* The job as it was when request.item.key was drawn. The service requires the same request under one key. */
-    struct config *config; /* retained; NULL: there is no key */
+    /* The configuration, job and TTL from which the request is built. They are stored with the idempotency key
+     * `request.item.key`, because the service requires a repeat with the same key to be the same request. */
+    struct config *config; /* retained; NULL while the firing has no key */
     const struct config_job *job;
     struct ttl ttl;
 
     struct link_request request;
-    struct task *preparation; /* of its checks; NULL: none is under way */
-    struct check *check;      /* NULL: none runs */
+    struct task *preparation; /* reads the user and environment file for the checks; NULL unless under way */
+    struct check *check;      /* the running checks, or NULL */
     struct check_log check_log;
     struct child child;
 };
 
-/* For how long after a firing's instant the job's own settings may keep a host asking for it, if it has no window. */
+/* Returns how long after a firing's planned time the job's own delays (`jitter`, `wait` and checks) may keep a host
+ * requesting it, if the job has no window. */
 uint64_t pending_patience_ms(const struct config_job *job);
 
-/* The rules for a planned firing of `job`. */
+/* Returns the rules that `firing_decide` applies to a planned firing of `job`, as opposed to a trigger. */
 struct firing_rules pending_rules(const struct config_job *job);
 
-/* Derives its window and rules from `job`; again after an edit. */
+/* Sets the firing's window and rules from `job`. Call it again after the job was edited. */
 void pending_apply_job(struct pending *pending, const struct config_job *job);
 
-/* For how long after its instant the service is to let it start; 0: only this host's clock decides. */
+/* Returns the request's `start_within_ms`: how long after its planned time the service may still grant the firing. 0
+ * means that the service does not check this, and only this host's clock decides. */
 int64_t pending_start_within_ms(const struct pending *pending, const struct config_job *job);
 
-/* Nothing more of it starts. `reason` is static. */
+/* Cancels the firing, so that no further attempt starts. `reason` must be a static string. The first reason is kept. */
 void pending_cancel(struct pending *pending, const char *reason);
 
-/* Passes an event to firing_decide, with what is in the firing's way on this host. */
+/* Passes an event to `firing_decide`, together with this host's obstacles to the firing, such as a cancellation, an
+ * older firing or a full `limit`. */
 struct firing_decision pending_decide(struct pending *pending, const struct firing_response *response,
                                       const struct moment *now);
 void pending_tell(struct pending *pending, enum firing_event event, const struct moment *now);
 bool pending_is_due(const struct pending *pending, const struct moment *now);
 
-/* The older firing of its job that has to run first; NULL: none. */
+/* Returns the blocked older firing of the same job that has to run before this one, or NULL. */
 struct pending *pending_predecessor(const struct pending *pending, const struct moment *now);
 
 bool pending_is_running(const struct pending *pending);
-bool pending_is_standby(const struct pending *pending); /* refused or unanswered so far, or between two attempts */
-/* Of one that is done: this host wants no more of it, although it may still be open. */
+/* Whether the firing is not running here, but has already had a refusal, an outage or an attempt. */
+bool pending_is_standby(const struct pending *pending);
+/* For a firing in FIRING_DONE: whether this host has given it up, although it may still be open for other hosts. A
+ * restarted agent must not take up such a firing again (sync/given_up.h). */
 bool pending_is_given_up(const struct pending *pending);
 
-/* The next request gets a new key, and is made from the job as it is then. */
+/* Discards the idempotency key and the request's body. The next request gets a new key, and is built from the job as it
+ * is configured by then. */
 void pending_drop_key(struct pending *pending);
 
-/* How long after its planned instant `holder` asks for it. The same after a restart, but for `recent_runs`: bit N is set if
- * this host ran the firing N + 1 before. */
+/* Returns the random delay between the firing's planned time and the first request of `holder`. The delay is a hash of
+ * the names, so it is the same after a restart, except for the effect of `recent_runs`. There, bit 0 is set if this
+ * host ran the previous firing, bit 1 if it ran the one before that, and so on. */
 uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
                           unsigned recent_runs);
 
-/* The TTL that follows from the job's `ttl` and window for a request at `wall_ms`. 0: none does, and ttl_choose decides. */
+/* Returns the TTL for a request at `wall_ms`, derived from the job's `ttl` and `window`. If its `ms` is 0, those
+ * settings give no TTL, and the caller uses `ttl_choose`. */
 struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms);
 
 #endif

@@ -16,7 +16,7 @@ static bool has_prefix(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* `baton run` would take the other BATON_ variables for its options. */
+/* The other BATON_ variables are left out, because `baton run` would read them as its own options. */
 void words_inherit(struct words *words, bool has_token)
 {
     for (char **at = environ; at != NULL && *at != NULL; at++) {
@@ -28,9 +28,9 @@ void words_inherit(struct words *words, bool has_token)
     }
 }
 
-/* ---- the process ---- */
+/* ---- starting a process ---- */
 
-static struct rlimit inherited_files; /* zero: not raised */
+static struct rlimit inherited_files; /* the original limit on open files; zero if it was not raised */
 
 void process_raise_file_limit(void)
 {
@@ -39,7 +39,8 @@ void process_raise_file_limit(void)
     }
 }
 
-/* The agent's long-lived descriptors fill the lowest numbers, so no source is also a target. */
+/* Sets up the child's descriptors and its limit on open files. No dup2 can overwrite a descriptor that is still to be
+ * copied, because the target numbers are the lowest ones, which the agent's long-lived descriptors occupy. */
 static bool arrange_files(const struct process *process)
 {
     static const int kept[PROCESS_FDS] = {PROCESS_FIRST_FD, PROCESS_FIRST_FD + 1};
@@ -55,7 +56,8 @@ static bool arrange_files(const struct process *process)
     return is_arranged && (inherited_files.rlim_max == 0 || setrlimit(RLIMIT_NOFILE, &inherited_files) == 0);
 }
 
-/* Between fork and exec, beside another thread: nothing here may allocate or lock. */
+/* Runs in the child between fork and exec. The agent has other threads, so nothing here may allocate memory or take a
+ * lock. */
 static _Noreturn void become(const struct process *process)
 {
     static char *nothing[] = {NULL};
@@ -86,7 +88,7 @@ pid_t process_start(const struct process *process)
         become(process);
     }
     if (pid > 0) {
-        (void)setpgid(pid, pid); /* whichever of the two comes first */
+        (void)setpgid(pid, pid); /* the child does the same, since either process may run first */
     }
     return pid;
 }

@@ -1,4 +1,5 @@
-/* process: starts and reaps the child processes of the agent's loop. */
+/* process: starts the child processes of the agent's loop, with a controlled environment, descriptors and signals, and
+ * reaps them. */
 #ifndef BATON_AGENT_PROCESS_H
 #define BATON_AGENT_PROCESS_H
 
@@ -8,29 +9,31 @@
 #include "base/words.h"
 #include "run/job/user.h"
 
-/* Sets the agent's variables. Of those that begin with BATON_, only where the service is, and its token if `has_token`. */
+/* Adds the agent's own environment variables to `words`, unless they are set there already. Of the BATON_ variables, it
+ * adds only those for reaching the service, and BATON_TOKEN_FILE only if `has_token`. */
 void words_inherit(struct words *words, bool has_token);
 
 enum { PROCESS_FIRST_FD = 3, PROCESS_FDS = 2 };
-enum { PROCESS_NOT_EXECUTABLE = 126, PROCESS_NOT_FOUND = 127 }; /* exit codes, as a shell's */
+enum { PROCESS_NOT_EXECUTABLE = 126, PROCESS_NOT_FOUND = 127 }; /* the same exit codes as in a shell */
 
 struct process {
     const char *program; /* searched for in the PATH of `environment` */
     const struct words *arguments;
     const struct words *environment;
-    int fds[PROCESS_FDS]; /* become PROCESS_FIRST_FD and the next; only the first `fd_count` */
+    int fds[PROCESS_FDS]; /* the child gets the first `fd_count` of these as PROCESS_FIRST_FD and up */
     int fd_count;
-    int input_fd;            /* above 2: its standard input; else /dev/null */
-    const int *output_fds;   /* two: its standard output and error; NULL: the agent's */
+    int input_fd;            /* standard input if above 2; otherwise the child reads /dev/null */
+    const int *output_fds;   /* two descriptors, for standard output and error; NULL: the agent's */
     const struct user *user; /* NULL: the agent's */
-    const char *directory;   /* NULL: the agent's. If it can't be entered: the root directory */
+    const char *directory;   /* NULL: the agent's. The child starts in / if it can't enter the directory */
 };
 
-/* Each process and each waiting firing costs the agent a few descriptors. Processes get the limit that it had before. */
+/* Raises the agent's soft limit on open files to the hard limit, since each process and each waiting firing needs a few
+ * descriptors. Child processes get the original limit. */
 void process_raise_file_limit(void);
 
-/* Starts it in a process group of its own, with default signals and none of the agent's other
- * descriptors. Doesn't wait for the exec, which may hang on a mount. -1: errno says why. */
+/* Starts the process in a process group of its own, with default signal handling and none of the agent's other
+ * descriptors. Doesn't wait for the exec, which may hang on a mount. Returns the pid, or -1 with errno set. */
 pid_t process_start(const struct process *process);
 
 /* Reaps one child that has ended, without waiting, and returns its id; 0 or -1: there is none. Call it on the main

@@ -1,4 +1,5 @@
-/* A configuration takes the place of another: whole, or not at all. */
+/* Replaces the active configuration with a new one, either completely or not at all. A job that keeps its schedule id
+ * keeps its state: running commands, pending firings and counters. */
 #include <errno.h>
 #include <search.h>
 #include <stdio.h>
@@ -27,7 +28,7 @@ void agent_free_job_states(struct agent *agent)
     free((void *)agent->job_states);
 }
 
-/* NULL: no memory. */
+/* Creates a state without a job, and adds it to `agent->job_index`. Returns NULL without memory. */
 static struct job_state *job_state_new(struct agent *agent, const char *schedule)
 {
     struct job_state *job_state = calloc(1, sizeof *job_state);
@@ -59,7 +60,8 @@ struct job_state *agent_get_job_state(struct agent *agent, const char *schedule)
     return job_state;
 }
 
-/* The states of all jobs of `config`, old ones where there are, with room for those that are left over. NULL: no memory. */
+/* Returns a new array with a state for each job of `config`, reusing the existing states. The array has room to append
+ * the states of removed jobs. Returns NULL without memory. */
 static struct job_state **job_states_gather(struct agent *agent, const struct config *config)
 {
     struct job_state **job_states =
@@ -69,7 +71,8 @@ static struct job_state **job_states_gather(struct agent *agent, const struct co
         job_states[i] = old != NULL ? old : job_state_new(agent, config->jobs[i].schedule);
         if (job_states[i] == NULL) {
             for (int j = 0; j < i; j++) {
-                if (job_states[j]->job == NULL && job_states[j]->pendings == NULL) { /* no old one lacks both */
+                /* Free only the states that were just created. An older state always has a job or a pending firing. */
+                if (job_states[j]->job == NULL && job_states[j]->pendings == NULL) {
                     job_state_free(agent, job_states[j]);
                 }
             }
@@ -88,7 +91,8 @@ static bool has_same_timetable(const struct config_job *a, const struct config_j
     return strcmp(a->spec.cron, b->spec.cron) == 0 && strcmp(a->timetable.zone->name, b->timetable.zone->name) == 0;
 }
 
-/* The ids of the last configuration, each with its since_s. At the start they come from the state file; NULL: there is none. */
+/* Returns an object that maps each schedule id of the previous configuration to its `since_s`. At startup the ids come
+ * from the state file, and the result is NULL if there is no such file. */
 static json_t *previous_ids(const struct agent *agent)
 {
     if (agent->config == NULL) {
@@ -114,7 +118,9 @@ static bool has_lost_id(const json_t *previous, const struct config *config)
     return kept < json_object_size(previous);
 }
 
-/* A new id may be an edited crontab line, or a renamed YAML job, that ran a moment ago under its former id. */
+/* Returns the job's `since_s`, the time up to which its firings may have run under another id. A known id keeps its
+ * value. A new id gets the current time if the job may be an edited crontab line or a renamed YAML job, which could
+ * have run a moment ago under its former id. Otherwise it gets 0. */
 static int64_t since_s(const struct agent *agent, const struct config_job *job, const json_t *previous,
                        bool may_be_renamed)
 {
@@ -124,7 +130,7 @@ static int64_t since_s(const struct agent *agent, const struct config_job *job, 
         return previous != NULL && (job->is_crontab_line || may_be_renamed) ? now_s : 0;
     }
     return json_integer_value(saved) < now_s ? json_integer_value(saved)
-                                             : now_s; /* the clock may have been far ahead */
+                                             : now_s; /* the clock may have been far ahead when the value was saved */
 }
 
 static void remove_job(struct job_state *job_state)
@@ -141,8 +147,9 @@ static bool has_same_service(const struct config *a, const struct config *b)
     return text_is_same(a->holder, b->holder) && text_is_same(a->endpoints, b->endpoints);
 }
 
-/* An edited line's new id starts with the next firing. So its former id retires: it plans nothing more, but keeps its job and
- * its timetable for the firings that were due. */
+/* Handles a job that is not in the new configuration. Normally it is removed. But it may be a crontab line that an edit
+ * has given a new id, and the new id starts only with the next firing. So the former id *retires*: it plans no more
+ * firings, but keeps its job and its timetable for those that were already due. */
 static void retire_or_remove(const struct agent *agent, struct job_state *job_state, const struct config *config,
                              bool may_be_edited)
 {
@@ -171,7 +178,8 @@ void agent_end_retirements(struct agent *agent)
     }
 }
 
-/* For a new schedule: continues the job if `previous` has it as JOB, or as JOB@HOST. */
+/* Called for a new schedule id. If `previous` has the same job under another id (JOB or JOB@HOST), because `hosts` or
+ * the holder has changed, the new schedule continues from that one. */
 static void follow_switch(const struct agent *agent, struct job_state *job_state, const json_t *previous)
 {
     const struct config_job *job = job_state->job;
@@ -186,7 +194,7 @@ static void follow_switch(const struct agent *agent, struct job_state *job_state
     }
 }
 
-/* Firings that are under way stay, whatever has changed. */
+/* Attaches `job` to its state, and updates the plan. Pending firings are kept, whatever has changed. */
 static void give_job(const struct agent *agent, struct job_state *job_state, const struct config *config,
                      const struct config_job *job, int64_t new_since_s)
 {
@@ -211,7 +219,8 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
     }
 }
 
-/* Returns whether a crontab line may have been edited. */
+/* Attaches each job of `config` to its state. Returns whether a crontab line has a new id, which may be the result of
+ * an edit. */
 static bool give_jobs(const struct agent *agent, struct job_state **job_states, const struct config *config)
 {
     json_t *previous = previous_ids(agent);
@@ -285,7 +294,8 @@ static void tend_archive(struct agent *agent)
     }
 }
 
-/* The watcher learns of included files only from a load, and must not take them for a change. */
+/* Adds the stamps (see `config_stamps`) of files that watch.c doesn't know yet. It learns of included files only
+ * through a load, and its next poll would otherwise mistake them for a change. */
 static void stamp_new_files(struct watch *watch, const struct config_files *files)
 {
     for (int i = 0; i < files->count; i++) {
@@ -296,7 +306,8 @@ static void stamp_new_files(struct watch *watch, const struct config_files *file
     }
 }
 
-/* A new object by schedule, as from sync_saved_jobs. A host that has changed its name has had none. */
+/* Returns the jobs that the agent had before this load, as a new object in the form of `sync_saved_jobs`. Returns NULL
+ * if the holder has changed, since the host had no jobs under its new name. */
 static json_t *former_jobs(const struct agent *agent, const char *holder)
 {
     if (agent->config == NULL) {
@@ -334,7 +345,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
     int count = config->job_count;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
-        if (job_state->holder != config->holder) { /* it was given no job */
+        if (job_state->holder != config->holder) { /* the job is not in the new configuration */
             retire_or_remove(agent, job_state, config, may_have_edits);
             job_states[count++] = job_state;
         }
@@ -411,7 +422,8 @@ void agent_reload(struct agent *agent, struct load *load)
     char *why = load->why;
     char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
     struct config *config = load_take_config(load);
-    /* A new path that leads to no secret is more likely a typo, and would stop the jobs that run now. */
+    /* If a changed `token_file` or `ca_file` names a missing or empty file, that is probably a typo, and would stop the
+     * jobs that work so far. So the reload is rejected. */
     bool is_typo = config != NULL && config->awaited != NULL &&
                    !(text_is_same(config->token_file, agent->config->token_file) &&
                      text_is_same(config->ca_file, agent->config->ca_file));

@@ -1,4 +1,4 @@
-/* What the agent tells monitoring: /health for people and probes, /metrics for Prometheus. */
+/* Renders the agent's monitoring pages: /health for people and probes, and /metrics for Prometheus. */
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 #include "agent/agent.h"
 #include "base/clock.h"
 
-/* For monitoring, a firing runs from its first request on, unless that is refused. */
+/* For monitoring, a firing counts as running from its first lock request on, unless that request is refused. */
 static bool is_running(const struct pending *pending)
 {
     enum firing_state state = pending != NULL && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;
@@ -20,7 +20,7 @@ static int progress_of(const struct pending *pending)
     return pending_is_running(pending) ? 3 : is_running(pending) ? 2 : pending_is_standby(pending) ? 1 : 0;
 }
 
-/* The firing that has come farthest; NULL: none. */
+/* Returns the job's pending firing that has made the most progress, or NULL if it has none. */
 static const struct pending *foremost(const struct job_state *job_state)
 {
     const struct pending *found = job_state->pendings;
@@ -53,7 +53,8 @@ static json_t *job_render(const struct job_state *job_state)
                      instant_or_null(job_state->last_success_s != 0, job_state->last_success_s));
 }
 
-/* Why it isn't all well, in sentences. What jobs do is no business of the agent's health. */
+/* Returns the reasons why the agent is degraded, as an array of sentences. A failing job does not affect the agent's
+ * health. */
 static json_t *reasons_render(const struct agent *agent)
 {
     json_t *reasons = json_array();
@@ -95,9 +96,10 @@ static char *health_render(const struct agent *agent)
 
 /* ---- /metrics ---- */
 
-/* Schedule ids need no escaping: their alphabet has neither quotes nor backslashes. */
+/* A metric family with samples for each job. The `schedule` label needs no escaping, since a schedule id can contain
+ * neither quotes nor backslashes. */
 struct family {
-    const char *name; /* behind "baton_agent_" */
+    const char *name; /* without the prefix "baton_agent_" */
     const char *type;
     const char *help;
     void (*print)(FILE *out, const char *name, const struct job_state *job_state);
@@ -219,7 +221,7 @@ static char *metrics_render(const struct agent *agent)
     return text;
 }
 
-/* ---- both ---- */
+/* ---- the request handler ---- */
 
 bool report_answer(void *context, const char *path, struct web_page *page)
 {

@@ -1,4 +1,5 @@
-/* The acquire for a pending firing: its key, its TTL, and what its reply means. */
+/* Builds the acquire request of a pending firing, with its idempotency key and its TTL, and interprets a refusal. Also
+ * checks the jobs' TTLs for `baton agent --check`. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,8 +18,11 @@
 #include "shared/time/duration.h"
 
 enum {
-    START_MS = 1000,  /* a process takes less to start its command */
-    TRUST_MS = 60000, /* a policy or another host may rightly have set what this one does not know */
+    START_MS = 1000, /* a `baton run` normally starts its command within this time */
+    /* A refusal that names a group or parent which the job doesn't have here makes the agent declare the job again.
+     * This is the least time between two such declarations, since a policy or another host may have set that constraint
+     * on purpose. */
+    TRUST_MS = 60000,
 };
 enum { POLICY_TIMEOUT_MS = 3000 };
 
@@ -52,19 +56,21 @@ struct baton_timetable request_timetable(const struct config_job *job)
     };
 }
 
-/* For the rules of ttl.h. */
+/* Wraps the job's settings in the `run_options` that helpers of `baton run`, such as those in ttl.h, expect. */
 static struct run_options options_of(const struct config_job *job)
 {
     return (struct run_options){.spec = job->spec, .standby = true};
 }
 
-/* What a request points to. */
+/* Storage for the structs that a `baton_request` points to. */
 struct request_parts {
     struct baton_timetable timetable;
     struct baton_constraints constraints;
 };
 
-/* The agent declares the timetable itself. Its firings must not replace it, or two hosts with different files would take turns. */
+/* Builds the firing's request, which points into `parts`. It has BATON_KEEP_TIMETABLE because the agent declares the
+ * timetable separately. If each request replaced the timetable, two hosts with different files would keep overwriting
+ * each other's. */
 static struct baton_request request_of(const struct pending *pending, struct request_parts *parts)
 {
     *parts = (struct request_parts){request_timetable(pending->job), pending->job->spec.constraints};
@@ -85,9 +91,9 @@ static struct baton_request request_of(const struct pending *pending, struct req
 
 /* ---- --check ---- */
 
-/* What the service goes by for a job's TTL. */
+/* The settings of the service's policy that limit a job's TTL. */
 struct ttl_policy {
-    bool is_known; /* false: these are the defaults, since the service did not tell */
+    bool is_known; /* false if the policy was not read from the service, and these are the defaults */
     uint64_t estimate_ms, margin_ms, most_ms;
 };
 
@@ -110,7 +116,8 @@ static struct ttl_policy get_policy(struct baton *client, const struct config_jo
     return policy;
 }
 
-/* A job's `margin` is not sent, so it does not lower the service's. */
+/* Prints a warning and returns false if the policy would refuse the job's `ttl`. The job's own `margin` is not sent to
+ * the service, so it does not lower the margin that the policy demands. */
 static bool check_ttl(const struct config_job *job, const struct ttl_policy *policy)
 {
     const struct spec *spec = &job->spec;
@@ -132,7 +139,8 @@ static bool check_ttl(const struct config_job *job, const struct ttl_policy *pol
     return true;
 }
 
-/* `failure` says why the policy is unknown. */
+/* Prints a warning and returns false unless the policy is known to allow the TTL that a reboot needs. If the policy is
+ * unknown, `failure` has the reason. */
 static bool check_reboot_ttl(const struct config_job *job, const struct ttl_policy *policy,
                              const struct baton_result *failure)
 {
@@ -149,7 +157,8 @@ static bool check_reboot_ttl(const struct config_job *job, const struct ttl_poli
     return policy->is_known && policy->most_ms >= ttl_ms;
 }
 
-/* A file with a ttl is often checked far from any service, so that key alone sends nothing to the default endpoint. */
+/* A file is often checked on a machine without access to the service. So for a job that only has a `ttl`, the policy is
+ * read only if an endpoint is configured, and never from the default endpoint. */
 bool request_check_policies(const struct config *config)
 {
     bool has_endpoints = config_client_options(config).endpoints != NULL;
@@ -204,7 +213,7 @@ static bool add_agent_fields(const struct agent *agent, const struct pending *pe
            json_object_set_new(body, "metadata", sync_turn_owner(agent->sync, pending->config->name)) == 0;
 }
 
-/* NULL: `failure` says why. */
+/* Returns the request's JSON body. On failure, returns NULL and fills `failure`. */
 static json_t *body_of(const struct agent *agent, const struct pending *pending, struct baton_result *failure)
 {
     struct request_parts parts;
@@ -218,7 +227,8 @@ static json_t *body_of(const struct agent *agent, const struct pending *pending,
     return body;
 }
 
-/* The key stays until its grant is used or returned, or the job is edited, so that a grant whose response was lost is found again. */
+/* Sends the firing's acquire, which may wait in the service's queue for `wait_ms`. The firing keeps its idempotency key
+ * until its grant is used or returned, or the job is edited, so that a repeat finds a grant whose response was lost. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
 {
     struct acquire_item *item = &pending->request.item;
@@ -243,7 +253,9 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
     pending_tell(pending, FIRING_ERROR, &agent->now);
 }
 
-/* The grant may be of a service that a reload has replaced since. One of 0.3.0 is not provisional, and lasts for its TTL. */
+/* Gives back a grant that the firing will not use. The client is opened from the firing's own configuration, since a
+ * reload may have switched to another service. During an outage, the link retries until the grant expires. A 0.3.0
+ * service needs that, because its unconfirmed grants don't lapse early, but last for their whole TTL. */
 void request_return_grant(struct agent *agent, struct pending *pending)
 {
     struct acquire_item *item = &pending->request.item;
@@ -264,7 +276,7 @@ void request_return_grant(struct agent *agent, struct pending *pending)
 
 /* ---- replies ---- */
 
-/* Whether the refusal names a parent or a group that the job does not have here. */
+/* Whether the refusal names a parent or a group that the job does not have in this host's configuration. */
 static bool is_foreign_constraint(const struct acquire_reply *reply, const struct baton_constraints *own)
 {
     if (strcmp(reply->result.code, "group_full") == 0) {
@@ -284,12 +296,13 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
     const struct baton_request request = request_of(pending, &parts);
     const struct run_options options = options_of(pending->job);
     if (ttl_adapt(&pending->ttl, &options, reply)) {
-        /* It asks again, with the TTL that the policy allows. */
+        /* The firing repeats its request at once, with a TTL that the policy allows. */
         return (struct firing_response){.event = FIRING_ABORTED};
     }
     struct job_state *job_state = pending->job_state;
     if (agent->now.boot_ms >= job_state->trusted_until_ms && is_foreign_constraint(reply, &parts.constraints)) {
-        /* A clone of this host may have declared it, and gone. The firing asks again after a moment. */
+        /* A clone of this host may have declared that constraint and then disappeared. So declare this host's version
+         * of the job again. The firing repeats its request after a short backoff. */
         job_state->trusted_until_ms = agent->now.boot_ms + TRUST_MS;
         sync_reconcile(agent->sync, job_state->schedule);
         return (struct firing_response){.event = FIRING_ERROR};
@@ -298,7 +311,9 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
     if (cluster_ms > 0 && !pending->is_trigger) {
         int64_t early_ms = agent->now.wall_ms - cluster_ms;
         int64_t waited_ms = (int64_t)agent->now.boot_ms - (int64_t)(pending->request.item.sent_ns / NS_PER_MS);
-        if (llabs(early_ms) > waited_ms) { /* otherwise the wait has cost more of the window than the clock */
+        /* The firing was refused as too early or too late by the cluster's clock. Blame this host's clock only if its
+         * error is larger than the time that the request itself took. */
+        if (llabs(early_ms) > waited_ms) {
             firing_report_clock(agent, early_ms);
         }
         if (cluster_ms < pending->firing.planned_ms) {
@@ -361,7 +376,7 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
     }
 }
 
-/* ---- edits ---- */
+/* ---- reloads ---- */
 
 static bool is_same_request(const struct pending *pending, const struct config *config, const struct config_job *job)
 {
@@ -383,7 +398,9 @@ void request_compare(const struct agent *agent, struct pending *pending)
     if (pending->config == NULL || job == NULL) {
         return;
     }
-    if (pending->child.pid != 0) { /* it waits out a retry delay that the service does not enforce */
+    /* A process that has not started its command after START_MS is presumably waiting out a retry delay that the
+     * service does not enforce. Abort its start, so that the firing starts over with the reloaded job. */
+    if (pending->child.pid != 0) {
         if (pending->firing.state == FIRING_STARTING && agent->now.boot_ms > pending->child.launched_ms + START_MS) {
             pending_tell(pending, FIRING_EDITED, &agent->now);
         }

@@ -1,5 +1,5 @@
-/* A turn that an earlier process has stored for a reboot (run/reboot.c) goes on in a new `baton run`. It has the keys that its
- * job has now, and fails if that no longer has reboot_if. */
+/* Resumes a turn that an earlier `baton run` has stored for a reboot (run/reboot.c), by starting a new `baton run` for
+ * it. The new process gets the job's current settings, and fails the turn if the job has lost its `reboot_if`. */
 #include <string.h>
 
 #include "agent/agent.h"
@@ -7,7 +7,7 @@
 #include "run/record/record.h"
 #include "shared/time/datetime.h"
 
-/* Agents may share a state directory. */
+/* Whether the stored turn belongs to this agent. Several agents may share a state directory. */
 static bool is_own(const struct agent *agent, const char *schedule, const json_t *turn)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
@@ -48,7 +48,7 @@ static void start(struct agent *agent, const struct record_lock *lock, json_t *t
     pending->job = job_state->job != NULL ? job_state->job : &removed;
     log_event(&agent->log, LOG_INFO, "turn resumed", "schedule", lock->schedule, "occurrence", pending->firing.name,
               "token", LOG_NUMBER(lock->token), NULL);
-    if (job_state->job != NULL) { /* the reboot may have changed the clock */
+    if (job_state->job != NULL) { /* replace the stored window, since the reboot may have changed the clock */
         (void)json_object_set_new(turn, "window_end_ms", json_integer(pending->firing.window_end_ms));
         (void)json_object_set_new(turn, "last_start_ms", json_integer(pending->firing.last_start_ms));
     }

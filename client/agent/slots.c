@@ -1,13 +1,15 @@
-/* `limit`: a command occupies a slot from its grant to its end.
+/* Enforces `limit`, which caps how many commands of a set of jobs run at once on this host. A command occupies one of
+ * the limit's slots from its grant to its end.
  *
- * A request that gets its response at once reserves a slot, so that this host wins no more locks than it can use. One that waits
- * in the service's queue reserves none. It is withdrawn when the limit fills up, and a grant that comes anyway is given back. */
+ * A request that gets an immediate response reserves a slot, so that this host wins no more locks than it can use. A
+ * request that waits in the service's queue reserves none. It is cancelled when the limit fills up, and a grant that
+ * arrives anyway is returned. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/agent.h"
 
-/* The present file counts, also for a command that already runs. */
+/* Returns the firing's limit, or NULL. The current configuration applies, even to a command that is already running. */
 static const struct config_limit *limit_of(const struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
@@ -34,7 +36,8 @@ bool slots_admit(const struct agent *agent, const struct pending *pending)
     return limit == NULL || count_free(agent, limit) > 0;
 }
 
-/* By limit; then the oldest firing, and of equally old ones the job that has gone longest without a run. */
+/* Sorts firings by the name of their limit, and within a limit by priority: the oldest firing comes first, and among
+ * equally old ones, the job that has gone longest without a run. */
 static int compare_claims(const void *left, const void *right)
 {
     const struct pending *a = *(struct pending *const *)left;
@@ -45,7 +48,8 @@ static int compare_claims(const void *left, const void *right)
     return (order > 0) - (order < 0);
 }
 
-/* A firing that has waited for its slot keeps it during its check. Otherwise jobs without checks would always overtake it. */
+/* Whether the firing has reserved a slot. A firing that had to wait for its slot also reserves it during its checks.
+ * Otherwise jobs without checks would always overtake it. */
 static bool has_reservation(const struct pending *pending)
 {
     const struct firing *firing = &pending->firing;
@@ -55,7 +59,7 @@ static bool has_reservation(const struct pending *pending)
     return firing->state == FIRING_CHECKING && firing_awaits_slot(firing);
 }
 
-/* `claims` are the firings of one limit, in their order. */
+/* Sets `slot` in each of `claims`, which are the firings of one limit in order of priority. */
 static void assign(const struct agent *agent, struct pending *const *claims, size_t count)
 {
     int64_t unused = count_free(agent, limit_of(claims[0]));
@@ -69,7 +73,8 @@ static void assign(const struct agent *agent, struct pending *const *claims, siz
     }
 }
 
-/* Returns the number of firings with a limit. `claims` may be NULL. */
+/* Resets every firing's `slot`, and returns the number of firings that have a limit. Stores those in `claims` unless it
+ * is NULL. */
 static size_t list_claims(const struct agent *agent, struct pending **claims)
 {
     size_t count = 0;

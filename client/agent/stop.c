@@ -1,6 +1,7 @@
-/* The agent's end: nothing more starts, a running command may finish for its `drain`, and is then stopped with its grace.
+/* Shuts the agent down after a stop signal. Nothing new starts. A running command may continue for its job's `drain`
+ * time, and is then stopped, with `kill_after` as its grace period.
  *
- * Every step has a bound, so a service manager needs no time-out of its own.
+ * Every step has a time limit, so a service manager needs no timeout of its own.
  *
  * After SIGUSR1 the agent detaches instead: it exits, and each `baton run` continues under its lock. A forked process,
  * baton-detached, follows these runs to their end, and stops them on a stop signal as the agent would have. */
@@ -21,18 +22,20 @@
 #include "base/run_defaults.h"
 #include "run/output/mail.h"
 
-enum { REPORT_MS = 15000 }; /* for killing what is left, and for the release */
+enum { REPORT_MS = 15000 }; /* time after the grace period to kill what is left and release the lock */
 
 void stop_begin(struct agent *agent, int signal_number)
 {
-    agent->detaches = signal_number == SIGUSR1 && getpid() != 1; /* nothing outlives a container's first process */
+    /* As PID 1 of a container the agent can't detach, since its exit would kill all other processes. */
+    agent->detaches = signal_number == SIGUSR1 && getpid() != 1;
     if (signal_number == SIGUSR1 && agent->stops) {
         return;
     }
     int running = 0;
     for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
         running += pending_is_running(pending);
-        if (agent->stops) { /* each further signal is passed on: `baton run` ends the grace at its second */
+        /* Each further stop signal is passed on. At its second SIGTERM, `baton run` cuts the grace period short. */
+        if (agent->stops) {
             (void)kill(pending->child.pid, SIGTERM);
             pending->child.stop = CHILD_SIGNALLED;
         }
@@ -46,7 +49,8 @@ void stop_begin(struct agent *agent, int signal_number)
     agent->stop_ms = agent->now.boot_ms;
 }
 
-/* The present `drain` counts, so that it can be raised for a command that already runs. */
+/* Returns when the firing's command is to be stopped, on CLOCK_BOOTTIME. The current configuration's `drain` applies,
+ * so that a reload can raise it for a command that is already running. */
 static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
@@ -55,7 +59,9 @@ static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pe
     return agent->stop_ms + (drains && has_started ? job->spec.drain_ms : 0);
 }
 
-/* If this report is lost, another host runs the job again. `baton run` bounds it, and ends it on a signal. */
+/* Whether the process is still trying to report a success for a firing that has attempts left. If that report is lost,
+ * another host runs the job again, so the agent waits for it. `baton run` limits the time for this, and gives up on a
+ * signal. */
 static bool is_reporting_success(const struct child *child)
 {
     return child->attempt.has_run && child->attempt.run == RUN_SUCCEEDED && child->attempt.attempts_left != 0 &&
@@ -98,7 +104,8 @@ uint64_t stop_tend(struct agent *agent)
     return wake_ms;
 }
 
-/* The runs are not the detached process's children, so a closed channel marks the end of each. */
+/* Forgets the runs whose channel has closed, and returns whether any are left. The runs are not children of the
+ * detached process, so it can't use waitpid to see them end. */
 static bool has_runs(struct agent *agent)
 {
     for (struct pending *pending = agent->children, *next; pending != NULL; pending = next) {
@@ -139,6 +146,7 @@ static void follow_runs(struct agent *agent)
     }
 }
 
+/* Call this only after the monitoring port is closed and the threads have ended, since it forks. */
 void stop_detach(struct agent *agent)
 {
     if (!has_runs(agent)) {

@@ -1,4 +1,5 @@
-/* The `baton run` processes of an earlier agent that was killed. Their commands still count against a `limit`. */
+/* Tracks the *survivors*: `baton run` processes that an earlier agent has left running, for example because it was
+ * killed. Their commands still count against a `limit`. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,7 +17,8 @@ struct survivor {
     char limit[];
 };
 
-/* Nodes may have been added or removed since a job started. */
+/* Whether two comma-separated lists have an endpoint in common. The lists need not be equal, since nodes may have been
+ * added or removed after a job started. */
 static bool share_endpoint(const char *one, const char *other)
 {
     for (const char *a = one; *(a += strspn(a, ",")) != 0; a += strcspn(a, ",")) {
@@ -29,7 +31,8 @@ static bool share_endpoint(const char *one, const char *other)
     return false;
 }
 
-/* The job for which launch.c wrote these `len` bytes of arguments, with this holder and service. NULL: none. */
+/* Parses a process's command line, which is `len` bytes of NUL-separated arguments. If an agent with this holder and
+ * service has started the process (launch.c), returns the state of its job. Otherwise returns NULL. */
 static const struct job_state *job_of_arguments(const struct agent *agent, const char *arguments, size_t len)
 {
     const struct config *config = agent->config;
@@ -49,7 +52,9 @@ static const struct job_state *job_of_arguments(const struct agent *agent, const
     return NULL;
 }
 
-/* Its supervisors have the same arguments, but sessions of their own. */
+/* Records the process `pid` if it is a survivor whose job has a limit. A `baton run` leads a process group, but no
+ * session. That tells it from its supervisor processes, which have the same arguments but lead sessions of their
+ * own. */
 static void inspect_process(void *context, int pid)
 {
     struct agent *agent = context;

@@ -1,7 +1,9 @@
-/* Decides when the agent's files are read again: after a signal, after a change of the legacy ids, and once a file has changed and then
- * stayed the same for a while. Polling also sees renames, swapped symbolic links and network file systems.
+/* Decides when the agent reloads its configuration: after a signal, after a change of the legacy ids, and once a file
+ * has changed and then stayed the same for QUIET_POLLS polls. The files are polled, because that also detects renames,
+ * replaced symbolic links, and changes on network file systems.
  *
- * Polls and loads are tasks. Only one of them runs at a time, so the configuration in force stays the same meanwhile. */
+ * Polls and loads run as tasks on other threads. Only one runs at a time, so the active configuration does not change
+ * during either. */
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,16 +14,18 @@ enum { POLL_MS = 1000, QUIET_POLLS = 4 };
 
 #define SUBJECT "the agent's files"
 
-/* ---- a poll, on the thread of its task ---- */
+/* ---- the part of a poll that runs on its task's thread ---- */
 
 struct poll {
-    struct config_options options; /* only for its paths */
+    struct config_options options; /* only the paths are used */
     struct config *config;         /* retained */
-    bool is_thorough;              /* it also looks at accounts and at cron's files */
-    json_t *stamps;                /* NULL: the files are not watched */
+    bool is_thorough;              /* this poll also checks user accounts and cron's files */
+    json_t *stamps;                /* the result of `config_stamps`; NULL if the files are not watched */
     bool has_user_appeared;
 
-    const char **confirmed; /* the base names of the adopted files that run; NULL: the agent has none */
+    /* The base names of the adopted files whose jobs this agent runs, which it confirms to `baton adopt`. NULL if the
+     * agent does not read the directory of adopted files. */
+    const char **confirmed;
     struct receipts receipts;
     char stale[CONFIG_WHY_BYTES];
 };
@@ -54,7 +58,7 @@ static void poll_run(void *data)
     }
 }
 
-/* ---- a poll, on the loop ---- */
+/* ---- the part of a poll that runs on the loop's thread ---- */
 
 static void poll_free(void *data)
 {
@@ -78,7 +82,7 @@ static const char **list_confirmed(const struct agent *agent)
     return names;
 }
 
-/* The poll holds the receipts until it ends. */
+/* Starts a poll. The poll owns the agent's `receipts` (adopt/agent_side.h) until it ends. */
 static void begin_poll(struct agent *agent)
 {
     struct poll *poll = calloc(1, sizeof *poll);
@@ -105,7 +109,8 @@ static void mark_changes(struct watch *watch, json_t *stamps, const json_t *othe
     }
 }
 
-/* True: a file has stopped changing. */
+/* Compares a poll's `stamps` with the previous ones, and stores them. Returns true if a changed file has been stable
+ * for QUIET_POLLS polls. */
 static bool compare_stamps(struct watch *watch, json_t *stamps)
 {
     mark_changes(watch, stamps, watch->stamps);
@@ -122,7 +127,8 @@ static bool compare_stamps(struct watch *watch, json_t *stamps)
     return json_object_size(watch->changing) < count;
 }
 
-/* The report shares its place in the heartbeat with a rejected reload, which goes first. */
+/* Logs and reports a change in how cron's files differ from the adopted lines. The heartbeat has one field for this
+ * report and for a failed reload, and the failed reload takes precedence. */
 static void report_stale_lines(struct agent *agent, const char stale[CONFIG_WHY_BYTES])
 {
     if (strcmp(agent->adopted.stale, stale) == 0) {
@@ -154,7 +160,7 @@ static void end_poll(struct agent *agent, struct poll *poll)
 
 /* ---- loads ---- */
 
-/* Owns `stamps`. */
+/* Resets the polling, with `stamps` as the files' known state. Takes ownership of `stamps`. */
 static void restart_polls(struct watch *watch, json_t *stamps)
 {
     json_decref(watch->stamps);
@@ -165,7 +171,7 @@ static void restart_polls(struct watch *watch, json_t *stamps)
     watch->due_ms = 0;
 }
 
-/* The wish stays if the task can't start. */
+/* Starts a load. Clears `*is_wanted` only if the task has started, so that a failed start is tried again. */
 static void begin_load(struct agent *agent, enum load_kind kind, bool *is_wanted)
 {
     struct watch *watch = &agent->watch;
@@ -176,7 +182,7 @@ static void begin_load(struct agent *agent, enum load_kind kind, bool *is_wanted
 
 static void end_load(struct agent *agent, struct load *load)
 {
-    dispatch_plan(agent); /* what was due up to now is so by the old timetables and ids */
+    dispatch_plan(agent); /* firings that are already due still use the old timetables and ids */
     if (load->kind == LOAD_ALL) {
         restart_polls(&agent->watch, json_incref(load->stamps));
     }
@@ -188,7 +194,7 @@ static void end_load(struct agent *agent, struct load *load)
     task_close(&agent->watch.load);
 }
 
-/* ---- both ---- */
+/* ---- scheduling of polls and loads ---- */
 
 void watch_open(struct agent *agent)
 {
@@ -204,13 +210,15 @@ void watch_close(struct watch *watch)
     *watch = (struct watch){0};
 }
 
-/* Returns the time until the next poll. */
+/* Starts the load or poll that is due, if any. Returns the time until the next poll. */
 static uint64_t begin_task(struct agent *agent)
 {
     struct watch *watch = &agent->watch;
-    if (watch->has_other_ids && !agent->stops) { /* first, since only this load moves held firings to their new ids */
+    /* This load goes first, since only this kind moves a crontab line's held firings to its new id (legacy_ids.c). */
+    if (watch->has_other_ids && !agent->stops) {
         begin_load(agent, LOAD_SAME_TEXTS, &watch->has_other_ids);
-    } else if (watch->has_signal) { /* it came before any stop, and may raise a job's `drain` */
+    } else if (watch->has_signal) {
+        /* Reload even during a stop: the signal came before the stop, and the new file may raise a job's `drain`. */
         watch->has_settled_change = false;
         begin_load(agent, LOAD_ALL, &watch->has_signal);
     } else if (watch->has_settled_change && !agent->stops) {
