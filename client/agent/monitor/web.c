@@ -12,7 +12,7 @@ enum { CONNECTIONS = 32, IDLE_S = 15, BACKLOG = 16 };
 
 struct web {
     struct MHD_Daemon *daemon;
-    int fd; /* of its epoll */
+    int fd; /* libmicrohttpd's epoll descriptor */
     web_answer *answer;
     void *context;
 };
@@ -31,7 +31,7 @@ bool web_parse(const char *text, struct web_address *address)
     memcpy(host, is_bracketed ? text + 1 : text, len);
     host[is_bracketed ? len - 2 : len] = 0;
     if (!is_bracketed && strchr(host, ':') != NULL) {
-        return false; /* where the port of 1:2:3 begins is anyone's guess */
+        return false; /* in an address such as 1:2:3, the port would be ambiguous */
     }
     struct addrinfo wanted = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE, .ai_socktype = SOCK_STREAM};
     struct addrinfo *found;
@@ -59,7 +59,7 @@ static int socket_open(const struct web_address *address)
     return fd;
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 static enum MHD_Result reply(struct MHD_Connection *connection, int status, const struct web_page *page)
 {
@@ -95,7 +95,9 @@ static enum MHD_Result handle(void *context, struct MHD_Connection *connection, 
     if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0) {
         return reply_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "Only GET and HEAD are allowed.\n");
     }
-    if (*seen == NULL) { /* the headers are here; an answer now would close the connection */
+    /* The first call has only the headers. If the response were queued now, libmicrohttpd would close the connection
+     * after it. */
+    if (*seen == NULL) {
         *seen = web;
         return MHD_YES;
     }
@@ -109,7 +111,7 @@ static enum MHD_Result handle(void *context, struct MHD_Connection *connection, 
     return reply(connection, MHD_HTTP_OK, &page);
 }
 
-/* ---- life ---- */
+/* ---- the server's lifecycle ---- */
 
 struct web *web_open(const struct web_address *address, web_answer *answer, void *context)
 {
