@@ -1,4 +1,5 @@
-/* commands: what is likely to fail in the commands of a job that can start. `baton agent --check` warns of the same. */
+/* commands: finds problems that don't keep a job from starting, but are likely to make one of its commands fail. `baton
+ * agent --check` warns of the same problems. */
 #ifndef BATON_AGENT_WARNINGS_COMMANDS_H
 #define BATON_AGENT_WARNINGS_COMMANDS_H
 
@@ -6,8 +7,8 @@
 
 #include "agent/config/program.h"
 
-/* A new array of messages, which quote no arguments. `user` is the job's, or NULL. It only looks at files, and may be called on any
- * thread. */
+/* Returns a new array of warning messages, which never quote a command's arguments. `user` is the job's user, or NULL.
+ * The function only inspects files, and may be called on any thread. */
 json_t *commands_find_warnings(const struct config *config, const struct config_job *job, const struct user *user);
 
 #endif

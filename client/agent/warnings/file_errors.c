@@ -9,22 +9,23 @@
 
 /* ---- kept jobs ---- */
 
-/* `path` is the file that had the job. The state file of an older release doesn't tell it, so NULL may be any file. */
+/* Whether `error` may be the reason why the job `schedule` is missing from the configuration. `path` is the file that
+ * defined the job. It is NULL if an older release wrote the state file, and then matches any file. */
 static bool error_hides_job(const struct config_error *error, const char *schedule, const char *path)
 {
     if (error->job != NULL) {
         size_t len = strlen(error->job);
         return strncmp(schedule, error->job, len) == 0 && (schedule[len] == 0 || schedule[len] == '@');
     }
-    if (error->file->text != NULL) { /* its last valid text is in force */
+    if (error->file->text != NULL) { /* the file's last valid text is still in use, so its jobs are loaded */
         return false;
     }
-    /* The refused "file" may be a directory or a pattern that can't be listed. */
+    /* The path that could not be read may also be a directory or a glob pattern. */
     const char *refused = error->file->absolute;
     return path == NULL || strcmp(refused, path) == 0 || fnmatch(refused, path, FNM_PATHNAME | FNM_LEADING_DIR) == 0;
 }
 
-/* NULL: the job was removed on purpose. */
+/* Returns the error that keeps a former job from being loaded, or NULL if the job was removed on purpose. */
 static const struct config_error *find_cause(const struct config *config, const char *schedule, const json_t *job)
 {
     for (int i = 0; i < config->error_count; i++) {
@@ -53,7 +54,7 @@ json_t *file_errors_keep_jobs(const struct config *config, json_t *former)
     return kept;
 }
 
-/* ---- the report ---- */
+/* ---- the report in the heartbeat ---- */
 
 void file_errors_describe(const struct config *config, char text[CONFIG_WHY_BYTES])
 {
@@ -90,7 +91,7 @@ static bool is_prefix_unlisted(const struct config *config, const char *prefix)
 
 const char *file_errors_unlisted_prefix(const struct config *config)
 {
-    if (config->error_count == 0) { /* only the main file can have been rejected */
+    if (config->error_count == 0) { /* the rejected file can then only be the main configuration file */
         return is_prefix_unlisted(config, config->prefix) ? config->prefix : NULL;
     }
     for (int i = 0; i < config->error_count; i++) {
@@ -101,7 +102,8 @@ const char *file_errors_unlisted_prefix(const struct config *config)
     return NULL;
 }
 
-/* Older nodes can't always show the problem of the host. They get a job that can't start, as from the agents of their release. */
+/* Older nodes can't always show a file error as a problem of the host. For them, the agent reports the error as a
+ * placeholder job that can't start, as the agents of their release do. */
 bool file_errors_name_placeholder(const struct config *config, enum rejection_support support,
                                   char id[BATON_NAME_MAX + 1])
 {

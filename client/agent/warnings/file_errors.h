@@ -1,8 +1,10 @@
-/* file_errors: what follows from an error in a crontab or an included file, while the agent runs its other jobs.
+/* file_errors: handles an error in a crontab or an included file, which does not stop the agent from running its other
+ * jobs.
  *
- * The error is a problem of the host, which the heartbeat reports. A job that the host had, and that the error keeps from being loaded,
- * is *kept*: the heartbeat lists it as unable to start, and its timetable is not withdrawn. So a round waits for this host instead of
- * going on without it. Only ids are kept across a restart, because jobs can write to the state directory. */
+ * The heartbeat reports the error as a problem of the host. If the error keeps a job that the host had before from
+ * being loaded, that job is *kept*: the heartbeat lists it as unable to start, and its timetable is not withdrawn. So a
+ * rolling job's round waits for this host instead of going on without it. Across a restart, only the ids are kept and
+ * never the commands, because jobs can write to the state directory. */
 #ifndef BATON_AGENT_WARNINGS_FILE_ERRORS_H
 #define BATON_AGENT_WARNINGS_FILE_ERRORS_H
 
@@ -11,17 +13,21 @@
 #include "agent/config/config.h"
 #include "agent/sync/sync.h"
 
-/* Returns a new object with those of the `former` jobs that are kept, each with its `problem` added. `former` is in the form of
- * sync_saved_jobs, may be NULL, and is modified. */
+/* Returns a new object with those of the `former` jobs that are kept, each with its `problem` added. `former` has the
+ * form that `sync_saved_jobs` returns. It may be NULL, and is modified. */
 json_t *file_errors_keep_jobs(const struct config *config, json_t *former);
 
-/* All errors as the service gets them; "": there is none. */
+/* Writes the configuration's errors into `text` as one message for the service, or "" if there are none. Errors that
+ * don't fit are only counted. */
 void file_errors_describe(const struct config *config, char text[CONFIG_WHY_BYTES]);
 
-/* The prefix of a rejected file, if no job that is loaded has it; else NULL. */
+/* Returns the prefix that the job ids of a rejected file would have, if no loaded job has that prefix. Otherwise
+ * returns NULL. The heartbeat sends it as `rejected_prefix`, so that the error also shows in a status for that
+ * prefix. */
 const char *file_errors_unlisted_prefix(const struct config *config);
 
-/* False: the service needs no placeholder job. */
+/* Writes the id of the placeholder job, which reports a file error to older nodes. Returns false if no placeholder is
+ * needed, or its id would be too long. */
 bool file_errors_name_placeholder(const struct config *config, enum rejection_support support,
                                   char id[BATON_NAME_MAX + 1]);
 

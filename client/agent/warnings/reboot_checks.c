@@ -5,7 +5,8 @@
 #include "agent/config/reboot.h"
 #include "agent/crontab/crontab.h"
 
-/* Too short to confirm a guess of a secret in the check. */
+/* Hashes the job's `reboot_if` command, so that an edit can be detected. The hash has only 16 bits, so that it can't be
+ * used to confirm a guess of a secret in the command. */
 static uint16_t check_hash(const struct config_job *job)
 {
     uint64_t hash = CRONTAB_HASH_START;
