@@ -1,6 +1,9 @@
-/* Each job's timetable is declared once per configuration, and again for a restored cluster. The latest declaration
- * wins, so two hosts with different files would overwrite each other forever if they repeated theirs. When a heartbeat's response
- * asks for the timetables, they are therefore sent with "replace": false. */
+/* Declares the timetables of the agent's jobs to the service, and withdraws those of removed jobs. A timetable lets the
+ * service keep a *ledger*, its record of what became of each planned firing.
+ *
+ * Each timetable is declared once per configuration, and again after the cluster was restored. The latest declaration
+ * wins, so two hosts with different files would overwrite each other forever if they kept repeating theirs. When a
+ * heartbeat's response asks for the timetables again, they are therefore sent with "replace": false. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,15 +17,15 @@
 #include "shared/time/cron.h"
 
 enum {
-    RETRY_FIRST_MS = 250, /* after a request without an answer; doubled up to 16 times that */
-    BLOCKED_MS = 10000,   /* when no declaration can succeed, as before an upgrade */
-    REFUSED_MS = 300000,  /* when this one can't */
-    DELAYED_MS = 30000,   /* after an outage, a request that had timed out may still arrive */
-    LONE_FAILURES = 4,    /* in a row, so more than an election lies between the first and the last */
+    RETRY_FIRST_MS = 250, /* the first backoff in an outage; it doubles up to 16 times this value */
+    BLOCKED_MS = 10000,   /* the backoff when no declaration can succeed, as before an upgrade of the service */
+    REFUSED_MS = 300000,  /* the delay before a single rejected timetable is tried again */
+    DELAYED_MS = 30000,   /* for this long after an outage, a request that timed out may still arrive */
+    LONE_FAILURES = 4,    /* see is_only_ledger_down; so many tries take longer than an election */
     PATH_BYTES = 5 * BATON_NAME_MAX + 64,
 };
 
-/* ---- what is declared, and what is withdrawn ---- */
+/* ---- the lists of declarations and withdrawals ---- */
 
 static bool is_wanted(const json_t *pair, const char *holder, const json_t *timetables)
 {
@@ -30,7 +33,7 @@ static bool is_wanted(const json_t *pair, const char *holder, const json_t *time
            json_object_get(timetables, json_string_value(json_array_get(pair, 1))) != NULL;
 }
 
-/* Appends [holder, schedule, since_s, file] for each timetable. The file may be missing. */
+/* Appends [holder, schedule, since_s, file] to `pairs` for each timetable. `file` is left out if it is unknown. */
 static void pairs_append(json_t *pairs, json_t *timetables, const char *holder)
 {
     for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
@@ -41,7 +44,8 @@ static void pairs_append(json_t *pairs, json_t *timetables, const char *holder)
     }
 }
 
-/* All that the service may know from this agent. A lost write only costs a withdrawal, so it isn't synced. */
+/* Writes the state file. It lists every timetable that the service may have from this agent: the pending withdrawals,
+ * and `timetables`. The file is not synced to disk, because a lost write only means a missed withdrawal. */
 static void state_save(struct sync *sync, const char *holder, json_t *timetables)
 {
     if (sync->state_file == NULL) {
@@ -104,7 +108,7 @@ json_t *sync_saved_jobs(const struct sync *sync, const char *holder)
         json_t *pair = json_array_get(sync->saved, i);
         const char *saved_holder;
         const char *schedule;
-        json_int_t since_s; /* a withdrawal has none */
+        json_int_t since_s; /* a pending withdrawal has no `since_s`, so its entry is skipped */
         if (json_unpack(pair, "[ssI]", &saved_holder, &schedule, &since_s) == 0 && strcmp(saved_holder, holder) == 0 &&
             name_is_schedule(schedule)) {
             (void)json_object_set_new(jobs, schedule,
@@ -115,7 +119,8 @@ json_t *sync_saved_jobs(const struct sync *sync, const char *holder)
     return jobs;
 }
 
-/* Appends either the timetables that are new or differ from sync's own, or the others. */
+/* Appends entries of `timetables` to the list of declarations. With `wants_changed`, it takes those that are new or
+ * differ from `sync->timetables`, and otherwise the unchanged ones. */
 static void list_append(struct sync *sync, json_t *timetables, bool wants_changed)
 {
     for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
@@ -126,7 +131,9 @@ static void list_append(struct sync *sync, json_t *timetables, bool wants_change
                                                 .body = json_object_get(entry, "body"),
                                                 .details = json_object_get(entry, "details")};
         if (declaration.body == NULL) {
-            (void)json_object_del(sync->declarations.resumed, declaration.schedule); /* it may miss firings */
+            /* A file error keeps this job from being loaded. It may miss firings meanwhile, so its ledger must be read
+             * again once it is loaded. */
+            (void)json_object_del(sync->declarations.resumed, declaration.schedule);
             continue;
         }
         const json_t *previous = json_object_get(sync->timetables, declaration.schedule);
@@ -164,7 +171,8 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     (void)json_object_clear(declarations->legacy);
     declarations->needs_lookup = true;
     if (declarations->list != NULL) {
-        /* Changes go first: a long list takes seconds, and the ledger misses a firing that precedes its declaration. */
+        /* Changed timetables go first, because a long list takes seconds, and the ledger doesn't record a firing that
+         * is due before its timetable is declared. */
         list_append(sync, timetables, true);
         list_append(sync, timetables, false);
     }
@@ -225,7 +233,7 @@ void declarations_close(struct sync *sync)
     json_decref(sync->declarations.withdrawals);
 }
 
-/* ---- answers ---- */
+/* ---- results and backoff ---- */
 
 static void answer(struct sync *sync, struct declaration *declaration, int64_t changed_age_ms, const char *problem)
 {
@@ -237,7 +245,8 @@ static void answer(struct sync *sync, struct declaration *declaration, int64_t c
     sync_notify(sync, &notice);
 }
 
-/* After any request that got through. It lets the feed go on. */
+/* Call this after any request that reached the service. The feed (feed.c), which pauses its requests during failures,
+ * then continues. */
 static void clear_failures(struct declarations *declarations)
 {
     declarations->failures = 0;
@@ -248,7 +257,7 @@ static void clear_failures(struct declarations *declarations)
 static void back_off_unavailable(struct sync *sync, const struct baton_result *result)
 {
     struct declarations *declarations = &sync->declarations;
-    if (atomic_load(&sync->client->stopping)) { /* a reload or the end broke it off */
+    if (atomic_load(&sync->client->stopping)) { /* cancelled by a reload or the agent's exit */
         return;
     }
     struct sync_notice notice = {.kind = SYNC_UNAVAILABLE};
@@ -261,7 +270,8 @@ static void back_off_unavailable(struct sync *sync, const struct baton_result *r
     declarations->backoff_until_ms = clock_boot_ms() + result->remaining_ms + backoff_ms / 2 + random_below(backoff_ms);
 }
 
-/* One warning for all jobs, which run without a timetable meanwhile. */
+/* Backs off because the service refuses every declaration, and sends one warning for all jobs. Meanwhile the jobs run
+ * without a timetable. `cause` is the value for `blocked_by`. */
 static void back_off_blocked(struct sync *sync, int cause, const char *text)
 {
     struct declarations *declarations = &sync->declarations;
@@ -271,10 +281,12 @@ static void back_off_blocked(struct sync *sync, int cause, const char *text)
     declarations->blocked_by = cause;
     declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
-        /* An answer releases held firings, and only a service without a ledger never says which id a line has. */
+        /* The loop holds some firings back until it gets the job's SYNC_DECLARED, so send that despite the failure. A
+         * crontab line with a legacy id (legacy_lookup.c) must keep waiting until the lookup shows which id it has,
+         * unless the service has no ledger and can never show that. */
         if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
             struct baton_result result;
-            if (cause == 404) { /* a service without a ledger still shows which ids are new */
+            if (cause == 404) { /* even without a ledger, the list of past runs shows whether an id is new */
                 (void)history_read(sync, declarations->list[i].schedule, &result);
             }
             answer(sync, &declarations->list[i], -1, "");
@@ -282,7 +294,9 @@ static void back_off_blocked(struct sync *sync, int cause, const char *text)
     }
 }
 
-/* Whether the service keeps answering 503 to declarations while it serves locks, as it does during a rolling upgrade. */
+/* Call this after a request about a timetable has met an outage. It probes whether the service still serves locks, and
+ * returns true once it has done so LONE_FAILURES times in a row. This happens while the nodes are upgraded one by one:
+ * declarations then get 503, although locks work. */
 static bool is_only_ledger_down(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
@@ -292,7 +306,8 @@ static bool is_only_ledger_down(struct sync *sync)
     return declarations->lone_failures >= LONE_FAILURES;
 }
 
-/* True if the request failed for a reason that concerns every schedule. All requests back off then. */
+/* If the request failed for a reason that affects every schedule, makes all declarations and withdrawals back off, and
+ * returns true. */
 static bool back_off_if_general(struct sync *sync, const struct baton_result *result)
 {
     int status = result->http_status;
@@ -315,7 +330,9 @@ static bool back_off_if_general(struct sync *sync, const struct baton_result *re
 
 /* ---- requests ---- */
 
-/* Before the declaration, which may change the expression and thereby drop open records. False: requests back off. */
+/* Reads a schedule's history, and notes in `resumed` that this is done. It must precede the declaration, which may
+ * change the cron expression and thereby drop the ledger's open records. Returns false if all requests have to back
+ * off. */
 static bool read_history(struct sync *sync, const char *schedule)
 {
     struct baton_result result;
@@ -345,7 +362,7 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
     declaration->due_ms = declaration->is_unmarked ? clock_boot_ms() + REFUSED_MS : SYNC_NEVER;
 }
 
-/* NULL: its expression has no DST marker. */
+/* Returns a copy of `body` without CRON_DST_MARKER in its cron expression, or NULL if the expression has no marker. */
 static json_t *body_without_marker(const json_t *body)
 {
     const char *cron = json_string_value(json_object_get(body, "cron"));
@@ -358,7 +375,7 @@ static json_t *body_without_marker(const json_t *body)
     return copy;
 }
 
-/* `body` is decref'd. *timetable is replaced by the response. */
+/* Sends `body` in a PUT, and decrefs it. Decrefs the old `*timetable` too, and stores the response there. */
 static void put_body(struct sync *sync, const char *path, json_t *body, json_t **timetable, struct baton_result *result)
 {
     struct baton_call call = {.method = "PUT", .path = path, .body = body, .may_repeat = true, .is_one_round = true};
@@ -382,8 +399,10 @@ static json_t *body_with_details(const struct declaration *declaration, bool has
     return body;
 }
 
-/* A node of 0.4.0 rejects the details and the DST marker, so it gets the timetable without. Both follow after the upgrade, when
- * the first heartbeat is accepted. The same goes for 0.5.0 and expected_every. */
+/* Declares one timetable, and returns whether the service accepted it. What an older node rejects is left out. For
+ * 0.4.0, that is `details` and the cron expression's CRON_DST_MARKER. For 0.5.0, it is `expected_every_ms` and the two
+ * `*_request_within_ms` fields. The timetable is declared again in full once a heartbeat's response shows that the
+ * service was upgraded. */
 static bool put_timetable(struct sync *sync, const char *path, struct declaration *declaration, json_t **timetable,
                           struct baton_result *result)
 {
@@ -440,14 +459,18 @@ static void declare(struct sync *sync, struct declaration *declaration)
     char path[PATH_BYTES];
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", declaration->schedule);
     struct baton_result result;
-    /* Such a service rejects the timetable of each acquire too, so only this would bring back one that was deleted. */
+    /* The service has accepted this timetable only without CRON_DST_MARKER. Such a service also rejects the timetable
+     * that each acquire carries, so no acquire would restore it if it were deleted. Check periodically that it exists,
+     * and declare it again only if it doesn't. */
     if (declaration->is_unmarked && (sync_get(sync, path, NULL, &result) == BATON_OK || result.http_status != 404)) {
         declaration->due_ms = clock_boot_ms() + REFUSED_MS;
         return;
     }
     json_t *timetable = NULL;
     bool is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
-    /* If the timetable in force is that of a clone of this host, it has only now lost its last declarer. */
+    /* A conflict with this host's own name means that a clone of this host declared the timetable in force. The PUT
+     * above has replaced the clone in the service's list of declarers. That timetable may thus have no declarer left,
+     * in which case a second PUT replaces it. */
     if (is_accepted && is_own_conflict(sync, timetable)) {
         is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
     }
@@ -462,7 +485,9 @@ static void declare(struct sync *sync, struct declaration *declaration)
     json_decref(timetable);
 }
 
-/* With the agent's name, the declaration stays if another agent of the host has the job. A node of 0.4.0 rejects the name. */
+/* Withdraws the declaration [holder, schedule] in `pair`. The request names this agent, so that the service keeps the
+ * declaration if another agent of the host has the job. A 0.4.0 node rejects that parameter, and gets the request again
+ * without it. */
 static void delete_timetable(struct sync *sync, const json_t *pair, struct baton_result *result)
 {
     char *holder = baton_call_escape(json_string_value(json_array_get(pair, 0)));
@@ -495,7 +520,9 @@ static void withdraw_first(struct sync *sync)
         sync_warn(sync, "timetable not withdrawn", schedule, result.text);
     }
     clear_failures(&sync->declarations);
-    if (clock_boot_ms() < sync->declarations.doubted_until_ms) { /* a delayed request may declare it again */
+    /* A PUT that timed out in a recent outage may still arrive and declare the timetable again, so repeat the
+     * withdrawal later. */
+    if (clock_boot_ms() < sync->declarations.doubted_until_ms) {
         (void)json_array_append_new(sync->declarations.doubted, json_string(schedule));
     }
     (void)json_array_remove(withdrawals, 0);
@@ -504,12 +531,14 @@ static void withdraw_first(struct sync *sync)
     }
 }
 
-/* If an id is to change, nothing is declared or withdrawn until the loop has handed over the new ones. False: repeat it later. */
+/* Finds out which crontab lines must use their legacy id (legacy_lookup.c). Returns false if the lookup must be
+ * repeated later, because it failed or because an id has to change. In the second case, nothing is declared or
+ * withdrawn until the loop has passed a configuration with the new ids. */
 static bool look_up_legacy_ids(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
     struct baton_result result;
-    /* First, since an event may ask for the next look-up while this one is under way. */
+    /* Clear the flag before the requests, because an event that arrives during them may set it again. */
     declarations->needs_lookup = false;
     if (legacy_look_up(sync, &result) > 0) {
         declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS;
@@ -545,7 +574,8 @@ uint64_t declarations_work(struct sync *sync)
         }
         due_ms = declarations->list[i].due_ms < due_ms ? declarations->list[i].due_ms : due_ms;
     }
-    /* Last, so that a timetable outlives a change of the holder's name. */
+    /* Withdrawals come last. If the holder's name has changed, withdrawing under the old name before declaring under
+     * the new one could delete the timetable. */
     if (json_array_size(declarations->withdrawals) > 0) {
         withdraw_first(sync);
         return 0;

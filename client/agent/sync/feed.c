@@ -1,6 +1,8 @@
-/* The event stream, and the list of triggers. A `triggered` event only prompts a look at the list, which is the truth: the
- * event may be a replay. A node may refuse the stream and a proxy may buffer it, so the responses to heartbeats
- * bring the triggers too. Without heartbeats the list is polled. */
+/* Follows the service's event stream, and fetches the list of triggers.
+ *
+ * A `triggered` event may be a replay, so it only causes a request for the list, which is authoritative. A node may
+ * refuse the stream and a proxy may buffer it, so the responses to heartbeats carry the triggers too. Without
+ * heartbeats, the list is polled. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,12 +15,12 @@
 #include "lib/result.h"
 
 enum {
-    POLL_MS = 10000, /* without a stream */
+    POLL_MS = 10000, /* the interval for polling the triggers while there is no stream */
     POLL_STREAMING_MS = 60000,
     POLL_RETRY_MS = 2000,
     CONNECT_MS = 2000,
-    LASTING_MS = 30000,       /* a stream that lived so long was a good one */
-    WITHOUT_LEADER_MS = 5000, /* an election takes less */
+    LASTING_MS = 30000,       /* a stream that lasts this long resets the backoff */
+    WITHOUT_LEADER_MS = 5000, /* how long to stay with a node that has no leader; longer than an election */
 };
 
 static uint64_t in_about_ms(uint64_t ms)
@@ -33,7 +35,9 @@ static bool is_ours(const struct sync *sync, const char *schedule)
 
 /* ---- the stream ---- */
 
-/* The first stream asks for an unknown id, and so learns the generation and a position to come back to. */
+/* Handles a `reset` event, which gives the cluster's generation and a position from which to resume the stream. The
+ * first stream provokes one by sending an unknown Last-Event-ID. A change of the generation means that the cluster was
+ * restored. */
 static void take_reset(struct sync *sync, const json_t *data)
 {
     struct feed *feed = &sync->feed;
@@ -100,7 +104,8 @@ static void stream_close(struct sync *sync)
     feed->is_heard = false;
 }
 
-/* The first one is at any endpoint, so that the streams of a fleet spread over the nodes. */
+/* Opens a stream to the next endpoint. The first stream goes to a random one, so that the streams of a fleet spread
+ * over the nodes. */
 static void stream_open(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
@@ -123,10 +128,11 @@ static void stream_open(struct sync *sync)
     feed->is_open = true;
     feed->opened_ms = clock_boot_ms();
     feed->open_ms = SYNC_NEVER;
-    (void)exchange_begin(sync->client, feed->endpoint, &feed->stream); /* else it has ended at once */
+    /* If this fails, the stream counts as ended, and stream_tend schedules the next one. */
+    (void)exchange_begin(sync->client, feed->endpoint, &feed->stream);
 }
 
-/* For a stream that has ended. */
+/* Returns the delay before the next stream, after the current one has ended. */
 static uint64_t stream_backoff_ms(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
@@ -171,7 +177,7 @@ static void take_triggers(void *context, struct sync *sync, const json_t *timeta
     }
 }
 
-/* ---- both ---- */
+/* ---- entry points ---- */
 
 void feed_reset(struct sync *sync)
 {
@@ -192,12 +198,15 @@ uint64_t feed_work(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
     const struct declarations *declarations = &sync->declarations;
-    if (declarations->count == 0 || declarations->blocked_by != 0) { /* declarations probe for an upgrade */
+    /* The feed is off while the agent has no jobs, and while the service refuses all declarations. The retries in
+     * declarations.c detect when the service accepts them again, for example after an upgrade. */
+    if (declarations->count == 0 || declarations->blocked_by != 0) {
         feed_reset(sync);
         return SYNC_NEVER;
     }
     if (declarations->failures == 0 && clock_boot_ms() >= list_due_ms(sync)) {
-        feed->list_ms = SYNC_NEVER; /* first, since an event may ask for the next list while this one is under way */
+        /* Reset before the request, because an event that arrives during it may make another listing due. */
+        feed->list_ms = SYNC_NEVER;
         feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
         struct baton_result result;
         if (sync_list_timetables(sync, "triggered=true", take_triggers, NULL, &result) == BATON_UNAVAILABLE &&

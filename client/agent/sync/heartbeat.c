@@ -1,6 +1,7 @@
-/* A configuration begins with the full form, and goes on with the short one. The service answers that with unknown_revision if
- * it has lost the agent, and the full form follows at once. While the service refuses the full form, each one is followed by a
- * heartbeat without jobs. */
+/* The first heartbeat of a configuration has the full form, with the list of jobs. Later ones have the short form,
+ * which only names the revision that the service returned for it. If the service has lost that revision, it responds
+ * with `unknown_revision`, and the full form is sent again at once. While the service refuses the full form, each
+ * attempt is followed by a fallback: a heartbeat without jobs. */
 #include "agent/sync/heartbeat.h"
 
 #include <errno.h>
@@ -21,51 +22,51 @@
 #include "lib/result.h"
 
 enum {
-    TIMEOUT_MS = 6000,     /* a silent node holds up the next one for only a second: see lib/attempts.h */
-    STOP_MS = 3000,        /* more than an election takes */
-    STOP_UNKNOWN_MS = 500, /* for an agent that the service has not accepted, but may be about to */
-    FAILURES_LASTING = 16, /* about a minute */
+    TIMEOUT_MS = 6000,     /* over all nodes; the next node is tried after 1 s of silence (lib/attempts.h) */
+    STOP_MS = 3000,        /* the time limit for reporting the stop; longer than an election */
+    STOP_UNKNOWN_MS = 500, /* the same limit if the service is not known to accept this agent's heartbeats */
+    FAILURES_LASTING = 16, /* after so many failures in a row, about a minute, an outage is reported */
     NAMESAKE_LOSSES = 3,
     NAMESAKE_QUIET_MS = 60000,
     HOME_MS = 600000,
-    CLOCK_TOLERANCE_MS = 2000, /* as between the nodes */
-    CLOCK_EARLY_MS = 60000,    /* the service lets a firing start so early */
+    CLOCK_TOLERANCE_MS = 2000, /* the same tolerance as between the nodes' clocks */
+    CLOCK_EARLY_MS = 60000,    /* the service lets a firing start this much before its planned time */
 };
 
-/* An agent, and the service that it reports to. */
+/* An agent's host and name, which are in `body`, and the client for the service that it reports to. */
 struct identity {
-    struct baton *client; /* NULL: there is none */
+    struct baton *client; /* NULL: this identity is unset */
     json_t *body;
-    bool is_known;              /* the service has accepted a heartbeat of it */
-    bool lacks_details;         /* it has refused the fields of feature version 6 */
-    bool lacks_host_facts;      /* it has refused those of feature version 7 */
-    char fallback_revision[32]; /* what the service has while it refuses `body`; else "" */
+    bool is_known;              /* the service has accepted a heartbeat of this identity */
+    bool lacks_details;         /* the service has refused the fields of feature version 6 */
+    bool lacks_host_facts;      /* the service has refused the fields of feature version 7 and later */
+    char fallback_revision[32]; /* the fallback's revision while the service refuses `body`; else "" */
 };
 
 /* Times are milliseconds on CLOCK_BOOTTIME. */
 struct heartbeat {
     pthread_t thread;
-    int wake;                     /* eventfd: something was handed over */
-    int news_fd;                  /* eventfd */
-    atomic_uint_least64_t end_ms; /* when the thread has to end; 0: it is not closing */
+    int wake;                     /* an eventfd with which the other threads wake the heartbeat thread */
+    int news_fd;                  /* an eventfd that is signalled when `published` is updated */
+    atomic_uint_least64_t end_ms; /* the deadline for the thread to end; 0 until heartbeat_close */
 
-    pthread_mutex_t mutex; /* for these three */
+    pthread_mutex_t mutex; /* guards the next three members */
     struct identity next;
     json_t *amendments;
     struct heartbeat_news published;
 
-    /* The thread's own. */
+    /* Only the heartbeat thread uses the remaining members. */
     struct identity current;
-    struct identity former; /* still to be reported as stopped */
+    struct identity former; /* an earlier identity that must still be reported as stopped */
     struct heartbeat_news news;
-    char revision[32];  /* under which the service has this agent; "": none */
-    bool is_changed;    /* the body is newer than that */
-    char reported[512]; /* the refusal of the body that the service has under that revision; "": none */
+    char revision[32];  /* the service's revision of this agent's report; "": none */
+    bool is_changed;    /* the body differs from that revision, so the full form is due */
+    char reported[512]; /* the refusal that the fallback has reported under that revision; "": none */
     bool recalls;
     bool has_epoch;
     uint64_t epoch;
     unsigned failures;
-    unsigned losses; /* of the revision, with less than NAMESAKE_QUIET_MS between them */
+    unsigned losses; /* how often the service has lost the revision, less than NAMESAKE_QUIET_MS apart */
     uint64_t lost_ms;
     uint64_t due_ms;
     size_t home; /* the endpoint that this agent prefers */
@@ -124,7 +125,7 @@ enum baton_status heartbeat_post(struct baton *client, struct baton_call call, j
     return result->status;
 }
 
-/* False: it had none of the keys, which end with NULL. */
+/* Removes the NULL-terminated `keys` from `body`. Returns false if it had none of them. */
 static bool body_remove(json_t *body, const char *const *keys)
 {
     size_t size = json_object_size(body);
@@ -134,7 +135,8 @@ static bool body_remove(json_t *body, const char *const *keys)
     return json_object_size(body) < size;
 }
 
-/* Repeats the call without the fields of feature version 7 and later, and then without those of 6, if the service doesn't know them. */
+/* Sends one heartbeat. If the service reports an unknown field, repeats it without the fields of feature version 7 and
+ * later, and if necessary also without those of version 6. Records in `identity` which fields the service lacks. */
 static enum baton_status post(struct identity *identity, struct baton_call call, json_t **response,
                               struct baton_result *result)
 {
@@ -157,14 +159,15 @@ static enum baton_status post(struct identity *identity, struct baton_call call,
     return result->status;
 }
 
-/* A body with the agent's names and one more field. */
+/* Returns a new body with only `host`, `agent`, and `key` set to `text`. */
 static json_t *body_brief(const struct identity *identity, const char *key, const char *text)
 {
     return json_pack("{s:s, s:s, s:s}", "host", result_string(identity->body, "host"), "agent",
                      result_string(identity->body, "agent"), key, text);
 }
 
-/* False: the service did not respond. */
+/* Reports `identity` as stopped, if the service has ever accepted it. Returns false if the report did not get through
+ * because of an outage or a lack of memory. */
 static bool send_stop(struct identity *identity, uint64_t timeout_ms)
 {
     json_t *body = identity->fallback_revision[0] != 0 ? body_brief(identity, "revision", identity->fallback_revision)
@@ -179,8 +182,8 @@ static bool send_stop(struct identity *identity, uint64_t timeout_ms)
     return is_sent;
 }
 
-/* One round over the endpoints: during an outage, each attempt costs a node a new connection. Takes over `body`, and returns the
- * response if it is a success. */
+/* Sends `body` as a heartbeat, and takes ownership of it. Returns the response on success, and otherwise NULL. Each
+ * endpoint is tried only once, because during an outage each attempt costs a node a new connection. */
 static json_t *send_body(struct heartbeat *heartbeat, json_t *body, struct baton_result *result)
 {
     struct baton_call call = {.body = body, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
@@ -198,14 +201,16 @@ static json_t *send_short(struct heartbeat *heartbeat, struct baton_result *resu
     return send_body(heartbeat, body_brief(&heartbeat->current, "revision", heartbeat->revision), result);
 }
 
-/* By a limit or a quota of the service, or by a proxy. */
+/* Whether the heartbeat's content was refused: by a limit or a quota of the service, or by a proxy. */
 static bool is_report_refused(const struct baton_result *result)
 {
     int status = result->http_status;
     return status == 400 || status == 403 || status == 413 || status == 507;
 }
 
-/* Tells the service once why it lacks the list of jobs, and then only that the agent is alive. It keeps any earlier list. */
+/* Sends a heartbeat without jobs, after the full form was refused with the text `refusal`. The first one reports that
+ * text to the service, and later ones use the short form. The service keeps any earlier list of jobs. Returns the
+ * response, or NULL. */
 static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
 {
     char text[sizeof heartbeat->reported];
@@ -223,7 +228,8 @@ static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
     return response == NULL && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result) : response;
 }
 
-/* `result` is that of the full form, also if the response is that of its fallback. */
+/* Sends the full form, and the fallback if that is refused. Returns the response of whichever was accepted, or NULL.
+ * `result` always describes the full form's request. */
 static json_t *send_full(struct heartbeat *heartbeat, struct baton_result *result)
 {
     json_t *response = send_body(heartbeat, json_incref(heartbeat->current.body), result);
@@ -240,8 +246,10 @@ static json_t *send_full(struct heartbeat *heartbeat, struct baton_result *resul
 
 /* ---- responses ---- */
 
-/* `baton host rm` and a restore lose the revision once. A namesake with other jobs replaces it again and again, and declaring
- * everything each time would flood the log. */
+/* Handles `unknown_revision`, which means that the service has lost this agent's report. After `baton host rm` or a
+ * restore, that happens once, and clearing `has_epoch` makes the agent declare its timetables again. But a second agent
+ * with the same name and other jobs replaces the report again and again. Declaring everything each time would flood the
+ * Raft log, so the agent stops doing that after NAMESAKE_LOSSES losses. */
 static void handle_loss(struct heartbeat *heartbeat)
 {
     heartbeat->losses++;
@@ -255,7 +263,9 @@ int64_t heartbeat_clock_error_ms(int64_t early_ms)
     return llabs(early_ms) > CLOCK_TOLERANCE_MS ? (llabs(early_ms) + 500) / 1000 * 1000 : 0;
 }
 
-/* A slow response says little about the time. Nor does a node that has no agreed time, so the last result stays. */
+/* Compares this host's clock with the cluster's time in `response`. Updates `news.booted_ms`, and removes
+ * `clock_error_ms` from the body once the clocks agree. Changes nothing if the response was too slow to give the time
+ * reliably, or if it has no time because the nodes have not agreed on one. */
 static void compare_clocks(struct heartbeat *heartbeat, const json_t *response, uint64_t began_ms)
 {
     const struct moment now = clock_now();
@@ -294,7 +304,8 @@ static void handle_success(struct heartbeat *heartbeat, json_t *response, const 
     if (!heartbeat->has_epoch || epoch != heartbeat->epoch || (was_over_limit && !news->is_over_limit)) {
         news->declare_round++;
     }
-    if (heartbeat->current.lacks_details && json_is_true(json_object_get(response, "takes_details"))) { /* an upgrade */
+    /* The service has been upgraded since it refused these fields. */
+    if (heartbeat->current.lacks_details && json_is_true(json_object_get(response, "takes_details"))) {
         heartbeat->current.lacks_details = false;
         heartbeat->is_changed = true;
         news->declare_round++;
@@ -347,9 +358,10 @@ static void publish(struct heartbeat *heartbeat)
     (void)eventfd_write(heartbeat->news_fd, 1);
 }
 
-/* ---- the thread ---- */
+/* ---- the heartbeat thread ---- */
 
-/* Each agent keeps to one node, and returns to it after a failover, so that a fleet stays spread over the nodes. */
+/* Switches back to this agent's preferred node, about every HOME_MS. So a fleet of agents spreads over the nodes again
+ * after a failover. */
 static void go_home(struct heartbeat *heartbeat)
 {
     if (clock_boot_ms() >= heartbeat->home_ms) {
@@ -358,7 +370,9 @@ static void go_home(struct heartbeat *heartbeat)
     }
 }
 
-/* The service shows only the jobs of the whole host, and protects only those of agents that are up from a withdrawal. */
+/* Whether the agent `name` is the only agent of `host` that is not up. Only then is it safe to withdraw the host's jobs
+ * that this agent doesn't have. The service lists the jobs of the whole host, not per agent, and it ignores a
+ * withdrawal only if another agent that has the job is up. */
 static bool is_only_absent_agent(const json_t *host, const char *name)
 {
     const json_t *agents = json_object_get(host, "agents");
@@ -375,7 +389,8 @@ static bool is_only_absent_agent(const json_t *host, const char *name)
     return is_absent;
 }
 
-/* False: it is to be tried again, and `result` is a failure that a heartbeat would have met too. */
+/* Reads the host's jobs from the service into `news.former_jobs`. Returns false if the read must be tried again.
+ * `result` then holds an outage or a credentials error, which the caller treats as the heartbeat's own failure. */
 static bool recall(struct heartbeat *heartbeat, struct baton_result *result)
 {
     const json_t *body = heartbeat->current.body;
@@ -429,9 +444,12 @@ static void beat(struct heartbeat *heartbeat)
     publish(heartbeat);
 }
 
-/* The former identity stops first: while it is up, it keeps the declarations of its jobs alive. If an outage is in the way, it
- * gets another try after the first accepted heartbeat. Under the same name that try could stop the new one, since other
- * endpoints may lead to the same cluster. */
+/* Switches to the identity of a new configuration. If it has other names or no endpoint in common with the old one, the
+ * old identity is first reported as stopped: while it counts as up, it keeps the declarations of its jobs alive.
+ *
+ * If an outage prevents that report, it is tried once more after the first accepted heartbeat. That retry is dropped if
+ * both identities have the same names: different endpoints may lead to the same cluster, where the retry would mark the
+ * new identity as stopped. */
 static void replace_identity(struct heartbeat *heartbeat, struct identity next)
 {
     struct identity *current = &heartbeat->current;
@@ -484,7 +502,8 @@ static void adopt_changes(struct heartbeat *heartbeat)
     json_decref(amendments);
 }
 
-/* A heartbeat that is under way is not broken off for the stop, which it could overtake. */
+/* The thread's main loop. On closing, a heartbeat in progress may finish before the stop is reported. If it were
+ * cancelled, the two requests could reach the service in the wrong order. */
 static void *heartbeat_run(void *context)
 {
     struct heartbeat *heartbeat = context;
@@ -509,7 +528,7 @@ static void *heartbeat_run(void *context)
     return NULL;
 }
 
-/* ---- the other threads' side ---- */
+/* ---- functions for the other threads ---- */
 
 static void heartbeat_free(struct heartbeat *heartbeat)
 {

@@ -1,7 +1,8 @@
-/* heartbeat: tells the service that this agent is alive, and which jobs it has.
+/* heartbeat: reports to the service that this agent is alive, and which jobs it has.
  *
- * It has a thread and a connection of its own, and waits for nothing but the service. So neither a long list of declarations nor a
- * busy loop makes the host look down. What it learns is kept as `struct heartbeat_news`, which the sync thread reads when it can. */
+ * Heartbeats have a thread and a connection of their own, and that thread waits only for the service. So neither a long
+ * list of timetables to declare nor a busy loop makes the host look down. The thread publishes what it learns from the
+ * responses as a `struct heartbeat_news`, which the sync thread reads when it has time. */
 #ifndef BATON_AGENT_SYNC_HEARTBEAT_H
 #define BATON_AGENT_SYNC_HEARTBEAT_H
 
@@ -11,56 +12,65 @@
 #include "baton.h"
 #include "lib/call.h"
 
-/* A short outage changes no state. */
+/* Whether the service accepts this agent's heartbeats. An outage changes the state only after about a minute. */
 enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPORTED, HEARTBEAT_FAILING };
 
-/* What the service takes of a report about a rejected file. */
+/* Whether the service knows the heartbeat's fields `rejected` and `rejected_prefix`, in which the agent reports a
+ * configuration file that it has rejected. */
 enum rejection_support {
     REJECTIONS_UNKNOWN,
-    REJECTIONS_REFUSED,        /* up to feature version 5 */
-    REJECTIONS_WITHOUT_PREFIX, /* 6 and 7 */
+    REJECTIONS_REFUSED,        /* neither field: up to feature version 5 */
+    REJECTIONS_WITHOUT_PREFIX, /* only `rejected`: feature versions 6 and 7 */
     REJECTIONS_WITH_PREFIX,
 };
 
 struct heartbeat_news {
-    bool is_pending; /* the first heartbeat of the newest configuration has not ended yet */
+    bool is_pending; /* the first heartbeat with the newest configuration has not finished yet */
     enum heartbeat_state state;
-    char text[512];     /* why it is unsupported, failing or over a limit */
-    bool has_response;  /* the service has accepted or refused the last heartbeat */
-    bool is_over_limit; /* the service takes the heartbeats, but not their list of jobs */
+    char text[512];     /* the error, while heartbeats are unsupported, failing or over a limit */
+    bool has_response;  /* the last heartbeat was accepted or refused, and met no outage */
+    bool is_over_limit; /* the service accepts the heartbeats, but refuses their list of jobs */
     bool is_drained;
-    int64_t booted_ms;  /* the cluster's time at this host's boot, if the host's clock is over a minute ahead; else 0 */
+    /* If this host's clock is over a minute ahead of the cluster's, `booted_ms` is the time at which the host booted,
+     * by the cluster's wall clock. Otherwise it is 0. */
+    int64_t booted_ms;
     bool lacks_details; /* the service has refused the fields of feature version 6 */
     enum rejection_support rejection_support;
     bool has_namesake;      /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
-    bool has_more_triggers; /* than fit into a response */
-    json_t *triggers;       /* of the newest response, or NULL; whoever reads the news owns them */
-    json_t *former_jobs;    /* see heartbeat_open; given once, and owned likewise */
-    bool owns_former_jobs;  /* none of them is that of another agent that is not up */
+    bool has_more_triggers; /* there are more triggers than fit into a response */
+    json_t *triggers;       /* from the newest response, or NULL; the caller of heartbeat_read owns them */
+    json_t *former_jobs;    /* the host's jobs (see heartbeat_open), or NULL; delivered once, to be decref'd */
+    bool owns_former_jobs;  /* this is the host's only agent that is not up, so it may withdraw those jobs */
 };
 
 struct heartbeat;
 
-/* With `recalls`, it reads the host's jobs before the first heartbeat replaces those of this agent. NULL: errno says
- * why. */
+/* Starts the heartbeat thread, which is idle until heartbeat_configure. With `recalls`, the thread reads the host's
+ * jobs from the service into `former_jobs`, before the first heartbeat replaces this agent's list. On failure, returns
+ * NULL and sets errno. */
 struct heartbeat *heartbeat_open(bool recalls);
 
-/* Reports the agent as stopped, which takes at most about 3 s. NULL is allowed. */
+/* Reports the agent as stopped and ends the thread, which takes at most about 3 s. `heartbeat` may be NULL. */
 void heartbeat_close(struct heartbeat *heartbeat);
 
-/* `body` is the full form of POST /heartbeats. If it names another host or agent, the former one is reported as stopped. Takes
- * over both arguments. */
+/* Sets the client and the body for the heartbeats from here on. `body` is the full form of POST /heartbeats. If it
+ * names another host or agent than the previous body, the previous agent is reported as stopped. Takes ownership of
+ * `client` and `body`. */
 void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body);
 
-/* Replaces these fields of the body, and sends it at once if that is a change. Takes over `fields`. */
+/* Sets the members of the object `fields` in the heartbeat's body. If that changes the body, a heartbeat is sent at
+ * once. Takes ownership of `fields`. */
 void heartbeat_amend(struct heartbeat *heartbeat, json_t *fields);
 
-/* Sends the body of `call` as one heartbeat, on the caller's thread. Repeats it without `rejected_kind` if the service doesn't know that. */
+/* Sends the body of `call` as one heartbeat, on the caller's thread. If the body has `rejected_kind` and the service
+ * reports an unknown field, the request is repeated without `rejected_kind`. */
 enum baton_status heartbeat_post(struct baton *client, struct baton_call call, json_t **response,
                                  struct baton_result *result);
 
-/* The value for `clock_error_ms`, in whole seconds; 0: the clocks agree. Once it is amended, the heartbeat removes it when they do. */
+/* Converts `early_ms`, by which this host's clock is ahead of the cluster's, to the heartbeat's `clock_error_ms`: the
+ * absolute value, rounded to whole seconds. Returns 0 if the clocks agree within 2 s. The caller sets the field with
+ * heartbeat_amend, and the heartbeat thread removes it once the clocks agree. */
 int64_t heartbeat_clock_error_ms(int64_t early_ms);
 
 int heartbeat_fd(const struct heartbeat *heartbeat); /* readable when there may be news */

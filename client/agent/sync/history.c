@@ -1,4 +1,5 @@
-/* What happened to a schedule before this agent had it: firings to resume, and whether its id is new. */
+/* Reads what happened to a schedule before this agent loaded it: which firings are still open, and since when the
+ * cluster has known its id. The main source is the *ledger*, the service's record of the schedule's firings. */
 #include <stdio.h>
 #include <string.h>
 
@@ -14,7 +15,7 @@ static enum baton_status get(struct sync *sync, const char *schedule, const char
     return sync_get(sync, path, response, result);
 }
 
-/* The earliest instant that a list of runs or of ledger records shows. */
+/* Returns the earliest instant in a list of runs or of ledger records, or INT64_MAX if it has none. */
 static int64_t earliest_s(const json_t *list)
 {
     int64_t found_s = INT64_MAX;
@@ -42,7 +43,9 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
     }
 }
 
-/* For a schedule with an empty ledger. Its timetable may have just been declared, so it counts from its first firing on. */
+/* Finds out since when the cluster has known a schedule whose ledger is empty. `*since_s` gets the earlier of its
+ * oldest run and its timetable's next firing, or INT64_MAX if it has neither. The timetable may have been declared only
+ * just now, so it proves nothing about the time before that firing. */
 static enum baton_status find_known_since(struct sync *sync, const char *schedule, int64_t *since_s,
                                           struct baton_result *result)
 {
@@ -68,7 +71,7 @@ enum baton_status history_read(struct sync *sync, const char *schedule, struct b
     json_t *ledger = NULL;
     enum baton_status status = get(sync, schedule, "/firings?limit=32", &ledger, result);
     const json_t *firings = json_object_get(ledger, "firings");
-    bool lacks_ledger = result->http_status == 404; /* 0.3.0, which has runs all the same */
+    bool lacks_ledger = result->http_status == 404; /* 0.3.0 has no ledger, but does list runs */
     if ((status == BATON_OK || lacks_ledger) && earliest_s(firings) == INT64_MAX) {
         status = find_known_since(sync, schedule, &notice.planned_s, result);
     }

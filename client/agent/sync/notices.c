@@ -1,4 +1,4 @@
-/* What all parts of the sync thread use: its reads, and its notices to the loop. */
+/* Helpers for all parts of the sync thread: notices to the loop, and GET requests to the service. */
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>

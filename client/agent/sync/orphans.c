@@ -1,7 +1,11 @@
-/* Locks that have no process any more: an earlier agent started their jobs, or their `baton run` was killed or has given up.
+/* Cleans up orphaned locks, which no `baton run` looks after: an earlier agent started the job, or its `baton run` was
+ * killed or has given up. Each lock has a *record*, a file in the state directory (run/record/record.h).
  *
- * Once such a job is provably gone (run/record/record.h), its lock is released, with the reason that its expiry would give. A
- * success is reported instead, however late, and a stored turn goes to the loop. A turn whose record is lost fails. */
+ * Once the job's processes are provably gone, the lock is released as failed, with the same reason as if it had
+ * expired. There are two exceptions. If the record notes a success, that is reported instead, however late. If it holds
+ * a *stored turn*, which is a rolling job's turn that was saved for a reboot, the agent's loop resumes the turn.
+ *
+ * A turn whose record is lost is released as failed. */
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -35,7 +39,8 @@ static void find_records(struct sync *sync)
     (void)closedir(directory);
 }
 
-/* The details begin after `plain_len` bytes of `path`. 0.3.0 takes none. */
+/* Sends the DELETE that releases a lock. The first `plain_len` bytes of `path` are the request without its optional
+ * details. 0.3.0 rejects those, so after a 400 the request is repeated without them. */
 static enum baton_status send_release(struct sync *sync, char *path, int plain_len, struct baton_result *result)
 {
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
@@ -70,7 +75,8 @@ static void report_loss(struct sync *sync, const struct record_lock *lock, const
     }
 }
 
-/* To be decref'd. It has no holders if the request has failed. */
+/* Returns the response to GET /locks/SCHEDULE, which the caller decrefs. If the request fails, the value has no
+ * `holders`. */
 static json_t *get_lock(struct sync *sync, const char *schedule, struct baton_result *result)
 {
     char path[sizeof "/locks/" + BATON_NAME_MAX];
@@ -80,12 +86,14 @@ static json_t *get_lock(struct sync *sync, const char *schedule, struct baton_re
     return status;
 }
 
-/* False: the service did not respond. */
+/* Releases the lock of a job that is gone as failed, if the service still has that grant. Returns false if the service
+ * is unavailable. */
 static bool release(struct sync *sync, const struct record_lock *lock, struct baton_result *result)
 {
     json_t *status = get_lock(sync, lock->schedule, result);
     const json_t *grant = result_find_holder(status, lock->token);
-    if (result_has_string(grant, "holder", lock->holder)) { /* the token alone could be another cluster's */
+    /* Compare the holder too, because another cluster could have issued the same token. */
+    if (result_has_string(grant, "holder", lock->holder)) {
         bool was_stored =
             result_has_string(grant, "phase", "rebooting") || result_has_string(grant, "phase", "waiting_to_reboot");
         report_loss(sync, lock, was_stored ? &lost_turn : &lost_processes, result);
@@ -94,7 +102,8 @@ static bool release(struct sync *sync, const struct record_lock *lock, struct ba
     return result->status != BATON_UNAVAILABLE;
 }
 
-/* A token alone could be another cluster's. */
+/* Whether `runs` has the run of `lock`, with no success recorded yet. The holder must match too, because another
+ * cluster could have issued the same token. */
 static bool awaits_success(const json_t *runs, const struct record_lock *lock)
 {
     const json_t *list = json_object_get(runs, "runs");
@@ -109,7 +118,8 @@ static bool awaits_success(const json_t *runs, const struct record_lock *lock)
     return false;
 }
 
-/* False: it is to be tried again. */
+/* Reports a run's success, if the service has the run and lacks its success. Returns false if that must be tried
+ * again. */
 static bool report_success(struct sync *sync, const struct record_lock *lock, int exit_code,
                            struct baton_result *result)
 {
@@ -129,7 +139,7 @@ static bool report_success(struct sync *sync, const struct record_lock *lock, in
     return !refusal_may_pass(result);
 }
 
-/* False: it is to be tried again. */
+/* Reports the successes that the loop has queued. Returns false if some remain to be tried again. */
 static bool report_successes(struct sync *sync, struct baton_result *result)
 {
     for (const json_t *success; (success = json_array_get(sync->successes, 0)) != NULL;) {
@@ -144,7 +154,8 @@ static bool report_successes(struct sync *sync, struct baton_result *result)
     return true;
 }
 
-/* A turn waits for the first heartbeat, or its end would show the host as down. */
+/* Passes a stored turn to the loop, and returns true. Until the service responds to heartbeats, it does nothing and
+ * returns false: if the turn ended before the agent's first heartbeat, the service would show the host as down. */
 static bool offer_turn(struct sync *sync, const char *path, const struct record_content *record)
 {
     struct sync_notice notice = {.kind = SYNC_TURN};
@@ -160,14 +171,15 @@ static bool offer_turn(struct sync *sync, const char *path, const struct record_
     return sync->news.has_response;
 }
 
-/* Returns whether the record needs no further look. */
+/* Acts on the lock record at `path` if its job is gone. Returns true if the record need not be checked again. It is
+ * then deleted, unless it holds a turn. */
 static bool settle(struct sync *sync, const char *path, struct baton_result *result)
 {
     struct record_content record;
     enum record_state state = record_inspect(path, &record);
     const json_t *exit_code = json_object_get(record.notes, "succeeded_with");
     bool has_turn = json_is_object(json_object_get(record.notes, "turn"));
-    /* Under another name, the record may be a copy of another machine's. */
+    /* A record with another holder's name may have been copied from another machine, so its lock is left alone. */
     bool is_ours = state == RECORD_GONE && strcmp(record.lock.holder, baton_holder(sync->client)) == 0 &&
                    name_is_schedule(record.lock.schedule);
     bool is_settled = state != RECORD_ALIVE;
@@ -185,7 +197,8 @@ static bool settle(struct sync *sync, const char *path, struct baton_result *res
     return is_settled;
 }
 
-/* Both ids are confidential. A copy of a virtual machine differs at least in the second. */
+/* Returns a hash that identifies this machine. The two ids are confidential, so only the hash leaves the host. A copy
+ * of a virtual machine may have the same machine-id, but has another product_uuid. */
 uint32_t orphans_hash_machine(void)
 {
     static const char *const paths[] = {"/etc/machine-id", "/sys/class/dmi/id/product_uuid"};
@@ -208,8 +221,10 @@ json_t *sync_turn_owner(const struct sync *sync, const char *agent)
     return json_pack("{s:s, s:o}", "agent", agent, "machine", json_sprintf("%08" PRIx32, sync->machine_hash));
 }
 
-/* Scripts, other agents and cloned machines may use the same holder. Without a phase, the command may have left processes that nothing can
- * find. */
+/* Whether `grant` is a turn of this agent on this machine, and has a `phase` such as "rebooting", which shows that its
+ * command has ended. The holder's name is not enough, because scripts, other agents and cloned machines may use it too.
+ * A grant without a phase doesn't count: its command may have left processes, and without the record nothing can find
+ * them. */
 static bool is_own_turn(const struct sync *sync, const json_t *grant)
 {
     if (!json_is_string(json_object_get(grant, "phase")) ||
@@ -222,7 +237,8 @@ static bool is_own_turn(const struct sync *sync, const json_t *grant)
     return is_own;
 }
 
-/* False: it is to be tried again. */
+/* Releases the lock of `schedule` as failed if it is this agent's turn and has no usable record. Returns false if that
+ * must be tried again, because a `baton run` may still have the lock or the service is unavailable. */
 static bool fail_lost_turn(struct sync *sync, const char *schedule, struct baton_result *result)
 {
     struct record_lock lock = {0};
@@ -242,7 +258,8 @@ static bool fail_lost_turn(struct sync *sync, const char *schedule, struct baton
     return result->status != BATON_UNAVAILABLE;
 }
 
-/* Like a stored turn, they wait for the first heartbeat. False: it is to be tried again. */
+/* Calls fail_lost_turn for each job that may reboot. Like offer_turn, it waits until heartbeats get a response. Returns
+ * false if it must be tried again. */
 static bool fail_lost_turns(struct sync *sync, struct baton_result *result)
 {
     bool is_done = true;

@@ -7,9 +7,12 @@ enum {
     HEARTBEAT_DOUBLINGS = 2,
     STREAM_RETRY_FIRST_MS = 500,
     STREAM_DOUBLINGS = 6,
-    /* Most agents of a large fleet never get a stream, and each try costs the node a TLS handshake. */
+    /* The long delay between attempts to open the event stream, for an agent that gets its triggers from heartbeats.
+     * Most agents of a large fleet never get a stream, and each attempt costs the node a TLS handshake. */
     STREAM_RETRY_RARE_MS = 600000,
-    STREAM_RARE_ROUNDS = 8, /* they take longer than the heartbeats need to notice an outage */
+    /* STREAM_RETRY_RARE_MS also applies once every endpoint has failed this many times. In an outage, the heartbeats
+     * normally count as failing before this number is reached, so an outage doesn't cause the long delay. */
+    STREAM_RARE_ROUNDS = 8,
 };
 
 uint64_t pace_about_ms(uint64_t ms, uint64_t draw)

@@ -1,4 +1,5 @@
-/* pace: when the next heartbeat and the next event stream are due. Pure: chance comes in as `draw`, any random number. */
+/* pace: computes the delays before the next heartbeat and before the next attempt to open the event stream. The
+ * functions are pure: the caller passes any random number as `draw`. */
 #ifndef BATON_AGENT_SYNC_PACE_H
 #define BATON_AGENT_SYNC_PACE_H
 
@@ -8,23 +9,24 @@
 enum { PACE_HEARTBEAT_MS = 10000 };
 
 struct pace_heartbeat {
-    unsigned failures;       /* heartbeats without a response, in a row */
-    uint64_t retry_after_ms; /* of the last one */
-    bool is_in_step; /* the last one may have been sent by a whole fleet at once: at a start, or after an outage */
+    unsigned failures;       /* consecutive heartbeats that got no response */
+    uint64_t retry_after_ms; /* the Retry-After for the last heartbeat */
+    bool is_in_step;         /* after a start or an outage: a whole fleet may have sent the last heartbeat at once */
 };
 
-/* From the start of a heartbeat that got a response, or from the end of one that got none. Never above PACE_HEARTBEAT_MS. */
+/* Returns the delay before the next heartbeat, at most PACE_HEARTBEAT_MS. It counts from the start of the last
+ * heartbeat if that got a response, and otherwise from its end. */
 uint64_t pace_heartbeat_ms(const struct pace_heartbeat *last, uint64_t draw);
 
 struct pace_stream {
-    unsigned rounds;     /* over all endpoints, in which no stream lasted */
+    unsigned rounds;     /* how often all endpoints were tried without getting a lasting stream */
     bool is_refused;     /* the node has no room for the stream */
-    bool has_heartbeats; /* triggers arrive without it */
+    bool has_heartbeats; /* heartbeats work, so triggers arrive even without the stream */
 };
 
 uint64_t pace_stream_ms(const struct pace_stream *last, uint64_t draw);
 
-/* Three quarters to five quarters of `ms`. */
+/* Returns `ms` with jitter: between 75 % and 125 % of it. */
 uint64_t pace_about_ms(uint64_t ms, uint64_t draw);
 
 #endif

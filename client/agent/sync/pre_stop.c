@@ -11,11 +11,12 @@
 #include "agent/sync/sync.h"
 #include "shared/system/errors.h"
 
-/* False: errno says why. */
+/* Acts on the lock of the open file `fd`. On failure, returns false and sets errno. */
 typedef bool lock_action(int fd);
 
-/* Kubernetes may run a hook twice, so the signal is queued: the agent doesn't take that for a second SIGTERM. The process id is 0
- * for an agent in another container. */
+/* Sends SIGTERM to the agent that has locked `fd`, if there is one. Kubernetes may run a hook twice, so this uses
+ * sigqueue: the agent doesn't count a queued signal as a second SIGTERM. It fails for an agent in another container,
+ * whose process id F_GETLK reports as 0. */
 static bool terminate_owner(int fd)
 {
     struct flock lock = {.l_type = F_RDLCK};

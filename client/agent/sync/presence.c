@@ -1,10 +1,12 @@
-/* What the responses to heartbeats mean for the sync thread: declarations to repeat, triggers, and changes to log. */
+/* Acts on the responses to heartbeats, on the sync thread: repeats declarations, and sends triggers and changes of
+ * state to the agent's loop. */
 #include <fnmatch.h>
 
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
 
-enum { FIRST_HEARTBEAT_MS = 3000 }; /* declarations wait no longer for it; they are repeated once it is accepted */
+/* How long declarations wait for the first heartbeat. If it is accepted later, they are repeated. */
+enum { FIRST_HEARTBEAT_MS = 3000 };
 
 static void inform(struct sync *sync, const char *message, const char *text)
 {
@@ -50,8 +52,10 @@ bool sync_is_placeholder(const char *schedule)
     return fnmatch("*" SYNC_PLACEHOLDER "????????", schedule, 0) == 0;
 }
 
-/* An agent that has lost its state file learns from the host's jobs what to withdraw. An agent without a state directory withdraws
- * only placeholders. */
+/* Handles `jobs`, the ids that the service lists for this host. An agent without a state file needs them to find the
+ * timetables to withdraw. Placeholder jobs (SYNC_PLACEHOLDER) are reconciled at once. The other ids are queued in
+ * `sync->former_jobs`, but only if `owns_former_jobs` is set and the agent has a state directory, which means that it
+ * has lost its file. */
 static void take_former_jobs(struct sync *sync, const json_t *jobs)
 {
     json_t *placeholders = json_array();
@@ -73,11 +77,14 @@ uint64_t presence_work(struct sync *sync)
     struct heartbeat_news *news = &sync->news;
     *news = heartbeat_read(sync->heartbeat);
     report_changes(sync, &old, news);
-    bool has_namesake_left = old.has_namesake && !news->has_namesake; /* it may have had the last word */
+    /* A second agent with this name may have overwritten the declarations before it left. */
+    bool has_namesake_left = old.has_namesake && !news->has_namesake;
     if (news->declare_round != old.declare_round || has_namesake_left) {
         declarations_confirm(sync);
     }
-    if (news->booted_ms != 0 && old.booted_ms == 0) { /* by the early clock, open firings seemed to be over */
+    /* This host's clock has turned out to be ahead. By that clock, firings that are still open seemed to be over, so
+     * read them again. */
+    if (news->booted_ms != 0 && old.booted_ms == 0) {
         declarations_resume(sync);
     }
     if (news->former_jobs != NULL) {
@@ -85,7 +92,8 @@ uint64_t presence_work(struct sync *sync)
         json_decref(news->former_jobs);
         news->former_jobs = NULL;
     }
-    /* Any of them may be a job of a rejected file. */
+    /* Withdraw no former job while a configuration file is rejected, because any of them may be defined in that
+     * file. */
     if (json_array_size(sync->former_jobs) > 0 && !sync->listing.has_rejected_file) {
         declarations_reconcile(sync, sync->former_jobs);
         (void)json_array_clear(sync->former_jobs);
@@ -94,7 +102,8 @@ uint64_t presence_work(struct sync *sync)
         sync->orphans_due_ms = 0;
     }
     if (news->state != old.state) {
-        sync->feed.failures = 0; /* streams that failed during an outage are no reason to ask rarely after it */
+        /* Streams that failed during an outage must not lengthen the backoff after it. */
+        sync->feed.failures = 0;
     }
     for (size_t i = 0; i < json_array_size(news->triggers); i++) {
         const json_t *trigger = json_array_get(news->triggers, i);

@@ -1,4 +1,4 @@
-/* The thread, and what passes between it and the loop. */
+/* The sync thread's main loop, and the functions with which the agent's loop passes work to it. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -12,7 +12,7 @@
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
 
-/* ---- the thread ---- */
+/* ---- the sync thread ---- */
 
 static void reconfigure(struct sync *sync, struct baton *client, json_t *timetables)
 {
@@ -32,7 +32,8 @@ static void reconfigure(struct sync *sync, struct baton *client, json_t *timetab
     baton_close(old);
 }
 
-/* Adopts what the loop has handed over. False: the thread is to end. */
+/* Takes the configuration and the work that the loop has queued for this thread. Returns false if the thread must
+ * end. */
 static bool take_over(struct sync *sync)
 {
     eventfd_t count;
@@ -62,7 +63,7 @@ static bool take_over(struct sync *sync)
     return !is_closing;
 }
 
-/* Returns when there is more to do. */
+/* Does the work that is due, and returns the time at which more will be. */
 static uint64_t work(struct sync *sync)
 {
     uint64_t held_until_ms = presence_work(sync);
@@ -72,8 +73,8 @@ static uint64_t work(struct sync *sync)
     }
     uint64_t declare_ms = declarations_work(sync);
     uint64_t feed_ms = feed_work(sync);
-    declare_ms =
-        sync->declarations.needs_lookup ? sync->declarations.backoff_until_ms : declare_ms; /* after an event */
+    /* An event in feed_work may have made a lookup of the legacy ids necessary. */
+    declare_ms = sync->declarations.needs_lookup ? sync->declarations.backoff_until_ms : declare_ms;
     return MIN(orphans_ms, MIN(declare_ms, feed_ms));
 }
 
@@ -90,7 +91,9 @@ static void *sync_run(void *context)
         uint64_t save_ms = declarations_retry_save(sync);
         uint64_t due_ms = MIN(work_ms, save_ms);
         uint64_t now_ms = clock_boot_ms();
-        sync->client->n_wake_fds = 2; /* only here: during a request, nobody would clear the heartbeat's descriptor */
+        /* Watch the heartbeat's eventfd only during this idle wait. During a request nothing reads that descriptor, so
+         * it would stay readable and end every poll at once. */
+        sync->client->n_wake_fds = 2;
         client_turn(sync->client, due_ms > now_ms ? due_ms - now_ms : 0);
         sync->client->n_wake_fds = 1;
     }
@@ -99,7 +102,7 @@ static void *sync_run(void *context)
     return NULL;
 }
 
-/* ---- the loop's side ---- */
+/* ---- functions for the agent's loop ---- */
 
 static void sync_free(struct sync *sync)
 {
@@ -123,7 +126,7 @@ static void sync_free(struct sync *sync)
     free(sync);
 }
 
-/* malloc'd; NULL without a directory. */
+/* Returns the malloc'd path of `name` in `directory`, or NULL if `directory` is NULL or memory runs out. */
 static char *path_in(const char *directory, const char *name)
 {
     char *path;
@@ -142,7 +145,7 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
                           .records = path_in(directory, SYNC_RECORDS),
                           .machine_hash = orphans_hash_machine(),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
-    json_object_seed(0); /* before a second thread makes objects */
+    json_object_seed(0); /* seed jansson's hash function before a second thread creates objects */
     sync->successes = json_array();
     sync->turns = json_object();
     sync->former_jobs = json_array();
@@ -162,7 +165,7 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
     return NULL;
 }
 
-/* With the mutex held: breaks off the request that is under way. */
+/* Wakes the sync thread, and cancels its request in progress. The caller holds the mutex. */
 static void interrupt(struct sync *sync)
 {
     if (sync->client != NULL) {

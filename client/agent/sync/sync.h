@@ -1,9 +1,11 @@
-/* sync: the agent's own conversation with the service. It declares and withdraws timetables, reads the ledger once for each
- * job, follows the events for triggers and for missed and failed firings, releases the locks of jobs that are gone, and
- * reports the successes that their processes could not.
+/* sync: the agent's background requests to the service. It declares and withdraws timetables, reads each job's *ledger*
+ * (the service's record of its firings) once, and follows the event stream for triggers and for missed and failed
+ * firings. It also releases the locks of jobs whose processes are gone, and reports successes that a `baton run` could
+ * not report itself.
  *
- * All of it happens on one background thread, so a slow service never delays the loop or a firing. The thread knows nothing of
- * job states and logs nothing: it sends notices. Heartbeats have a second thread (heartbeat.h). */
+ * All of this happens on one thread, the sync thread, so a slow service never delays the agent's event loop or a
+ * firing. The thread has no access to job states and logs nothing. It sends notices (`struct sync_notice`) to the loop
+ * instead. Heartbeats have a second thread (heartbeat.h). */
 #ifndef BATON_AGENT_SYNC_SYNC_H
 #define BATON_AGENT_SYNC_SYNC_H
 
@@ -15,29 +17,34 @@
 #include "agent/sync/state_file.h"
 #include "baton.h"
 
-#define SYNC_RECORDS "locks" /* within the state directory */
+#define SYNC_RECORDS "locks" /* the subdirectory of the state directory for lock records (run/record/record.h) */
 
-/* Agents up to 0.7.0 report an error in a file as a job whose id has this, followed by 8 hexadecimal digits. */
+/* Agents up to 0.7.0 report an error in a configuration file as a placeholder job, and later ones do so for older
+ * nodes. The placeholder's id ends with this text and 8 hexadecimal digits. */
 #define SYNC_PLACEHOLDER "cron.error-"
 bool sync_is_placeholder(const char *schedule);
 
 enum sync_kind {
-    SYNC_DECLARED,    /* `is_accepted`, `changed_age_ms`, and `text` if something is wrong with it */
-    SYNC_UNAVAILABLE, /* declarations get no answer: `text` */
-    SYNC_HISTORY, /* before the first SYNC_DECLARED: the cluster knows the id from `planned_s` on; INT64_MAX: it is new */
-    SYNC_OPEN,    /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
-    SYNC_TRIGGERED, /* `occurrence` is an open or running trigger; repeated while it is */
+    /* The result of declaring the timetable of `schedule`: `is_accepted`, `changed_age_ms`, and `text` if there is a
+     * problem with the timetable. */
+    SYNC_DECLARED,
+    SYNC_UNAVAILABLE, /* declarations fail because of an outage, which `text` describes */
+    /* The cluster has known the id `schedule` since `planned_s`. That is INT64_MAX for a new id, and 0 if the ledger
+     * already has records. Precedes the schedule's first SYNC_DECLARED. */
+    SYNC_HISTORY,
+    SYNC_OPEN,      /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
+    SYNC_TRIGGERED, /* `occurrence` is an open or running trigger; repeated for as long as it is */
     SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
-    SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */
-    SYNC_TURN,      /* the record that `text` names has a stored turn, and no process */
-    SYNC_LEGACY_ID, /* `schedule` is a legacy id that is to be used, if `count` is 1, or no longer */
-    SYNC_CLOCK,     /* `booted_ms` of heartbeat.h has changed */
+    SYNC_RESTORED,  /* the cluster was restored from a backup, so it may use the names of triggers again */
+    SYNC_TURN,      /* the lock record named in `text` has a stored turn and no process: see sync_take_turn */
+    SYNC_LEGACY_ID, /* whether to use the legacy id `schedule`: `count` is 1 for yes, 0 for no */
+    SYNC_CLOCK,     /* `booted_ms` has changed: see `struct heartbeat_news` */
     SYNC_SUPPORT,   /* `rejection_support` has changed */
-    SYNC_WARNING,   /* `message` and `text` */
-    SYNC_INFO,      /* the same, and nothing is wrong */
+    SYNC_WARNING,   /* log `message` as a warning, with `text` as the reason */
+    SYNC_INFO,      /* like SYNC_WARNING, but at the level info */
 };
 
-/* Texts are "" where they don't apply. */
+/* A message from the sync thread to the loop. Strings that don't apply to its kind are "". */
 struct sync_notice {
     enum sync_kind kind;
     char schedule[BATON_NAME_MAX + 1];
@@ -46,61 +53,78 @@ struct sync_notice {
     char reason[32];
     char holder[BATON_NAME_MAX + 1];
     int64_t planned_s;
-    int64_t rerun_of_s;     /* 0: it is no rerun */
-    int64_t changed_age_ms; /* -1: never changed, or unknown */
-    bool is_accepted;       /* also if the service keeps no ledger */
+    int64_t rerun_of_s;     /* the planned instant of the firing that this one reruns; 0: no rerun */
+    int64_t changed_age_ms; /* the time since the expression or time zone changed; -1: never, or unknown */
+    bool is_accepted;       /* the service has accepted the timetable, or keeps no ledger and needs none */
     bool awaits_reboot;
-    bool has_message; /* with its reason */
+    bool has_message; /* the ledger record has a `message` beside its reason */
     int64_t booted_ms;
     enum rejection_support rejection_support;
     uint64_t attempts;
     uint64_t count;
-    const char *message; /* static */
+    const char *message; /* a static string */
     char text[512];
     char endpoint_error[16];
 };
 
 struct sync;
 
-/* `directory` (may be NULL) keeps the agent's state: what was declared, so that a job that left the configuration while the agent
- * was down is withdrawn too, and the records of running jobs. Call it with signals blocked. NULL: errno says why. */
+/* Starts the sync thread and the heartbeat thread. Call it with signals blocked. On failure, returns NULL and sets
+ * errno.
+ *
+ * `directory` is the state directory, and may be NULL. It holds the records of running jobs, and the list of declared
+ * timetables. With that list, a job that left the configuration while the agent was down is withdrawn too. */
 struct sync *sync_open(const char *directory, const struct state_owner *owner);
-void sync_close(struct sync *sync); /* reports the agent as stopped, and withdraws nothing; NULL is allowed */
+/* Ends both threads, and reports the agent as stopped. Withdraws no timetable. `sync` may be NULL. */
+void sync_close(struct sync *sync);
 
-/* What an earlier run had declared: an object of `since_s` by schedule id, to be decref'd. NULL: there is no state file. */
+/* Returns the schedule ids that the state file had when the agent started, as an object that maps each id to its
+ * `since_s` (agent/job_state.h). The caller decrefs it. Returns NULL if there was no state file. */
 json_t *sync_saved_ids(const struct sync *sync);
-/* Likewise the jobs that it had as `holder` when it ended. Each is an object with `since_s` and, if that is known, `file`. */
+/* Returns the jobs that the agent's previous process had under the name `holder` when it ended, according to the state
+ * file. The object maps each schedule id to an object with `since_s` and, if known, `file`. The caller decrefs it. */
 json_t *sync_saved_jobs(const struct sync *sync, const char *holder);
 
-/* After a `baton run` was killed: its lock is released once its job is gone. */
+/* Makes the sync thread scan the lock records again. Call it when a `baton run` was killed, or has exited after storing
+ * its turn for a reboot. Once the job's processes are gone, the thread releases the lock, or sends SYNC_TURN for a
+ * stored turn. */
 void sync_find_orphans(struct sync *sync);
 
-/* After a `baton run` has ended without having reported its success. */
+/* Makes the sync thread report a run's success to the service, for a `baton run` that has ended without doing so. */
 void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code);
 
-/* The `metadata` by which the agent of this name, on this machine, recognizes a turn whose record is lost. NULL: no memory. */
+/* Returns the `metadata` for the acquire of a turn, or NULL without memory. It names `agent` and this machine, so that
+ * the agent can recognize its own lock even if the lock's record is lost. */
 json_t *sync_turn_owner(const struct sync *sync, const char *agent);
 
-/* After SYNC_TURN: [schedule, fencing token, turn] from that record, to be decref'd. NULL: it was taken already. */
+/* Fetches the turn that a SYNC_TURN has announced for `record`, as the array [schedule, fencing token, turn]. The
+ * caller decrefs it. Returns NULL if the turn was fetched already. */
 json_t *sync_take_turn(struct sync *sync, const char *record);
 
-/* The directory for run/record/record.h; NULL: there is none. */
+/* Returns the directory of the lock records (run/record/record.h), or NULL without a state directory. */
 const char *sync_records(const struct sync *sync);
 
-/* Sends `heartbeat`, which is in the full form. Then declares `timetables`, an object by schedule id, and withdraws what was
- * declared before and isn't in it. Each value has the PUT's `body`, the `details` that a 0.4.0 node doesn't take in it, and
- * `since_s` and `file` for the state file. That of a line with a legacy id has `legacy`: its `id`, whether it `is_used`, and a `prefix`
- * under which to look for it. A value without a `body` is neither declared nor withdrawn.
+/* Applies a new configuration in the background. First `heartbeat` is sent, which is the full form of POST /heartbeats.
+ * Then `timetables` are declared, and those that were declared before and are not among them are withdrawn.
  *
- * Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
+ * `timetables` maps each schedule id to an object with these members:
+ * - `body`: the body of the PUT. An entry without it is neither declared nor withdrawn.
+ * - `details`: further fields for that body, which a 0.4.0 node rejects.
+ * - `since_s` and `file`: only stored in the state file.
+ * - `legacy`, for a crontab line with a legacy id (agent/crontab/crontab.h): an object with that `id`, whether it
+ *   `is_used`, and a `prefix` under which to look for it.
+ *
+ * Takes ownership of `client`, `timetables` and `heartbeat`. Returns false, and changes nothing, if one of the last two
+ * is NULL or memory runs out. */
 bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat);
 
 void sync_amend_heartbeat(struct sync *sync, json_t *fields); /* see heartbeat_amend */
 
-/* For a schedule of which the service may have something else: declares it again if it is configured, and else withdraws it. */
+/* Declares `schedule` again if it is configured, and otherwise withdraws it. Call it when the service's timetable may
+ * differ from the agent's configuration. */
 void sync_reconcile(struct sync *sync, const char *schedule);
 
 int sync_fd(const struct sync *sync);                          /* readable when there is a notice */
-bool sync_read(struct sync *sync, struct sync_notice *notice); /* false: none; never blocks */
+bool sync_read(struct sync *sync, struct sync_notice *notice); /* returns false if there is none; never blocks */
 
 #endif

@@ -1,4 +1,5 @@
-/* What the parts of sync share. Everything belongs to the background thread, unless it says otherwise. */
+/* The state and functions that the files of sync share. Only the sync thread uses them, unless a comment says
+ * otherwise. */
 #ifndef BATON_AGENT_SYNC_SYNC_PRIVATE_H
 #define BATON_AGENT_SYNC_SYNC_PRIVATE_H
 
@@ -12,32 +13,35 @@
 
 #define SYNC_NEVER UINT64_MAX
 
-/* Times are milliseconds on CLOCK_BOOTTIME. */
+/* One job's timetable, and the progress of declaring it. All times in this header are milliseconds on
+ * CLOCK_BOOTTIME. */
 struct declaration {
-    const char *schedule; /* all three borrowed from sync->timetables */
+    const char *schedule; /* this and the next two are borrowed from `sync->timetables` */
     json_t *body;
     json_t *details;
     bool has_legacy_id;
     uint64_t due_ms;
-    bool is_answered; /* the loop has had its SYNC_DECLARED */
-    bool is_accepted; /* so a repetition must not replace another host's timetable */
-    bool is_unmarked; /* the service took it only without the DST marker */
+    bool is_answered; /* SYNC_DECLARED has been sent to the loop */
+    bool is_accepted; /* the service has accepted it, so repetitions are sent with "replace": false */
+    bool is_unmarked; /* the service accepted it only without CRON_DST_MARKER */
 };
 
 struct declarations {
     struct declaration *list;
     size_t count;
     json_t *resumed;           /* the set of schedules whose ledger was read */
-    json_t *withdrawals;       /* an array of [holder, schedule] */
-    json_t *legacy;            /* the `legacy` of the timetables, by id */
-    bool needs_lookup;         /* of those, before any other request */
+    json_t *withdrawals;       /* timetables to withdraw: an array of [holder, schedule] */
+    json_t *legacy;            /* maps each legacy id to its `legacy` object (see sync_configure) */
+    bool needs_lookup;         /* the legacy ids must be looked up before anything is declared or withdrawn */
     json_t *doubted;           /* schedules that were withdrawn just after an outage */
-    uint64_t doubted_until_ms; /* then they are withdrawn again */
+    uint64_t doubted_until_ms; /* when the `doubted` schedules are withdrawn a second time */
     uint64_t backoff_until_ms;
-    uint64_t save_due_ms;   /* SYNC_NEVER unless the last write of the state file has failed */
-    unsigned failures;      /* requests without an answer, in a row */
-    unsigned lone_failures; /* of those, the last ones during which the service served locks */
-    int blocked_by;         /* the HTTP status that refuses every declaration, once it was warned of; 0: none */
+    uint64_t save_due_ms;   /* when to repeat a failed write of the state file; else SYNC_NEVER */
+    unsigned failures;      /* consecutive requests that met an outage */
+    unsigned lone_failures; /* consecutive failed requests during which the service still served locks */
+    /* Why all declarations fail, set when the warning is sent. 404: the service can't store timetables. 401: the
+     * credentials are unusable, or a rate limit applies. 0: there is no such failure. */
+    int blocked_by;
 };
 
 struct feed {
@@ -47,42 +51,42 @@ struct feed {
     char header[sizeof "Last-Event-ID: " + EVENT_STREAM_WORD_MAX];
     const char *headers[2];
     bool has_generation;
-    uint64_t generation; /* of the event ids; a restored cluster has another */
+    uint64_t generation; /* the first part of each event id; changes when the cluster is restored */
     bool is_open;
     bool is_heard;
     size_t endpoint;
-    unsigned failures; /* streams that ended soon, in a row */
+    unsigned failures; /* consecutive streams that ended early */
     uint64_t opened_ms;
-    uint64_t open_ms; /* when to open the next stream, or to leave a node without a leader */
-    uint64_t list_ms; /* when to list the triggers for a reason, such as an event */
-    uint64_t poll_ms; /* when to list them anyway, unless heartbeats bring them */
+    uint64_t open_ms; /* when to open the next stream; this also ends a stream from a node without a leader */
+    uint64_t list_ms; /* when to list the triggers because they may have changed, as after an event */
+    uint64_t poll_ms; /* when to poll the triggers, if the responses to heartbeats don't bring them all */
 };
 
-/* What the thread needs to know of the heartbeat's body. */
+/* The facts from the heartbeat's body that the sync thread needs. */
 struct listing {
     char agent[BATON_NAME_MAX + 1];
-    bool is_complete; /* it has every job */
+    bool is_complete; /* all jobs fit into the heartbeat */
     bool has_rejected_file;
 };
 
 struct sync {
     pthread_t thread;
-    int wake;                    /* eventfd: something was handed over */
-    int notices[2];              /* a pipe of struct sync_notice */
-    struct heartbeat *heartbeat; /* used by both threads */
+    int wake;                    /* an eventfd with which the loop wakes the sync thread */
+    int notices[2];              /* a pipe that carries `struct sync_notice` to the loop */
+    struct heartbeat *heartbeat; /* used by the loop and by the sync thread */
     int state_lock;
     char *state_file;
-    char *records;         /* a directory, or NULL; read by both threads */
-    json_t *saved;         /* its content at the start, or NULL; read by both threads */
-    uint32_t machine_hash; /* likewise */
+    char *records;         /* the directory of the lock records, or NULL; the loop reads it too */
+    json_t *saved;         /* the state file's content at the start, or NULL; the loop reads it too */
+    uint32_t machine_hash; /* from orphans_hash_machine; the loop reads it too */
 
-    pthread_mutex_t mutex; /* for these seven, and for replacing `client` */
+    pthread_mutex_t mutex; /* guards the next seven members, and the replacement of `client` */
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
-    json_t *next_doubted;   /* an array of schedules, or NULL */
+    json_t *next_doubted;   /* the schedules passed to sync_reconcile: an array, or NULL */
     json_t *next_successes; /* an array of [schedule, holder, token, exit code], or NULL */
-    json_t *turns;          /* for the loop: [schedule, token, turn] by the name of the record */
+    json_t *turns;          /* for sync_take_turn: maps a record's name to [schedule, token, turn] */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
@@ -92,48 +96,56 @@ struct sync {
     struct heartbeat_news news;
     struct declarations declarations;
     struct feed feed;
-    json_t *former_jobs; /* an array: those that the service had from this agent, which has lost its state file */
-    json_t *orphans;     /* an array: the paths of the records to watch */
-    json_t *successes;   /* to report, as in `next_successes` */
+    json_t *former_jobs; /* after a loss of the state file: an array of the host's job ids from the service */
+    json_t *orphans;     /* an array with the paths of the lock records that must be checked again */
+    json_t *successes;   /* the successes still to report, in the form of `next_successes` */
     uint64_t orphans_due_ms;
     bool may_have_lost_turns;
-    atomic_bool may_have_orphans; /* set by the loop */
+    atomic_bool may_have_orphans; /* the loop sets it to have the records scanned again */
 };
 
 /* notices.c */
 void sync_notify(struct sync *sync, const struct sync_notice *notice);
 void sync_warn(struct sync *sync, const char *message, const char *schedule, const char *text);
-/* A notice with the fields of a ledger record. False: it isn't one. */
+/* Fills `notice` from `firing`, which is a ledger record, a trigger or an event. Returns false if `firing` lacks a
+ * valid `occurrence` or `planned_at`. */
 bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *firing, struct sync_notice *notice);
 enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer, struct baton_result *result);
-/* Visits the timetables on all pages of GET /timetables?QUERY. */
+/* sync_list_timetables calls a visitor for each timetable on all pages of GET /timetables?QUERY. */
 typedef void sync_timetable_visitor(void *context, struct sync *sync, const json_t *timetable);
 enum baton_status sync_list_timetables(struct sync *sync, const char *query, sync_timetable_visitor *visit,
                                        void *context, struct baton_result *result);
 
-/* declarations.c. The functions that work do at most one job's requests, and return when to call them again. */
+/* declarations.c */
 void declarations_open(struct sync *sync);
-void declarations_replace(struct sync *sync, const char *holder,
-                          json_t *timetables); /* before sync's own are replaced */
+/* Switches to a new configuration. Call it while `sync->client` and `sync->timetables` are still the old ones. */
+void declarations_replace(struct sync *sync, const char *holder, json_t *timetables);
 void declarations_reconcile(struct sync *sync, const json_t *schedules);
-void declarations_repeat(struct sync *sync);  /* as at the start */
-void declarations_confirm(struct sync *sync); /* again, but only a missing or orphaned timetable is replaced */
-void declarations_resume(struct sync *sync);  /* likewise, after another read of the open firings */
+void declarations_repeat(struct sync *sync); /* declares all timetables again, replacing those of the service */
+/* Declares all timetables again, but replaces only one that is missing or has no declarer left. */
+void declarations_confirm(struct sync *sync);
+void declarations_resume(struct sync *sync); /* like declarations_confirm, but reads the open firings again first */
+/* These two do the work that is due, and return the time at which to call them again. declarations_work sends the
+ * requests for at most one job per call. */
 uint64_t declarations_work(struct sync *sync);
 uint64_t declarations_retry_save(struct sync *sync);
+
 void declarations_close(struct sync *sync);
 
-/* history.c: reads what the cluster has of a schedule, and sends SYNC_HISTORY and SYNC_OPEN. Unless it returns BATON_OK, `result`
- * is that of the request that failed. */
+/* history.c: reads the past firings and runs of `schedule` from the service, and sends SYNC_HISTORY and SYNC_OPEN. If
+ * it fails, `result` describes the request that failed. */
 enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result);
 
 /* legacy_lookup.c */
-/* Sends a SYNC_LEGACY_ID for each one that is used without being in the cluster, or the reverse. Returns how many. */
+/* Finds out for which legacy ids the cluster has a timetable. Sends a SYNC_LEGACY_ID for each id that the agent uses
+ * although the cluster lacks it, or doesn't use although the cluster has it. Returns the number of notices. */
 size_t legacy_look_up(struct sync *sync, struct baton_result *result);
-const json_t *legacy_find(const struct sync *sync,
-                          const char *schedule); /* of the id or of a participant; NULL: none */
+/* Returns the `legacy` object (see sync_configure) if `schedule` is a legacy id, or has the form ID@HOST for a rolling
+ * job with one. Otherwise returns NULL. */
+const json_t *legacy_find(const struct sync *sync, const char *schedule);
 
-/* presence.c: acts on the heartbeats' news. Returns until when declarations and the feed have to wait for the first heartbeat. */
+/* presence.c: acts on the news from the heartbeat thread. Returns the time until which declarations and the feed must
+ * wait for a new configuration's first heartbeat, or 0 if they need not wait. */
 uint64_t presence_work(struct sync *sync);
 
 /* orphans.c */
@@ -142,6 +154,6 @@ uint64_t orphans_work(struct sync *sync);
 
 /* feed.c */
 uint64_t feed_work(struct sync *sync);
-void feed_reset(struct sync *sync); /* closes the stream; the next one is due at once */
+void feed_reset(struct sync *sync); /* closes the event stream, and makes the next one due at once */
 
 #endif
