@@ -9,9 +9,9 @@
 enum { SURVEY_MS = 10000 };
 
 struct survey {
-    struct config *config; /* retained */
+    struct config *config; /* a reference from config_retain */
     int64_t now_s;
-    struct zone_cache zones; /* a copy of the configuration's, which the loop goes on using */
+    struct zone_cache zones; /* a copy, because the loop keeps using the configuration's cache meanwhile */
     struct baton_result credentials;
     bool has_credentials;
 };

@@ -1,4 +1,5 @@
-/* host_files: looks periodically at the files that can change without a reload: the rules of the time zones, the API token and the CA. */
+/* host_files: periodically checks, in a task, the files that can change without a reload: the time zones' rules, the
+ * API token and the CA. */
 #ifndef BATON_AGENT_TASKS_HOST_FILES_H
 #define BATON_AGENT_TASKS_HOST_FILES_H
 
@@ -12,10 +13,11 @@ struct host_files {
     char credentials_fault[CONFIG_WHY_BYTES]; /* why token_file or ca_file is unusable; "": both are fine */
 };
 
-/* For a new configuration: drops the look that is under way, and makes the next one due. */
+/* Call this for a new configuration. It discards the check in progress, and makes the next one due at once. */
 void host_files_reset(struct host_files *files, const struct config *config);
 
-/* Updates the zones of `config` in place. Returns the time until the next look. */
+/* Collects the result of a finished check, which updates the zones of `config` in place, and starts the next check when
+ * it is due. Returns the milliseconds until then, or UINT64_MAX while a check runs. */
 uint64_t host_files_work(struct host_files *files, struct tasks *tasks, struct config *config,
                          const struct moment *now);
 

@@ -1,4 +1,5 @@
-/* preparation: what a job's checks and its on_failure need from this host before they can start: the account and the environment file. */
+/* preparation: a task that looks up a job's user account and reads its environment file. The job's checks and its
+ * `on_failure` command need both before they can start. */
 #ifndef BATON_AGENT_PREPARATION_H
 #define BATON_AGENT_PREPARATION_H
 
@@ -8,17 +9,18 @@
 #include "run/spec/environment_file.h"
 
 struct preparation {
-    struct config *config; /* retained */
+    struct config *config; /* a reference from config_retain, which keeps `job` valid */
     const struct config_job *job;
     struct environment_file file;
-    bool is_file_read; /* else `file.message` says why not */
-    struct user *user; /* NULL: the job has none, or `lacks_user` */
+    bool is_file_read; /* if false, `file.message` has the reason */
+    struct user *user; /* NULL if the job names no user, or if `lacks_user` is set */
     bool lacks_user;
-    bool has_expired; /* the account */
-    char why[256];    /* for either of those two */
+    bool has_expired; /* the user's account has expired */
+    char why[256];    /* the error text for `lacks_user` or `has_expired` */
 };
 
-/* The task's result is a struct preparation. It is there at once if the job has neither a user nor a file. NULL: as for task_start. */
+/* Starts the task, whose result is a `struct preparation`. The result is ready at once if the job has neither a user
+ * nor an environment file. Returns NULL if task_start fails. */
 struct task *preparation_start(struct tasks *tasks, struct config *config, const struct config_job *job);
 
 #endif

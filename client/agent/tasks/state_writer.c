@@ -9,7 +9,7 @@
 
 struct write {
     json_t *content;
-    int error; /* an errno value; 0: it was written */
+    int error; /* an errno value; 0: the file was written */
     char path[];
 };
 

@@ -1,5 +1,5 @@
-/* state_writer: keeps one state file up to date through tasks, one at a time. The newest content wins, and a write that fails is
- * repeated. */
+/* state_writer: keeps one state file up to date without blocking the loop. Each write is a task, and only one runs at a
+ * time. Newer content replaces content that is not written yet, and a failed write is repeated. */
 #ifndef BATON_AGENT_TASKS_STATE_WRITER_H
 #define BATON_AGENT_TASKS_STATE_WRITER_H
 
@@ -8,19 +8,20 @@
 #include "agent/tasks/task.h"
 #include "base/log/log.h"
 
-/* Zero is a writer with nothing to write. */
+/* A zeroed struct is a valid writer with nothing to write. */
 struct state_writer {
     const char *path;  /* borrowed */
-    json_t *unwritten; /* NULL: the file is up to date */
+    json_t *unwritten; /* the content to write; NULL: the file is up to date */
     struct task *task;
-    uint64_t due_ms; /* CLOCK_BOOTTIME */
-    bool has_failed; /* the last write */
+    uint64_t due_ms; /* when the next write may start, on CLOCK_BOOTTIME */
+    bool has_failed; /* the last write has failed */
 };
 
-/* Copies `content`. A `path` of "" stands for no file. */
+/* Queues a copy of `content` to be written to `path`. Does nothing if `path` is "". */
 void state_writer_put(struct state_writer *writer, const char *path, const json_t *content);
 
-/* Starts the write that is due, and logs the first of a series of failures. Returns the time until it repeats one. */
+/* Collects the result of a finished write, and starts the next write if one is due. Of consecutive failures, only the
+ * first is logged. Returns the milliseconds until a retry may be due, or UINT64_MAX if no timer is needed. */
 uint64_t state_writer_work(struct state_writer *writer, struct tasks *tasks, struct log *log);
 
 /* Starts a last write if one is needed and none is under way. tasks_await waits for it. */

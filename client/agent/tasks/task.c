@@ -11,7 +11,7 @@
 #include "lib/client.h"
 
 struct task {
-    struct task *next; /* of those that have a thread */
+    struct task *next; /* in the list `tasks->running` */
     struct task_work work;
     pthread_t thread;
     int ended_fd;
