@@ -6,10 +6,10 @@
 
 enum { BLOCK_BYTES = 64 * 1024, ALIGNMENT = 8 };
 
-/* A list of blocks that are freed together. Only the newest one is allocated from. */
+/* An arena is a list of blocks, and points to the newest. Allocations come only from that block. */
 struct client_arena {
     struct client_arena *previous;
-    size_t free_bytes; /* at the start of `bytes` */
+    size_t free_bytes; /* the unused bytes, which are at the start of `bytes` */
     alignas(ALIGNMENT) char bytes[];
 };
 

@@ -1,5 +1,6 @@
-/* The first file that exists is read whole, and applied if it lists every endpoint that the caller gave. Its syntax is what a
- * shell and systemd's EnvironmentFile= read alike. Errors do not quote a line, which may be a misplaced secret. */
+/* Only the first client file that exists is used. It is read completely, and applied if it lists every endpoint that
+ * the caller gave. Its syntax is the subset that a shell and systemd's EnvironmentFile= read in the same way. Error
+ * messages never quote a line, because it could be a misplaced secret. */
 #include "base/client_file.h"
 
 #include <errno.h>
@@ -28,7 +29,8 @@ static bool owner_is_trusted(const struct stat *status)
     return status->st_uid == 0 || status->st_uid == geteuid();
 }
 
-/* Another user's file is skipped: sudo may have kept HOME. */
+/* Looks for the user's client file below `base` and `subdirectory`, and writes its name to `path`. The file and its
+ * directory must belong to this user or to root, because under sudo HOME may still be another user's. */
 static bool find_user_file(char path[PATH_MAX], const char *base, const char *subdirectory)
 {
     static const char *const steps[] = {"baton", "baton/client.env"};
@@ -74,7 +76,8 @@ bool client_file_find(char path[PATH_MAX])
     if (lstat(path, &(struct stat){0}) == 0) {
         return true;
     }
-    /* Last, because root's services have no HOME and should not prefer root's admin token to the host's. */
+    /* Without HOME, try the account's home directory, but only after the system's file. Root's services have no HOME,
+     * and should use the host's token rather than root's admin token. */
     const struct passwd *account = is_absolute(base) ? NULL : getpwuid(geteuid());
     return account != NULL && find_user_file(path, account->pw_dir, ".config/");
 }
@@ -90,7 +93,7 @@ __attribute__((format(printf, 2, 3))) static bool fail(struct client_file *file,
     return false;
 }
 
-/* The next four functions return what is wrong, or NULL. */
+/* Each of the next four functions returns an error message, or NULL on success. */
 
 static const char *value_parse(const char *at, char value[PATH_MAX])
 {
@@ -213,7 +216,8 @@ static bool file_lists_endpoints(struct client_file *file, const char *endpoints
     return is_listed;
 }
 
-/* libbaton reports every other problem of a token file. */
+/* Fails, with advice, if this user can't read the token file but its group can. libbaton reports every other problem
+ * with a token file. */
 static bool token_check_group(struct client_file *file)
 {
     struct stat status;
@@ -232,7 +236,9 @@ static bool token_check_group(struct client_file *file)
                 file->token_file, name, name, account != NULL ? account->pw_name : "USER");
 }
 
-/* `baton run` tells every job its holder, even one that came from the file. */
+/* Whether `holder` is just the client file's own holder, inherited from a parent `baton run`. `baton run` sets
+ * BATON_HOLDER for every job, even if the name came from the client file, and such a name must not be used with
+ * endpoints that the file doesn't list. */
 static bool holder_is_inherited(const struct client_file *file, const char *holder)
 {
     return getenv("BATON_SCHEDULE") != NULL && holder == getenv("BATON_HOLDER") && text_is_same(holder, file->holder);

@@ -1,7 +1,7 @@
 /* client_file: the file that tells the `baton` program where its cluster is (docs/reference/client-file.md).
  *
- * Its token, CA and holder apply only to its own endpoints. So its values are never exported as variables: a job would inherit
- * them, and use them for any endpoint. */
+ * The file's token, CA and holder apply only to the endpoints that it lists. Its values are therefore never exported as
+ * environment variables, which a job would inherit and use for any endpoint. */
 #ifndef BATON_BASE_CLIENT_FILE_H
 #define BATON_BASE_CLIENT_FILE_H
 
@@ -16,7 +16,7 @@
 enum client_file_state {
     CLIENT_FILE_ABSENT,
     CLIENT_FILE_USED,
-    CLIENT_FILE_FOREIGN, /* a given endpoint is not among the file's */
+    CLIENT_FILE_FOREIGN, /* not applied: the caller gave an endpoint that the file doesn't list */
     CLIENT_FILE_INVALID,
 };
 
@@ -28,17 +28,19 @@ struct client_file {
     char ca_file[PATH_MAX];
     char token_file[PATH_MAX];
     char holder[PATH_MAX];
-    char why[768]; /* the file was not used, or client_file_apply failed */
+    char why[768]; /* why the file was not used, or why client_file_apply failed */
 };
 
-/* Makes the variable's path absolute, for jobs that change their directory. Call it before any thread starts. */
+/* Makes a relative path in CLIENT_FILE_VARIABLE absolute, so that it stays valid for jobs that change their directory.
+ * Call it before any thread starts. */
 void client_file_anchor_variable(void);
 
-/* False: there is no client file. */
+/* Writes the name of the client file to `path`. Returns false if there is none. */
 bool client_file_find(char path[PATH_MAX]);
 
-/* Reads the client file, and points the unset fields of `options` into `file` where it applies. False: file->why says why no
- * client can be opened. An invalid file is an error only if `options` has no endpoints. */
+/* Reads the client file into `file`. If it applies, the unset fields of `options` then point to its values. Returns
+ * false if no client can be opened, with the reason in `file->why`. An invalid file is an error only if `options` has
+ * no endpoints. */
 bool client_file_apply(struct client_file *file, struct baton_options *options);
 
 #endif

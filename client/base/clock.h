@@ -8,7 +8,7 @@
 #include "base/moment.h"
 
 enum {
-    CLOCK_TEXT_BYTES = 32, /* "2026-01-02T03:04:05.678Z" */
+    CLOCK_TEXT_BYTES = 32, /* room for "2026-01-02T03:04:05.678Z" */
     CLOCK_SECOND_MS = 1000,
     CLOCK_HOUR_MS = 3600000,
 };
@@ -19,7 +19,7 @@ struct moment clock_now(void);
 
 void clock_format(uint64_t wall_ms, char text[CLOCK_TEXT_BYTES]);
 
-/* Without a fraction, as firings are named. */
+/* Like clock_format, but takes Unix seconds and writes no fraction. Firings are named in this form. */
 void clock_format_s(int64_t at_s, char text[CLOCK_TEXT_BYTES]);
 
 #endif

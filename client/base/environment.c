@@ -19,9 +19,10 @@ static char *entry_trim(char *entry)
 {
     const char *name = skip_bom(entry);
     const char *equals = strchr(name, '=');
+    /* Variables that are meant for a job's command keep their exact values. */
     bool is_commands = strncmp(name, RUN_USER_ENV_PREFIX, strlen(RUN_USER_ENV_PREFIX)) == 0 ||
                        strncmp(name, RUN_DEFAULT_ENV_PREFIX, strlen(RUN_DEFAULT_ENV_PREFIX)) == 0 ||
-                       strncmp(name, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0; /* literal values */
+                       strncmp(name, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0;
     if (strncmp(name, "BATON_", 6) != 0 || is_commands || equals == NULL) {
         return entry;
     }

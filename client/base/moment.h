@@ -1,4 +1,5 @@
-/* moment: one reading of the wall clock and the boot clock. Pure code takes it as an argument; clock.h reads the clocks. */
+/* moment: one reading of the wall clock and the boot clock. Pure code takes it as an argument; clock.h reads the
+ * clocks. */
 #ifndef BATON_BASE_MOMENT_H
 #define BATON_BASE_MOMENT_H
 

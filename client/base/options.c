@@ -1,5 +1,6 @@
-/* Reads argv from left to right: a long option, a bundle of letters, or an argument. Variables of the environment come
- * afterwards, for what wasn't given, so that a broken variable can be overruled. */
+/* Parses argv from left to right. Each element is a long option, a group of short options, or an argument. Environment
+ * variables are read afterwards, and only for options that were not given, so an option can override an invalid
+ * variable. */
 #include "base/options.h"
 
 #include <stdio.h>
@@ -18,11 +19,11 @@ enum { ENTRIES_MAX = 128 };
 struct parser {
     const struct usage *usage;
     struct option_entry common[COMMON_OPTIONS];
-    const struct option_entry *entries[ENTRIES_MAX]; /* the usage's own, then the common ones */
+    const struct option_entry *entries[ENTRIES_MAX]; /* the subcommand's own options, then the common ones */
     bool is_given[ENTRIES_MAX];
     int count;
     struct arguments *arguments;
-    int least; /* arguments, without the command */
+    int least; /* the minimum number of arguments, not counting a command that follows */
     int most;
 };
 
@@ -60,7 +61,8 @@ static bool list_parse(const char *text, struct words *list)
     }
 }
 
-/* `from` is "--ttl" or "BATON_TTL". */
+/* Parses `value` and stores it for `entry`, or prints an error and returns false. `from` names the value's source in
+ * that error, such as "--ttl" or "BATON_TTL". */
 static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
 {
     const char *wanted = NULL;
@@ -97,7 +99,7 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
     return wanted == NULL;
 }
 
-/* ---- finding ---- */
+/* ---- option lookup ---- */
 
 /* `table` may be NULL. */
 static void entries_add(struct parser *parser, const struct option_entry *table)
@@ -107,7 +109,8 @@ static void entries_add(struct parser *parser, const struct option_entry *table)
     }
 }
 
-/* By name, of which `len` bytes count, or by letter. It then counts as given. */
+/* Finds an option by the first `len` bytes of `name`, or by `letter` if `name` is NULL, and marks it as given. Returns
+ * NULL if there is no such option. */
 static const struct option_entry *entry_find(struct parser *parser, const char *name, size_t len, char letter)
 {
     for (int i = 0; i < parser->count; i++) {
@@ -143,7 +146,7 @@ static void complain_unknown(const struct parser *parser, const char *option)
 
 enum { HELP_WIDTH = 80 };
 
-/* Prints `len` bytes and then `more` as one paragraph, in which a line end is a blank. */
+/* Prints `len` bytes of `text` and then `more` as one wrapped paragraph. Newlines in them become spaces. */
 static void print_paragraph(const char *text, size_t len, const char *more, size_t column, size_t indent)
 {
     char *joined;
@@ -158,7 +161,8 @@ static void print_paragraph(const char *text, size_t len, const char *more, size
     free(joined);
 }
 
-/* An empty or an indented line ends a paragraph, and the latter is one by itself. */
+/* Prints a subcommand's description as wrapped paragraphs. An empty line ends a paragraph, and each indented line is a
+ * paragraph of its own. */
 static void print_about(const char *text)
 {
     while (*text != 0) {
@@ -172,7 +176,8 @@ static void print_about(const char *text)
     }
 }
 
-/* A long command goes on after a backslash, which never stands within quotes or a comment. */
+/* Prints example commands. A long one is continued on the next line with a backslash, but never within quotes or a
+ * shell comment. */
 static void print_example(const char *text)
 {
     for (int indent = 2; *text != 0;) {
@@ -220,7 +225,8 @@ static void print_entries(const struct option_entry *entry)
     }
 }
 
-/* The line of `lines` that begins with `code` (-1: with none), behind `after`; NULL: there is no other. */
+/* Returns the next line of `lines` that starts with the exit code `code`, or with no code if that is -1. The search
+ * starts after the line `after`, or at the top if that is NULL. Returns NULL if there is no further such line. */
 static const char *exit_line(const char *lines, int code, const char *after)
 {
     const char *line = after == NULL ? lines : strchr(after, '\n');
@@ -234,13 +240,13 @@ static const char *exit_line(const char *lines, int code, const char *after)
     return NULL;
 }
 
-/* By number; what the subcommand says of one wins over what is usual. */
+/* Prints the exit codes in ascending order. A subcommand's own text for a code replaces the standard text. */
 static void print_exits(const struct usage *usage)
 {
     static const struct {
         int code;
         const char *text;
-        bool is_asking; /* only of those that ask the service */
+        bool is_asking; /* listed only for subcommands that use the service */
     } usual[] = {
         {EXIT_DONE, "0    success", false},
         {EXIT_REFUSED, "1    rejected by the service: held by another client, paused, not found, …", true},
@@ -284,7 +290,8 @@ static void print_help(const struct parser *parser)
 
 /* ---- parsing ---- */
 
-/* What became of one element of argv. */
+/* The result of parsing one element of argv. STEP_REST means that the rest of argv is another program's command line
+ * (see `command_follows`). */
 enum step { STEP_NEXT, STEP_HELP, STEP_WRONG, STEP_REST };
 
 static enum step entry_take(struct parser *parser, const struct option_entry *entry, const char *value,
@@ -302,7 +309,8 @@ static enum step entry_take(struct parser *parser, const struct option_entry *en
     return value_set(parser->usage, entry, value, from) ? STEP_NEXT : STEP_WRONG;
 }
 
-/* "--name", "--name=value"; `next` is the argument behind it, and *used says whether it was the value. */
+/* Parses "--name" or "--name=value". `next` is the following element of argv, and `*used` is set if that was taken as
+ * the value. */
 static enum step take_long(struct parser *parser, const char *option, const char *next, bool *used)
 {
     size_t len = strcspn(option + 2, "=");
@@ -325,7 +333,7 @@ static enum step take_long(struct parser *parser, const char *option, const char
     return entry_take(parser, entry, *used ? next : value, from);
 }
 
-/* "-v", "-vt10m", "-vt 10m". */
+/* Parses a group of short options, such as "-v", "-vt10m" or "-vt 10m". `next` and `used` are as for take_long. */
 static enum step take_letters(struct parser *parser, const char *option, const char *next, bool *used)
 {
     for (const char *at = option + 1; *at != 0; at++) {

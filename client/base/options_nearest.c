@@ -1,9 +1,9 @@
-/* What somebody probably meant who typed something else. */
+/* Finds the name that a mistyped word probably means, for "did you mean" hints. */
 #include <string.h>
 
 #include "base/options.h"
 
-/* Levenshtein's distance, of at most the first bytes of both. */
+/* The Levenshtein distance between the first MOST bytes of `a` and of `b`. */
 static size_t distance(const char *a, const char *b)
 {
     enum { MOST = 32 };
@@ -27,7 +27,7 @@ static size_t distance(const char *a, const char *b)
     return row[columns];
 }
 
-/* Whether `name` gives `text` when letters are left out of it, but for the first: "ls" is "list". */
+/* Whether `text` is `name` with some letters left out, but not the first. For example, "ls" is a shortened "list". */
 static bool is_shortened(const char *text, const char *name)
 {
     if (text[0] != name[0]) {
@@ -43,7 +43,9 @@ const char *options_nearest(const char *text, const char *const *names)
 {
     const char *nearest = NULL;
     const size_t len = strlen(text);
-    const size_t most = len < 12 ? len / 3 + 1 : 4; /* "lst" is near "list", and "foo" is near nothing */
+    /* The largest distance that counts as similar. It grows with the length, so that "lst" finds "list", but "foo"
+     * finds nothing. */
+    const size_t most = len < 12 ? len / 3 + 1 : 4;
     size_t least = most + 1;
     for (; *names != NULL; names++) {
         size_t cost = distance(text, *names);

@@ -1,23 +1,24 @@
-/* run_defaults: defaults of `baton run` that the agent needs to validate its jobs. */
+/* run_defaults: defaults and fixed texts of `baton run` that the agent and other subcommands need too. */
 #ifndef BATON_BASE_RUN_DEFAULTS_H
 #define BATON_BASE_RUN_DEFAULTS_H
 
 enum { RUN_MARGIN_MS = 30000 }; /* the API's safety margin for schedules without a policy */
 enum { RUN_KILL_AFTER_MS = 10000 };
 
-/* The message of a run that a signal has ended. */
+/* The message that `baton run` reports for a command that a signal has ended. */
 #define RUN_SIGNAL_MESSAGE "ended by signal %d"
 
-/* How the first line of a message begins if it only counts what the command left behind. */
+/* If a command left processes running, `baton run` notes their number in the run's message. The message starts with
+ * this text if its first line has only that note. */
 #define RUN_CHILDREN_NOTE "baton: background processes"
 
-/* With --user, the variable RUN_USER_ENV_PREFIX "NAME" sets NAME for the command alone. `baton run` is root then, and must not
- * be steered by what is meant for the user, such as LD_LIBRARY_PATH. */
+/* With --user, the variable RUN_USER_ENV_PREFIX "NAME" sets NAME only for the command. `baton run` itself runs as root
+ * then, and must not be influenced by variables that are meant for the user, such as LD_LIBRARY_PATH. */
 #define RUN_USER_ENV_PREFIX "BATON_USER_ENV_"
 
-/* The same, with or without --user. */
+/* Like RUN_USER_ENV_PREFIX, but applies with or without --user. */
 #define RUN_JOB_ENV_PREFIX     "BATON_JOB_ENV_"
-/* The same for a default, such as cron's PATH, which the job's environment_file overrides. */
+/* Like RUN_JOB_ENV_PREFIX, but sets only a default, such as cron's PATH. The job's `environment_file` overrides it. */
 #define RUN_DEFAULT_ENV_PREFIX "BATON_DEFAULT_ENV_"
 
 #endif

@@ -24,7 +24,8 @@ const char *sandbox_advice(void)
     return access("/usr/local" DROP_IN, F_OK) == 0 ? ADVICE("/usr/local") : ADVICE("/usr");
 }
 
-/* The entry of `names` that the word is, with or without a directory. */
+/* Returns the entry of the NULL-terminated `names` that equals the base name of `word`, which has `len` bytes, or
+ * NULL. */
 static const char *find_name(const char *const *names, const char *word, size_t len)
 {
     const char *slash = memrchr(word, '/', len);
@@ -43,7 +44,8 @@ static const char *find_blocked(const char *word, size_t len)
     return find_name(programs, word, len);
 }
 
-/* Whether the next word may still be the program: after an assignment, an option, a number, a keyword or a wrapper. */
+/* Whether the program's name can still follow this word of a command. That is so if the word is an assignment, an
+ * option, a number, a shell keyword, or a wrapper such as `nice`. */
 static bool precedes_program(const char *word, size_t len)
 {
     static const char *const words[] = {"!",    "{",   "if",   "then",   "elif",  "else",    "while", "until", "do",
@@ -52,7 +54,8 @@ static bool precedes_program(const char *word, size_t len)
            find_name(words, word, len) != NULL;
 }
 
-/* Looks only where a program can stand, because "mail" is also a common name of files and users. */
+/* Returns the first blocked program that a shell line starts, or NULL. Only words in the position of a program count,
+ * because "mail" is also a common name of files and users. */
 static const char *find_in_line(const char *line)
 {
     const char *found = NULL;

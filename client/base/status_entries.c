@@ -36,8 +36,9 @@ bool status_page_lists_all_health(const json_t *page)
     return missing != NULL && json_array_size(missing) == 0;
 }
 
-/* Several nodes may give the same reason about the cluster or a third node. An old node does not say whom a reason is about, so
- * those are the same if their texts are. */
+/* Whether `entries` already contain this reason from the GET /health response of `node`. Several nodes may report the
+ * same reason about the cluster or about a third node. An old node doesn't name the node that a reason is about, so
+ * such reasons are compared by their texts. */
 static bool reason_is_listed(const json_t *entries, const char *node, const char *code, const char *text)
 {
     bool is_about_member = strncmp(code, "member_", strlen("member_")) == 0;

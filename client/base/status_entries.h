@@ -1,4 +1,5 @@
-/* status_entries: completes the `problems` or `notes` of GET /status with what the node that made them could not know. */
+/* status_entries: adds entries to the `problems` or `notes` of a response to GET /status, for facts that the responding
+ * node could not know, such as another node's health. */
 #ifndef BATON_BASE_STATUS_ENTRIES_H
 #define BATON_BASE_STATUS_ENTRIES_H
 
@@ -12,27 +13,30 @@ struct status_entry {
     const char *text;
     const char *command;
 };
-json_t *status_entries_add(json_t *entries, struct status_entry entry); /* returns the new one, borrowed */
+json_t *status_entries_add(json_t *entries, struct status_entry entry); /* returns the new entry, borrowed */
 void status_entries_add_cluster(json_t *entries, const char *node, const char *code, const char *text);
 
-/* Whether the first page has the health of this node, or of all members. One from a node up to 0.6.0 does not say so. */
+/* Whether `page`, the first page of GET /status, already includes the health of `node`, or of all members. Both return
+ * false for a page from a node up to 0.6.0, which lacks `member_health`. */
 bool status_page_lists_health(const json_t *page, const char *node);
 bool status_page_lists_all_health(const json_t *page);
 
 enum health_part {
     HEALTH_NOTES,
-    HEALTH_PROBLEMS, /* without the members that this node can't reach, which the list has from its own node */
+    HEALTH_PROBLEMS, /* without `member_unreachable`, which GET /status already reports */
     HEALTH_ALL_PROBLEMS,
 };
-/* Adds a part of a response to GET /health, as far as `entries` lack it. */
+/* Adds the notes or the problems from `health`, a response to GET /health, except those that `entries` already have. */
 void status_entries_add_health(json_t *entries, const json_t *health, enum health_part part);
 
-/* Whether `last_problem` of a job describes its present cause. A job can also fail for what is no firing or run. */
+/* Whether a job's `last_problem` describes its current `cause`. It need not, because a job can also fail for a reason
+ * other than a firing or a run. */
 bool status_cause_is_last_problem(const json_t *job);
 
-/* A new array of the advised commands, with `baton history` instead of its low-level forms.
- * The service advises those because programs compare them. It works on the command lines, since a job's status and
- * older nodes have no `actions`. */
+/* Returns a new array with the command lines in `commands`, which the service recommends to an operator. `baton
+ * firings` and `baton runs` are replaced with `baton history`. The service keeps sending those low-level forms because
+ * programs compare them. This function rewrites the command lines instead of using the response's `actions`, which a
+ * job's status and older nodes lack. */
 json_t *status_commands_for_people(const json_t *commands);
 
 #endif

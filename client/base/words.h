@@ -5,16 +5,16 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Owned strings, NULL-terminated once there is one. Zero is the empty list. */
+/* The list owns its strings, and is NULL-terminated unless it is empty. A zeroed struct is the empty list. */
 struct words {
     char **list;
     size_t count;
-    bool is_broken; /* memory ran out, so something is missing */
+    bool is_broken; /* memory ran out, so a string is missing */
 };
 
 void words_add(struct words *words, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void words_set_if_absent(struct words *words, const char *variable); /* adds "NAME=value" unless NAME is there */
-/* The value of a variable, or NULL. `name` ends at a zero byte or "=". */
+/* Returns the value of the entry "NAME=value", or NULL if there is none. `name` ends at its zero byte or at a "=". */
 const char *words_get(const struct words *words, const char *name);
 void words_close(struct words *words);
 
