@@ -7,10 +7,11 @@
 #include "base/global_options.h"
 #include "shared/system/errors.h"
 
-/* A sentence is the phrase of some fields of the problem between two texts. */
+/* The message for one error code: the text `before`, then the fields of the error response that `parts` lists
+ * (phrase.h), then the text `after`. */
 struct sentence {
     const char *code;
-    const char *field; /* only when the problem's `field` is this one; NULL: any */
+    const char *field; /* applies only if the error response's `field` has this value; NULL: always */
     const char *before;
     const struct part *parts;
     const char *after;
@@ -46,7 +47,8 @@ static const struct sentence sentences[] = {
     {"group_full", NULL, "other jobs hold all slots of group ", group, ": try again later, or give --wait DUR"},
 };
 
-/* The requests that the service's sentences recommend. Of two that begin alike, the longer is first. */
+/* The HTTP requests and headers that the service's error messages recommend, each with its equivalent on the command
+ * line. The first match wins, so an entry must precede any that is a prefix of it. */
 static const struct {
     const char *request;
     const char *command;
@@ -77,7 +79,8 @@ void explain_detail(const char *detail, char *text, size_t size)
         if (i < EQUIVALENTS) {
             detail += strlen(equivalents[i].request);
             size_t prefix = strcspn(detail, " *");
-            int pattern = detail[prefix] == '*' ? (int)prefix + 1 : 0; /* which a shell would expand */
+            /* An argument with `*` gets quotes, because a shell would expand it. */
+            int pattern = detail[prefix] == '*' ? (int)prefix + 1 : 0;
             const char *quote = pattern > 0 ? "'" : "";
             len += (size_t)snprintf(text + len, size - len, "%s%s%.*s%s", equivalents[i].command, quote, pattern,
                                     detail, quote);
@@ -93,7 +96,9 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
     static const struct output plain;
     const char *field = json_string_value(json_object_get(problem, "field"));
     const char *code = json_is_true(json_object_get(problem, "drained")) ? "drained" : result->code;
-    bool has_own_detail = json_object_get(problem, "blocked_by") != NULL; /* a halt, for one, is no freeze */
+    /* A refusal with `blocked_by` keeps the service's message, because its code is too general. For example, a halt has
+     * the code `frozen` too. */
+    bool has_own_detail = json_object_get(problem, "blocked_by") != NULL;
     for (size_t i = 0; problem != NULL && !has_own_detail && i < sizeof sentences / sizeof sentences[0]; i++) {
         const struct sentence *sentence = &sentences[i];
         if (strcmp(sentence->code, code) != 0 ||

@@ -37,7 +37,7 @@ char *output_json_text(const struct output *output, const json_t *value)
         text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
     }
     if (text == NULL) {
-        abort(); /* no memory: what was parsed can be written */
+        abort(); /* out of memory, since a parsed value can always be encoded */
     }
     return text;
 }
@@ -59,7 +59,7 @@ bool output_flush(struct output *output)
 {
     errno = 0;
     if ((fflush(output->file) != 0 || ferror(output->file) != 0) && output->error == 0) {
-        /* When an earlier write has failed, its reason is gone. */
+        /* If only an earlier write has failed, its errno is lost, so infer the cause. */
         output->error = errno != 0 ? errno : output_is_read(output) ? EIO : EPIPE;
     }
     return output->error == 0;

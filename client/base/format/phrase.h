@@ -1,4 +1,4 @@
-/* phrase: several fields of one object as one phrase: "host-a, token 7, 9m58s left". */
+/* phrase: joins several fields of a JSON object into one phrase, such as "host-a, token 7, 9m58s left". */
 #ifndef BATON_BASE_FORMAT_PHRASE_H
 #define BATON_BASE_FORMAT_PHRASE_H
 
@@ -11,7 +11,8 @@ struct part {
     const char *after;
 };
 
-/* What there is none of is left out. Not escaped. */
+/* Writes each of `parts` as `before`, the value of `key` in `object`, and `after`, with commas between the parts. A
+ * part without a value is left out. The text is not escaped for a terminal. */
 void phrase(const struct output *output, const struct part *parts, const json_t *object, char *text, size_t size);
 
 #endif

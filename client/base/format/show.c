@@ -7,9 +7,10 @@
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
 
-enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
+enum { VALUE_BYTES = 16384 }; /* fits the list of a cluster's members or health reasons; longer values are cut */
 
-/* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
+/* Converts an instant such as "2026-03-01T02:00:00.312Z" to local time, such as "2026-03-01 03:00:00". Any other text
+ * is copied unchanged. */
 static void show_local(const char *instant, enum show_kind kind, char *text, size_t size)
 {
     int64_t at_s;
@@ -32,7 +33,7 @@ static void duration_value(const json_t *value, bool exact, char *text, size_t s
 
 static void runtime_value(const struct output *output, const json_t *value, char *text, size_t size)
 {
-    enum { TENTHS_BELOW_MS = 120000 }; /* where duration_format begins with minutes */
+    enum { TENTHS_BELOW_MS = 120000 }; /* from this duration on, duration_format uses minutes */
     json_int_t ms = json_integer_value(value);
     if (output->is_terminal && json_is_integer(value) && ms >= 0 && ms < TENTHS_BELOW_MS) {
         (void)snprintf(text, size, "%.1fs", (double)ms / 1000);
@@ -77,7 +78,7 @@ static const char *code_for_terminal(const char *code)
 static const char *cause_for_terminal(const char *code, const json_t *firing)
 {
     bool has_exit_code = json_integer_value(json_object_get(firing, "exit_code")) != 0;
-    bool has_message = json_string_length(json_object_get(firing, "message")) > 0; /* "halted by db-2" */
+    bool has_message = json_string_length(json_object_get(firing, "message")) > 0; /* such as "halted by db-2" */
     if ((has_exit_code && strcmp(code, "exit_code") == 0) || (has_message && strcmp(code, "halted") == 0)) {
         return "";
     }
@@ -96,7 +97,8 @@ bool show_is_skipped(const json_t *firing)
 
 bool show_was_left_to_expire(const json_t *run)
 {
-    /* A run that its holder released as `ended` never gets a late outcome. */
+    /* A late outcome is a result that the holder reported after its lock had expired. So an `ended` run that has one
+     * did expire, and was not released as `ended`. */
     bool has_ended = text_is_same(json_string_value(json_object_get(run, "outcome")), "ended");
     return json_is_true(json_object_get(run, "unreported")) ||
            (has_ended && json_is_string(json_object_get(run, "late_outcome")));

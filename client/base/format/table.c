@@ -1,4 +1,4 @@
-/* On a terminal the rows are kept until the end, because the widest cell isn't known before. */
+/* For a terminal, all cells are stored until table_close, because the column widths are not known earlier. */
 #include "base/format/table.h"
 
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "shared/system/text.h"
 
 struct cell {
-    char *text; /* escaped */
+    char *text; /* escaped by text_escape */
     enum table_colour colour;
 };
 
@@ -17,13 +17,13 @@ struct table {
     struct table_column columns[TABLE_COLUMNS_MAX];
     int n;
     int at;             /* the column of the next cell */
-    int piped;          /* how many cells of this row a pipe gets */
-    int folded;         /* the first folded column; n: none */
-    struct cell *cells; /* row after row */
+    int piped;          /* how many cells of the current row are printed to a pipe */
+    int folded;         /* the first folded column (see table.h); `n` if there is none */
+    struct cell *cells; /* in row-major order */
     size_t count;
     size_t room;
     size_t widths[TABLE_COLUMNS_MAX];
-    bool is_filled[TABLE_COLUMNS_MAX]; /* something else than "-" stands in that column */
+    bool is_filled[TABLE_COLUMNS_MAX]; /* the column has a cell other than "-" */
 };
 
 enum { GAP = 2, SHRUNK_LEAST = 8, FOLD_LEAST_WIDTH = 40 };
@@ -84,7 +84,8 @@ static bool has_titles(const struct table *table)
     return table->columns[0].title != NULL;
 }
 
-/* A column in which nothing stands is left out, so that there is room for the others. */
+/* Whether a column is printed in the rows themselves, rather than folded onto extra lines (see table.h) or left out. In
+ * a table with titles, a column without any value is left out, to make room for the others. */
 static bool is_shown(const struct table *table, int column)
 {
     return column < table->folded && (table->is_filled[column] || !has_titles(table));
@@ -98,7 +99,9 @@ static void fold(struct table *table)
     int fitting = 1;
     for (int i = 0; i < table->n; i++) {
         if (is_shown(table, i)) {
-            bool begins_early = whole + FOLD_LEAST_WIDTH <= room; /* one long text must not fold every row */
+            /* A column that starts at least FOLD_LEAST_WIDTH before the terminal's right edge stays in the row, even if
+             * it is too wide. Otherwise one long cell would move that column to an extra line in every row. */
+            bool begins_early = whole + FOLD_LEAST_WIDTH <= room;
             whole += table->widths[i] + GAP;
             least += (table->columns[i].shrinks ? MIN(table->widths[i], SHRUNK_LEAST) : table->widths[i]) + GAP;
             fitting = whole <= room || begins_early ? i + 1 : fitting;
@@ -109,7 +112,8 @@ static void fold(struct table *table)
     }
 }
 
-/* Takes from the widest of the columns that may be cut, until the table fits or there is nothing left to take. */
+/* Narrows the widest column that has `shrinks`, again and again, until the table fits the terminal or no such column is
+ * wider than SHRUNK_LEAST. */
 static void narrow(struct table *table)
 {
     size_t sum = 0;

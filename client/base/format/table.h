@@ -1,6 +1,9 @@
-/* table: rows of cells, aligned on a terminal and narrowed to its width; else one line a row, as it comes, divided by tabs and
- * without titles, so that cut, awk and read can take it. If cutting does not make it fit the terminal, its last columns are
- * *folded*: they follow each row on indented lines, with their titles. */
+/* table: prints rows of cells. On a terminal, the columns are aligned and narrowed to fit its width. If cutting cells
+ * is not enough for that, the last columns are *folded*: their cells follow each row on indented lines, with their
+ * titles.
+ *
+ * Any other output gets each row at once, as one tab-separated line. It gets no titles, so that cut, awk and read can
+ * process it. */
 #ifndef BATON_BASE_FORMAT_TABLE_H
 #define BATON_BASE_FORMAT_TABLE_H
 
@@ -9,14 +12,14 @@
 enum { TABLE_COLUMNS_MAX = 16 };
 
 struct table_column {
-    const char *title; /* NULL in all columns: no line of titles */
+    const char *title; /* if it is NULL in all columns, the table has no title line */
     enum { TABLE_LEFT, TABLE_RIGHT } side;
-    bool shrinks; /* may be cut on a terminal that is too narrow; `…` says so */
+    bool shrinks; /* cells may be cut, and then end in `…`, if the terminal is too narrow */
 };
 
 enum table_colour { TABLE_PLAIN, TABLE_GOOD, TABLE_BAD, TABLE_NOTABLE, TABLE_FAINT };
 
-/* What switches a terminal to it; of TABLE_PLAIN what ends every other. */
+/* Returns the escape sequence that switches a terminal to `colour`. That of TABLE_PLAIN resets the colour. */
 const char *table_colour_code(enum table_colour colour);
 
 struct table;
@@ -24,14 +27,15 @@ struct table;
 /* `output` must outlive the table. */
 struct table *table_open(const struct output *output, const struct table_column *columns, int n);
 
-/* The next cell, from left to right; after the last column a row is complete. `text` is copied, and may be anything; NULL and ""
- * become "-". */
+/* Adds the next cell, from left to right. After the last column, a new row begins. `text` is copied and escaped, so it
+ * may contain any characters. NULL and "" become "-". */
 void table_cell(struct table *table, enum table_colour colour, const char *text);
 
-/* In a pipe, the next row ends after `columns` cells; its other cells are still passed, and dropped. */
+/* If the output is not a terminal, the next row ends after `columns` cells. The caller must still pass its other cells,
+ * which are dropped. */
 void table_shorten_row(struct table *table, int columns);
 
-/* Prints what isn't yet, and frees it. */
+/* Prints the rows that were stored for a terminal, and frees the table. */
 void table_close(struct table *table);
 
 #endif
