@@ -10,7 +10,7 @@
 
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
 
-/* Precedes the digits of LOG_NUMBER, which JSON has without quotes. */
+/* LOG_NUMBER puts this byte before its digits, so that add_field writes them as a JSON number, without quotes. */
 #define NUMBER_MARK '\x01'
 
 static void add_field(struct log_line *line, const char *name, const char *value)

@@ -1,7 +1,7 @@
-/* log: one event a line on standard error, as `key=value` or JSON, as batond writes them.
+/* log: writes one event per line to standard error, as `key=value` pairs or JSON, in the same format as batond.
  *
- * The log never stops the agent: while standard error is stalled, lines wait in a bounded queue. Those that don't fit are
- * dropped, and the next one says how many were. */
+ * Logging never blocks the agent: while standard error is stalled, lines wait in a bounded queue. Lines that don't fit
+ * are dropped, and the next line reports their number in `lines_dropped`. */
 #ifndef BATON_AGENT_LOG_H
 #define BATON_AGENT_LOG_H
 
@@ -13,26 +13,28 @@ enum log_level { LOG_ERROR, LOG_WARNING, LOG_INFO, LOG_DEBUG };
 struct log_line;
 
 struct log {
-    enum log_level level; /* what is less important isn't written */
+    enum log_level level; /* less severe events are not written */
     bool is_json;
-    uint64_t dropped; /* since the last line that was written */
+    uint64_t dropped; /* lines dropped since the last one that was accepted */
     /* Adds fields to each record that has a `schedule` and no `source`; may be NULL. */
     void (*describe)(const void *context, const char *schedule, struct log_line *line);
     const void *context;
 };
 
-/* `message` doesn't vary, but for the sentence about a skipped schedule; behind it names and values by turns, ended by NULL. A
- * NULL value leaves its name out. */
+/* Logs one event. `message` is a fixed text, with a few exceptions such as the sentence about a skipped schedule. The
+ * further arguments are pairs of strings, a field's name and its value, and end with a NULL name. A field whose value
+ * is NULL is left out. */
 void log_event(struct log *log, enum log_level level, const char *message, ...) __attribute__((sentinel));
 
-/* A number as a value of log_event, and of nothing else. It lives until the end of the caller's block. */
+/* Formats a number as a field's value for log_event, and for no other use. The string is valid until the end of the
+ * caller's block. */
 #define LOG_NUMBER(number_) log_render_number((int64_t)(number_), (char[24]){0})
 const char *log_render_number(int64_t number, char text[24]);
 
-/* A command_sink, whose context is a log. */
+/* A `command_sink` (shared/system/errors.h) that logs `text` as an event. `context` is the `struct log`. */
 void log_complaint(void *context, const char *level, const char *text);
 
-/* Before the process ends: gives standard error a short time to take the queue. */
+/* Call this before the process exits. It waits up to LOG_QUEUE_EXIT_MS for the queued lines to be written. */
 void log_flush(void);
 
 bool log_level_parse(const char *text, enum log_level *level);

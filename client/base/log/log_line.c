@@ -8,8 +8,8 @@
 #include "shared/time/calendar.h"
 
 enum {
-    END_BYTES = 2,         /* "}\n" */
-    PUNCTUATION_BYTES = 6, /* ,"":"" */
+    END_BYTES = 2,         /* room for the "}\n" that ends a record */
+    PUNCTUATION_BYTES = 6, /* room for the ,"":"" around a field */
     ESCAPED_BYTES = TEXT_CHARACTER_BYTES + 1,
 };
 
@@ -53,7 +53,10 @@ static bool needs_quotes(const char *value, size_t len)
     return len == 0;
 }
 
-/* In JSON, an escape sequence becomes visible text too: a reader that prints the decoded value is as safe as one of the log. */
+/* Writes the escaped form of the character at `at` to `escaped`, and returns its length. `*step` gets the character's
+ * own length. In JSON, the backslash of an escaped control character is doubled, except for a newline or a tab. So a
+ * program that decodes the value and prints it still shows visible text, and sends no control sequence to a
+ * terminal. */
 static size_t escape(bool is_json, const char *at, size_t *step, char escaped[ESCAPED_BYTES])
 {
     *step = 1;
@@ -114,7 +117,8 @@ void log_line_add_literal(struct log_line *line, const char *name, const char *l
     }
 }
 
-/* gmtime_r takes a lock, which another thread may have held at a fork. */
+/* The date is computed without gmtime_r, which takes a lock. If another thread held that lock during a fork, the child
+ * process would wait for it forever. */
 void log_line_begin(struct log_line *line, bool is_json, const char *level)
 {
     struct timespec now = {0};

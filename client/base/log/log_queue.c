@@ -16,7 +16,7 @@ static struct {
     bool has_writer;
     bool is_bypassed;
     uint64_t write_began_ns;
-    size_t len; /* includes what is being written */
+    size_t len; /* the bytes in `lines`, including those being written */
 } queue = {.mutex = PTHREAD_MUTEX_INITIALIZER, .added = PTHREAD_COND_INITIALIZER};
 
 /* The first queue.len bytes are whole lines. Callers only append, so the writer reads them without the mutex. */
@@ -40,7 +40,7 @@ void log_write_all(int fd, const char *bytes, size_t len, bool (*is_cancelled)(v
     }
 }
 
-/* One write for each line, which a pipe takes in one piece. */
+/* Writes the first `len` bytes of `lines`. Each line gets its own write, which is atomic on a pipe. */
 static void write_lines(size_t len)
 {
     for (size_t at = 0, step; at < len; at += step) {
@@ -76,7 +76,8 @@ void log_queue_bypass(void)
 bool log_queue_add(const char *line, size_t len)
 {
     struct stat file;
-    if (queue.is_bypassed || (fstat(STDERR_FILENO, &file) == 0 && S_ISREG(file.st_mode))) { /* a file can't stall */
+    /* A regular file has no reader that could stall it, so it needs no queue. */
+    if (queue.is_bypassed || (fstat(STDERR_FILENO, &file) == 0 && S_ISREG(file.st_mode))) {
         return write(STDERR_FILENO, line, len) == (ssize_t)len;
     }
     pthread_t writer;
@@ -96,7 +97,7 @@ bool log_queue_add(const char *line, size_t len)
     return fits;
 }
 
-/* It polls, because a condition variable can't wait on CLOCK_BOOTTIME. */
+/* This polls, because a condition variable can't wait on CLOCK_BOOTTIME. */
 void log_queue_flush(int patience_ms)
 {
     (void)pthread_mutex_lock(&queue.mutex);

@@ -1,7 +1,8 @@
 /* log_queue: writes this process's own lines to standard error without waiting for its reader.
  *
- * The descriptor is shared with jobs, so it can't be made non-blocking, and a job can fill it between a poll and a write. A thread
- * therefore does the writing, from a bounded queue. Like standard error, there is one queue per process. Any thread may call. */
+ * The descriptor is shared with jobs, so it can't be made non-blocking, and a job can fill it between a poll and a
+ * write. A thread therefore does the writing, from a bounded queue. There is one queue per process, and any thread may
+ * call these functions. */
 #ifndef BATON_BASE_LOG_LOG_QUEUE_H
 #define BATON_BASE_LOG_LOG_QUEUE_H
 
@@ -10,20 +11,21 @@
 
 enum {
     LOG_QUEUE_BYTES = 256 << 10,
-    LOG_QUEUE_EXIT_MS = 2000, /* how long a process that ends waits for a stalled log */
+    LOG_QUEUE_EXIT_MS = 2000, /* how long an exiting process waits for a stalled log */
 };
 
-/* `line` ends with its only newline. False: it was dropped. */
+/* Queues `line`, which must end with a newline and contain no other. Returns false if the line was dropped. */
 bool log_queue_add(const char *line, size_t len);
 
-/* Waits until all is written, but no longer than `patience_ms` from the start of the write that is under way. */
+/* Waits until the queue is empty, but at most until `patience_ms` after the start of the write in progress. */
 void log_queue_flush(int patience_ms);
 
-/* Blocks until all is written, also if `fd` is non-blocking. An error drops the rest. `is_cancelled`, which may be NULL, is asked
- * before each system call, so also after a signal has interrupted one. */
+/* Writes all `len` bytes, and blocks until then even if `fd` is non-blocking. After an error, the rest is dropped. It
+ * stops early if `is_cancelled`, which may be NULL, returns true. That is called before each system call, so also after
+ * a signal has interrupted one. */
 void log_write_all(int fd, const char *bytes, size_t len, bool (*is_cancelled)(void *context), void *context);
 
-/* For a forked process, which lacks the writer thread: log_queue_add writes directly from now on. */
+/* Makes log_queue_add write directly, without the queue. Call it in a forked process, which lacks the writer thread. */
 void log_queue_bypass(void);
 
 #endif
