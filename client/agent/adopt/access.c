@@ -1,4 +1,5 @@
-/* Whether PAM may keep cron from running a user's lines, as on a hardened host. The agent opens no PAM session, so it would run them. */
+/* Decides whether PAM may keep cron from running a user's lines, as on a hardened host. The agent opens no PAM session,
+ * so after a move it would run lines that cron does not. */
 #include <glob.h>
 #include <grp.h>
 #include <pwd.h>
@@ -13,7 +14,7 @@
 
 enum { INCLUDES_MAX = 4, LINE_BYTES = 1024, GROUPS_MAX = 1024 };
 
-/* The next line that has more than a comment; NULL: there is none. */
+/* Returns the next line of `file` that is neither blank nor a comment, or NULL at the end. `file` may be NULL. */
 static char *next_line(FILE *file, char line[LINE_BYTES])
 {
     while (file != NULL && fgets(line, LINE_BYTES, file) != NULL) {
@@ -36,7 +37,8 @@ static void close_file(FILE *file)
 
 enum match { MATCH_NO, MATCH_PERHAPS, MATCH_YES };
 
-/* A group's name may be in parentheses. Too many groups count as a membership. */
+/* Whether `user` is in the group that `word` names, with or without parentheses. A user with more than GROUPS_MAX
+ * groups is assumed to be in it. */
 static bool is_in_group(const char *user, const char *word)
 {
     char name[LINE_BYTES];
@@ -57,7 +59,8 @@ static bool is_in_group(const char *user, const char *word)
     return is_found;
 }
 
-/* `user` is NULL for a list of origins, where cron counts as a local terminal. */
+/* Matches one list of an access.conf rule against `user`. If `user` is NULL, the list is the rule's origins, and is
+ * matched against cron, which counts as a local terminal. */
 static enum match match_list(char *list, const char *user)
 {
     enum match match = MATCH_NO;
@@ -76,7 +79,7 @@ static enum match match_list(char *list, const char *user)
     return match;
 }
 
-/* The first rule that matches decides. */
+/* Whether the rules of pam_access may deny `user` under cron. The first rule that matches decides. */
 static bool rules_may_deny(const char *user)
 {
     glob_t paths = {0};
@@ -138,7 +141,8 @@ static bool service_may_deny(const char *service, const char *user, int depth)
     return may_deny;
 }
 
-/* cronie doesn't ask PAM about root's lines in system crontabs. Debian names its service cronie. */
+/* cronie doesn't ask PAM about root's lines in system crontabs. Its PAM service is named crond, or cronie in Debian's
+ * package. */
 bool access_may_be_denied(const struct daemon *cron, const char *user, bool is_system_line)
 {
     if (cron->kind == DAEMON_DEBIAN) {

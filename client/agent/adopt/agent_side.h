@@ -1,7 +1,8 @@
-/* The part of `baton adopt` that runs in the agent which reads ADOPT_DIRECTORY.
+/* The part of `baton adopt` that runs inside the agent that reads ADOPT_DIRECTORY.
  *
- * The agent confirms each file with a receipt: a read lock on one byte of the directory. A receipt ends with the agent, and needs
- * neither the service nor the agent's holder and prefix to be checked. */
+ * The agent confirms that it runs a file by holding a *receipt*: a read lock on one byte of the directory, at an offset
+ * derived from the file's name. The lock disappears when the agent exits. `baton adopt` can test it without contacting
+ * the service, and without knowing the agent's holder or prefix. */
 #ifndef BATON_AGENT_ADOPT_AGENT_SIDE_H
 #define BATON_AGENT_ADOPT_AGENT_SIDE_H
 
@@ -11,21 +12,23 @@
 
 #define ADOPT_DIRECTORY "/etc/baton/adopted"
 
-/* All zero at first. */
+/* The receipts that an agent holds. Initialize it to zero. */
 struct receipts {
     bool is_open;
     int directory;
-    uint64_t hash; /* of what they confirm */
+    uint64_t hash; /* a hash of the directory's inode number and the confirmed names, to detect a change */
 };
 
-/* Whether one of an agent's paths is ADOPT_DIRECTORY. Lists end with NULL. */
+/* Whether one of the agent's --crontab `paths` is ADOPT_DIRECTORY. The list ends with NULL. */
 bool receipts_are_expected(const char *const *paths);
-/* Announces the agent, and confirms just the files with these base names. */
+/* Takes a lock that shows that an agent is running, and a receipt for each file whose base name is in `names`, a list
+ * that ends with NULL. Releases all earlier receipts for other files. */
 void receipts_set(struct receipts *receipts, const char *const *names);
 void receipts_withdraw(struct receipts *receipts);
 
-/* Writes which of the agent's lines cron's files no longer have as they were moved, and what to do; "": none. It quotes nothing
- * from a file. While `baton adopt` is changing the files, no new difference counts. */
+/* Checks whether the moved lines in cron's files are unchanged since the move. If one has changed, writes a message to
+ * `text` that names the first such line and says what to do; otherwise writes "". The message quotes nothing from a
+ * file. While `baton adopt` is changing the files, a difference is not reported, and `text` keeps its content. */
 void moved_describe_stale(char *text, size_t size);
 
 #endif

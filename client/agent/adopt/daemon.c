@@ -1,5 +1,6 @@
-/* Finds out which cron this host has, and how it is started: from its process, else from its program and configuration. No
- * program of cron's is run, since an option that one doesn't know may start another. */
+/* Finds out which cron this host has, and with which options and environment it runs. It examines the running process,
+ * or else the installed program and its configuration. It never executes cron's program, because a cron that does not
+ * know an option might start a second daemon. */
 #include <ctype.h>
 #include <glob.h>
 #include <stdlib.h>
@@ -9,7 +10,8 @@
 #include "agent/adopt/adopt.h"
 #include "shared/system/text.h"
 
-#define CRONIE_PATH  "/usr/bin:/bin:/usr/sbin:/sbin" /* older versions have only the first two, unless patched */
+/* The PATH that cronie gives its jobs. Older versions have only the first two directories, unless they are patched. */
+#define CRONIE_PATH  "/usr/bin:/bin:/usr/sbin:/sbin"
 #define SYSTEMD_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 enum { FILE_BYTES_MAX = 4 << 20, DEBIAN_WITH_EMPTY_VALUES = 187 };
@@ -31,7 +33,7 @@ static struct bytes bytes_read(const char *path)
     return bytes;
 }
 
-/* What follows `text`; NULL: it doesn't occur. */
+/* Returns the position after the first occurrence of `text` in `bytes`, or NULL if there is none. */
 static const char *bytes_find(struct bytes bytes, const char *text)
 {
     const char *found = memmem(bytes.base, bytes.len, text, strlen(text));
@@ -50,9 +52,9 @@ static bool is_same_file(const char *path, const char *other_path)
     return stat(path, &a) == 0 && stat(other_path, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 
-/* ---- the program ---- */
+/* ---- identification of cron's program ---- */
 
-/* 162 for 3.0pl1-162; 0: unknown. */
+/* Returns the Debian revision of the installed cron package, such as 162 for 3.0pl1-162, or 0 if it is unknown. */
 static long debian_revision(void)
 {
     char line[128] = "";
@@ -67,7 +69,8 @@ static long debian_revision(void)
     return revision != NULL ? strtol(revision, NULL, 10) : 0;
 }
 
-/* Recognizes a program by the texts in it. */
+/* Recognizes Debian's cron or cronie by strings in the executable at `path`, and sets its kind, spool and features.
+ * Returns false for any other program. */
 static bool identify(struct daemon *cron, const char *path)
 {
     struct bytes program = bytes_read(path);
@@ -95,7 +98,8 @@ bool daemon_has_flag(const struct daemon *cron, char letter)
     return strchr(cron->flags, letter) != NULL;
 }
 
-/* An argument or a variable. */
+/* Records one argument or environment entry of the daemon, if it is an option, PATH or TZ. TZ is also set in this
+ * process. */
 static void add_word(struct daemon *cron, const char *word)
 {
     const char *path = after(word, "PATH=");
@@ -123,7 +127,7 @@ static void add_words_of_process(struct daemon *cron, const char *path)
     free(words.base);
 }
 
-/* A unit, or a file of variables. */
+/* Calls add_word for each word of a systemd unit, or of a file of variables such as /etc/default/cron. */
 static void add_words_of_file(struct daemon *cron, const char *path)
 {
     char *text = bytes_read(path).base;
@@ -144,9 +148,11 @@ static void add_words_of_file(struct daemon *cron, const char *path)
     free(text);
 }
 
-/* ---- where they come from ---- */
+/* ---- the running process and the installed configuration ---- */
 
-/* The real uid counts, since any user can give that name to a setuid program. A container's cron has another /etc. */
+/* If the process with this /proc `directory` is the host's cron, reads its kind, options and environment, and returns
+ * true. Its real uid must be root too, because any user can run a setuid program under the name cron. It must also see
+ * our /etc, which excludes the cron of a container. */
 static bool read_process(struct daemon *cron, const char *directory)
 {
     char path[64];
@@ -168,7 +174,8 @@ static bool read_process(struct daemon *cron, const char *directory)
     return true;
 }
 
-/* Debian's package of cronie names its unit like its PAM service. */
+/* Returns the name of cron's systemd unit. cronie's is crond, except in Debian's package, where both the unit and the
+ * PAM service are named cronie. */
 static const char *unit_name(const struct daemon *cron)
 {
     if (cron->kind == DAEMON_DEBIAN) {
@@ -223,7 +230,8 @@ static void read_installation(struct daemon *cron)
     }
 }
 
-/* With -P, cronie passes on its own PATH. Ubuntu's cron sets none, so that of its PAM session counts. */
+/* Sets cron->path to the PATH that cron gives its jobs. With -P, cronie passes on its own PATH. Ubuntu's cron with -P
+ * sets no PATH, so jobs get the one that its PAM session reads from /etc/environment. */
 static void choose_path(struct daemon *cron)
 {
     bool inherits = daemon_has_flag(cron, 'P');

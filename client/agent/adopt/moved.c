@@ -1,5 +1,6 @@
-/* The agent's files: renders and reads them, and pairs them with cron's lines. A file's first line names its origin, and its name
- * ends with the hash of its line. The rest is the operator's to edit. */
+/* Renders and reads the agent's files in ADOPT_DIRECTORY, and pairs them with the lines of cron's files. A file's first
+ * line names the cron file that it came from, and the file's name ends with the hash of the moved line. The operator
+ * may edit everything else. */
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
@@ -14,8 +15,12 @@
 #define AFTER_ORIGIN   " by baton adopt."
 #define BEFORE_CONTEXT " Context: "
 
-/* The agent would take the zone from CRON_TZ, which only cronie reads, else from a default, else from its own TZ. NULL: that is
- * right, or the line has its own setting. */
+/* Returns the time zone that the agent's file must set explicitly for `job`, or NULL if it needs none or the line has
+ * its own `timezone` setting.
+ *
+ * Without such a setting, the agent takes the zone from CRON_TZ, else from `# baton defaults:`, else from its own
+ * environment. The first is wrong under Debian's cron, because only cronie reads CRON_TZ. The last may be wrong if cron
+ * or the agent has TZ set. */
 static const char *zone_to_set(const struct daemon *cron, const struct source *source, const struct crontab_item *job)
 {
     const char *variable = source_variable(source, job, "CRON_TZ");
@@ -49,8 +54,9 @@ char *moved_render(const struct daemon *cron, const struct source *source, const
     if (zone != NULL) {
         (void)fprintf(out, "# baton: timezone=%s\n", zone);
     }
-    if (source_setting(source, job, "output") ==
-        NULL) { /* a job can't open /dev/stderr if it is the journal's socket */
+    /* `output=labelled` connects the job's output to a pipe. With raw output, its standard error can be the systemd
+     * journal's socket, and a command that opens /dev/stderr would then fail. */
+    if (source_setting(source, job, "output") == NULL) {
         (void)fputs("# baton: output=labelled\n", out);
     }
     if (source_setting(source, job, "job") == NULL && source_setting(source, job, "schedule") == NULL) {
@@ -119,7 +125,8 @@ void moved_free(struct moved_file *files)
     }
 }
 
-/* Only the id's hash and number count, since releases differ in the name before them. */
+/* Returns the agent's file for `job`, or NULL. Only the end of the file's name is compared: the hash and any repeat
+ * number of the job's id. The PROGRAM part before them can differ between releases. */
 static struct moved_file *find_file(struct moved_file *files, const struct source *source,
                                     const struct crontab_item *job)
 {
@@ -147,14 +154,17 @@ void moved_pair(struct moved_file *files, struct source *source)
     }
 }
 
-/* A copy of a file, or one whose new name turns it off, doesn't inherit the jobs. */
+/* Whether `source` appears to be the cron file that `file` came from, under a new name. A copy doesn't count, since the
+ * original still exists, and neither does a file that cron ignores under its new name. */
 static bool is_renamed(const struct moved_file *file, const struct source *source, const struct source_line *line)
 {
     return source->owner == NULL && rules_reason_to_stay(line, true) == NULL && line->job != NULL &&
            strstr(file->text, line->job->command) != NULL && access(file->origin, F_OK) != 0;
 }
 
-/* A marked line without a file was edited if an old file is left over. Otherwise the operator has removed the job. */
+/* An edit changes a line's hash, so the agent's file no longer pairs with the line and becomes MOVED_ORPHANED. A marked
+ * line without a file therefore counts as edited if there is such an orphan from the same cron file. If there is none,
+ * the operator has removed the job by deleting its file. */
 bool moved_is_edited(const struct moved_file *files, const struct source *source, const struct source_line *line)
 {
     if (!line->is_entry || !line->is_moved) {
@@ -181,7 +191,8 @@ static bool is_adopt_at_work(void)
     return is_held;
 }
 
-/* Files of one origin are neighbours. */
+/* Reads the cron file that each of `files` came from, and pairs its lines with `files`. Files with the same origin are
+ * adjacent in the list, so each origin is read once. */
 static void pair_with_origins(struct moved_file *files)
 {
     const char *origin = NULL;
@@ -215,7 +226,7 @@ void moved_describe_stale(char *text, size_t size)
     if (first == NULL || (!was_at_work && !is_adopt_at_work())) {
         text[0] = 0;
         if (first != NULL) {
-            /* Before feature version 7, the service knows this report by "`baton adopt". */
+            /* Before feature version 7, the service recognizes this kind of report by the text "`baton adopt". */
             (void)snprintf(text, size,
                            "The line that was moved from %.300s:%d %s%s. On that host, `baton adopt` lists the "
                            "differences, and `baton adopt --sync` makes the agent follow cron's files.",

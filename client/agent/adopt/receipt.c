@@ -1,5 +1,6 @@
-/* The locks by which an agent confirms its files. They belong to a descriptor, since a process loses its own locks whenever it
- * has listed the directory. */
+/* The locks by which an agent confirms that it runs its files (see agent_side.h). They are open file description locks.
+ * A process would lose ordinary POSIX locks whenever it closes any descriptor of the directory, as it does after
+ * listing it. */
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -58,7 +59,8 @@ void receipts_withdraw(struct receipts *receipts)
 void receipts_set(struct receipts *receipts, const char *const *names)
 {
     struct stat status;
-    uint64_t hash = stat(ADOPT_DIRECTORY, &status) == 0 ? status.st_ino : 0; /* it may have been replaced */
+    /* The hash includes the inode number, because a directory that has been replaced needs new locks. */
+    uint64_t hash = stat(ADOPT_DIRECTORY, &status) == 0 ? status.st_ino : 0;
     for (const char *const *name = names; *name != NULL; name++) {
         hash = crontab_hash(hash, *name);
     }

@@ -1,5 +1,6 @@
-/* Which lines stay with cron: those that it doesn't run, those that the agent would run differently, and host-local ones.
- * Debian's cron ignores a whole file for one bad line, and cronie only that line. */
+/* Decides which lines must stay with cron: lines that cron doesn't run, lines that the agent would run differently, and
+ * host-local lines, which maintain their own host. One invalid line makes Debian's cron ignore the whole file, while
+ * cronie ignores only that line. */
 #include <pwd.h>
 #include <regex.h>
 #include <stdlib.h>
@@ -24,7 +25,7 @@ static bool matches(const char *text, const char *pattern)
     return is_match;
 }
 
-/* ---- files ---- */
+/* ---- checks of whole files ---- */
 
 static bool has_readable_name(const struct daemon *cron, const char *name)
 {
@@ -72,7 +73,7 @@ static const char *check_status(const struct daemon *cron, const struct source *
                                             : NULL;
 }
 
-/* ---- lines ---- */
+/* ---- checks of lines ---- */
 
 static bool is_unterminated(const struct source_line *line)
 {
@@ -128,7 +129,7 @@ static const char *check_entry(const struct daemon *cron, const struct source *s
     return reading == READ_DIFFERENTLY ? "cron and the agent read this line differently" : NULL;
 }
 
-/* ---- what --force overrides ---- */
+/* ---- obstacles that --force overrides ---- */
 
 static const char *check_mail(const struct daemon *cron, const struct source *source, const struct crontab_item *job)
 {
@@ -142,7 +143,8 @@ static const char *check_mail(const struct daemon *cron, const struct source *so
                    ? NULL
                    : "cron sends no mail to this MAILTO, but the agent would: write only addresses and commas";
     }
-    /* Its manual says that these are the job's variables, but its code takes the daemon's. */
+    /* cronie expands $NAME in MAILTO and MAILFROM. Its manual says that it uses the job's variables for that, but its
+     * code uses the daemon's environment. */
     if (strchr(to, '$') != NULL || (from != NULL && strchr(from, '$') != NULL)) {
         return "cronie expands variables in MAILTO and MAILFROM, and the agent doesn't: write the addresses out";
     }
@@ -196,7 +198,8 @@ static bool looks_host_local(const struct source *source, const struct crontab_i
     return is_local;
 }
 
-/* An explicit `hosts` shows that the operator has decided. */
+/* Returns why the line looks host-local, or NULL. A line with an explicit `hosts` setting passes, because that shows
+ * that the operator has made a choice. */
 static const char *check_host_local(const struct source *source, const struct source_line *line, bool is_of_package)
 {
     if (line->is_moved || source_setting(source, line->job, "hosts") != NULL) {

@@ -1,4 +1,4 @@
-/* Cron's files: finds and reads them, and renders their lines. */
+/* Finds, reads and parses cron's files, and renders their text again. */
 #include <errno.h>
 #include <glob.h>
 #include <stdlib.h>
@@ -26,11 +26,14 @@ static void split_lines(struct source *source)
     }
 }
 
-/* Blanks a line of the parsed text if the agent can't read it, so that the others still have their jobs. An entry becomes a
- * disabled job, which takes its settings with it. */
+/* If the agent can't parse `line`, overwrites its copy at `at` in `parsed_text` with blanks, so that the other lines
+ * can still be parsed. A job line is turned into a commented-out job, so that the `# baton:` settings above it don't
+ * pass to the next job. */
 static void blank_if_invalid(struct source *source, const struct source_line *line, char *at)
 {
-    size_t before = at > source->parsed_text ? 1 : 0; /* a byte order mark is valid only in the first line */
+    /* Parse the line together with the newline before it. Alone, it would count as a file's first line, where the
+     * parser accepts a byte order mark. */
+    size_t before = at > source->parsed_text ? 1 : 0;
     char *copy = system_require(strndup(at - before, (size_t)line->len + before));
     struct crontab alone;
     if (!crontab_parse(copy, strlen(copy), source->owner == NULL, &alone)) {
@@ -132,7 +135,8 @@ const char *source_user(const struct source *source, const struct crontab_item *
     return source->owner != NULL ? source->owner : job->user;
 }
 
-/* The label is hashed with the user, so identical lines of different files are different jobs. */
+/* Derives the id of a moved job. The file's label is hashed along with the user, so that identical lines in different
+ * files are different jobs. */
 void source_job_id(const struct source *source, const struct crontab_item *job, char id[CRONTAB_ID_BYTES])
 {
     char scope[2 * NAME_MAX];
@@ -155,7 +159,8 @@ char *source_render(const struct source *source, bool has_marks)
     return system_require(fclose(out) == 0 ? text : NULL);
 }
 
-/* A user's settings apply to no job: in a file of root's they would have root's authority. */
+/* Whether `item` is a variable or setting that applies to `job`. Settings in the crontab of a user other than root
+ * never apply, because they would have root's authority once they are copied into the agent's file, which root owns. */
 static bool applies_to(const struct source *source, const struct crontab_item *item, const struct crontab_item *job)
 {
     if (item->kind != CRONTAB_SETTING && item->kind != CRONTAB_DEFAULT) {

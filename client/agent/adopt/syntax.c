@@ -1,4 +1,4 @@
-/* The grammar of Debian's cron and of cronie, which is narrower than the agent's. */
+/* Checks lines against the grammars of Debian's cron and cronie, which accept less than the agent does. */
 #include <ctype.h>
 #include <pwd.h>
 #include <stdlib.h>
@@ -9,12 +9,13 @@
 
 #define BLANKS " \t"
 
-/* Debian's cron rejects a longer command, and cuts a longer variable. */
+/* Debian's cron rejects a command that is longer than DEBIAN_COMMAND_BYTES_MAX, and truncates a variable's line that is
+ * longer than DEBIAN_VARIABLE_BYTES_MAX. */
 enum { DEBIAN_COMMAND_BYTES_MAX = 998, DEBIAN_VARIABLE_BYTES_MAX = 997, NAME_LETTERS = 3 };
 
 struct field {
     long low, high;
-    const char *names; /* from `low` on */
+    const char *names; /* the three-letter names of the values from `low` on, concatenated */
 };
 
 static const char *skip_blanks(const char *text)
@@ -48,7 +49,7 @@ static enum reading compare_variable(const struct daemon *cron, const char *line
     return is_quote(line[0]) || line[0] == '=' || !isgraph((unsigned char)line[0]) ? READ_DIFFERENTLY : READ_ALIKE;
 }
 
-/* -1: it is no value of the field. */
+/* Reads a number or name at *at, and advances *at. Returns its value, or -1 if it is not valid for `field`. */
 static long read_value(const char **at, struct field field)
 {
     const char *word = *at;
@@ -89,7 +90,8 @@ static enum reading worse(enum reading a, enum reading b)
     return a > b ? a : b;
 }
 
-/* Debian's cron skips what follows the list, so that 5#2 is every Friday. cronie's ~ draws a time. */
+/* Compares how cron and the agent parse one time field. Debian's cron ignores anything after the list of ranges, so it
+ * reads the weekday 5#2 (the second Friday) as every Friday. In cronie, ~ picks a random value. */
 static enum reading compare_field(const struct daemon *cron, const char *at, struct field field)
 {
     const char *end = at + strcspn(at, BLANKS);
