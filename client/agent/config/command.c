@@ -1,5 +1,5 @@
-/* What a job runs: its program, user and directory. What this host lacks is only a warning, because it
- * may be installed or mounted before the first firing. */
+/* Reads and checks a job's command, user, directory and environment file. A program or directory that is missing on
+ * this host only causes a warning, because it may be installed or mounted before the first firing. */
 #include <errno.h>
 #include <fnmatch.h>
 #include <stdio.h>
@@ -26,7 +26,8 @@ static void warn_of_program(struct loader *loader, struct place place, const cha
     }
 }
 
-/* Only those that are given as lists: a line is for the shell. */
+/* Warns of missing programs in the job's other commands, such as `only_if` and `verify`. Only commands that are written
+ * as lists are checked, because a shell line is interpreted by the shell. */
 static void warn_of_other_programs(struct loader *loader, const struct value *mapping, const struct value *defaults,
                                    const struct config_job *job, const struct user *user)
 {
@@ -51,7 +52,8 @@ static bool warn_of_setuid(struct loader *loader, struct place place, const char
     return program != NULL;
 }
 
-/* A default gets one warning, not one for each job. */
+/* Warns of set-user-ID programs in the job's commands, if the sandbox of the agent's systemd unit would block them. A
+ * command from the defaults gets one warning, not one for each job. */
 static void warn_of_sandbox(struct loader *loader, const struct value *mapping, const struct value *defaults,
                             struct place place, const struct config_job *job)
 {
@@ -120,7 +122,7 @@ static bool check_directory(struct loader *loader, const struct value *value)
     return true;
 }
 
-/* Many jobs can share a file, and only the first of them gets its warnings. */
+/* Many jobs can share an environment file, so a warning that an earlier job has already caused is not repeated. */
 static void warn_of_environment_file(struct loader *loader, const struct value *path, const char *warning)
 {
     char text[CONFIG_WHY_BYTES];
@@ -133,7 +135,8 @@ static void warn_of_environment_file(struct loader *loader, const struct value *
     loader_warn(loader, path->place, "%s", text);
 }
 
-/* A running agent looks at the file on another thread, in obstacles.c. */
+/* Checks the path in `environment_file`. The file itself is read here only for --check. A running agent checks it on
+ * another thread, in agent/obstacles.c. */
 static bool check_environment_file(struct loader *loader, const struct value *value, const struct config_job *job,
                                    const struct user *user, struct environment_file *file)
 {
@@ -155,8 +158,9 @@ static bool check_environment_file(struct loader *loader, const struct value *va
     return true;
 }
 
-/* `may_wait`: the job can be loaded without its account. A directory service that hangs then only causes a warning, because
- * the agent would otherwise exit for good. Each start looks the user up again. */
+/* Looks up the user `name`, and caches the result in loader->accounts. `may_wait` means that the job can be loaded
+ * without its account. A lookup that times out then only causes a warning and leaves *user unset, because a directory
+ * service that hangs would otherwise make the agent exit for good. Each run looks the user up again. */
 static bool account_find(struct loader *loader, const struct value *name, bool may_wait, const struct user **user)
 {
     struct account *account = loader->accounts;
@@ -189,7 +193,9 @@ static bool read_user(struct loader *loader, const struct value *name, bool may_
 {
     const char *secret = config_client_options(loader->config).token_file;
     bool is_valid = account_find(loader, name, may_wait, user);
-    bool is_shared = secret == loader->config->client_file.token_file; /* with a group, on purpose */
+    /* A token file that comes from the client file (base/client_file.h) is readable by a group on purpose, so it gets
+     * no warning. */
+    bool is_shared = secret == loader->config->client_file.token_file;
     if (*user != NULL && secret != NULL && !is_shared && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
         loader_warn(loader, name->place,
                     "user: \"%.60s\" may read the token file %.200s: give it to root, with mode 600", name->text,

@@ -1,4 +1,5 @@
-/* A configuration's lifetime. loader.h describes the steps of a load. */
+/* Loads and frees a configuration. If one crontab or included file is invalid, the load is repeated with that file's
+ * last valid text, or without the file. loader.h describes the steps of a load. */
 #include <limits.h>
 #include <search.h>
 #include <stdio.h>
@@ -10,7 +11,7 @@
 
 static void keep_value(void *value)
 {
-    (void)value; /* the arena owns it */
+    (void)value; /* the arena frees the value */
 }
 
 struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES])
@@ -19,7 +20,7 @@ struct config *config_load(const char *path, enum config_format format, int64_t 
     return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &verdict);
 }
 
-/* NULL: the error is in no file. */
+/* Returns the file to reject for the last error, or NULL if the error is not in a file, as with a wrong --set. */
 static struct config_file *file_at_fault(const struct loader *loader, const struct config_files *files)
 {
     for (int i = 0; i < files->count; i++) {
@@ -53,7 +54,8 @@ static bool record_error(const struct loader *loader, struct config_files *files
     return file->error != NULL && file->summary != NULL;
 }
 
-/* Gives the file at fault its last valid text, or none. False: the error ends the load. */
+/* Prepares another attempt after an error: gives the file at fault its last valid text, or no text. Returns false if
+ * the error must end the load. */
 static bool fall_back(const struct loader *loader, struct config_files *files)
 {
     const struct config *previous = loader->options->previous;
@@ -72,11 +74,11 @@ static bool fall_back(const struct loader *loader, struct config_files *files)
     return record_error(loader, files, file) && (!keeps_jobs || files_copy_text(files, file, old));
 }
 
-/* Leaves loader->config NULL after an error. */
+/* Makes one attempt to build the configuration from `files`. After an error, loader->config is NULL. */
 static void load_once(struct loader *loader, struct config_files *files, bool *logs_json)
 {
     loader->config = calloc(1, sizeof(struct config));
-    (void)loader_fail(loader, loader->file, "out of memory"); /* any other failure replaces the message */
+    (void)loader_fail(loader, loader->file, "out of memory"); /* any other error overwrites this message */
     bool is_valid = loader->config != NULL && settings_check_options(loader) &&
                     (files->format == CONFIG_YAML ? yaml_config_read(loader, files) : crontabs_read(loader, files));
     for (struct account *account = loader->accounts; account != NULL; account = account->next) {

@@ -1,4 +1,5 @@
-/* A crontab as values. A job starts as under Debian's cron: with a shell, a small environment, and in its home. */
+/* Turns the lines of one crontab into values (see loader.h), and those into jobs. As under Debian's cron, a job runs in
+ * a shell, with a small environment, in its user's home directory. */
 #include <jansson.h>
 #include <pwd.h>
 #include <stdio.h>
@@ -18,20 +19,20 @@
 
 enum { VARIABLES_MAX = 1000, USER_MISSES_MAX = 100 };
 
-/* What applies to the next job of the file. */
+/* The state while a crontab is read: the settings and variables that apply to its next job line. */
 struct reader {
     struct loader *loader;
     struct value defaults;
-    struct value settings; /* since the previous job */
+    struct value settings; /* from the `# baton:` comments since the previous job */
     const struct config_variable *variables;
-    int variable_count;              /* of the file's own */
+    int variable_count;              /* how many variables the crontab itself has set */
     const struct crontab_item *zone; /* the latest CRON_TZ; NULL: none */
     const char *home;                /* the latest HOME; NULL: the user's */
-    const char *own_name, *own_home; /* of the agent's user; NULL: it has no account */
-    const char *mailer;              /* NULL unless the latest MAILTO has recipients */
-    int user_misses;                 /* first words of commands that turned out not to be users */
+    const char *own_name, *own_home; /* the name and home of the agent's user; NULL: it has no account */
+    const char *mailer;              /* the path of sendmail, if the latest MAILTO has recipients; else NULL */
+    int user_misses;                 /* the number of failed user lookups in warn_of_user_column */
     bool is_packaged;
-    bool inherits; /* --inherit, unless this is another user's own crontab */
+    bool inherits; /* --inherit is given, and this is not a user's own crontab under a root agent */
 };
 
 static struct place place_of(const struct reader *reader, const struct crontab_item *item)
@@ -53,7 +54,8 @@ static bool check_text(struct loader *loader, struct place place, const char *te
     return true;
 }
 
-/* Keys and values have the characters that YAML allows. Only commands and variables may hold any byte. */
+/* Checks that the keys and values of settings contain only characters that YAML allows. A crontab's commands and
+ * variables are not checked, and may contain any byte. */
 static bool check_characters(struct loader *loader, const struct value *parent)
 {
     const struct value *entry = parent->first;
@@ -66,7 +68,8 @@ static bool check_characters(struct loader *loader, const struct value *parent)
 
 /* ---- settings for the whole file ---- */
 
-/* The agent's keys and the defaults count wherever they stand. */
+/* Checks one setting, and collects it if it is an agent key or a default. Those two kinds apply to the whole file,
+ * wherever they appear in it. */
 static bool add_file_setting(struct reader *reader, struct value *agent, const struct crontab_item *item)
 {
     struct loader *loader = reader->loader;
@@ -96,7 +99,8 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
             return false;
         }
     }
-    /* In the first pass, an agent's key from --set would hide that of a later file. */
+    /* Crontabs are read twice (see crontabs.c), and the agent's keys from --set are added only in the second pass. In
+     * the first, they would be collected as if this file had set them, and would hide the value from a later file. */
     if (!settings_add_options(loader, &reader->defaults, SCOPE_DEFAULTS) ||
         (loader->settings == NULL && !settings_add_options(loader, &agent, SCOPE_AGENT))) {
         return false;
@@ -133,7 +137,8 @@ static bool read_identity(struct loader *loader, const struct crontab *crontab, 
 
 /* ---- variables ---- */
 
-/* A file that cron's PAM session reads. It need not exist, and lines other than NAME=value are skipped. */
+/* Adds the variables from `path`, a file such as /etc/environment that cron's PAM session reads. The file need not
+ * exist, and lines other than NAME=value are skipped. */
 static bool add_system_variables(struct reader *reader, const char *path)
 {
     FILE *file = fopen(path, "re");
@@ -173,7 +178,8 @@ static void set_mailer(struct reader *reader, const struct crontab_item *item)
     }
 }
 
-/* The agent's BATON_ variables are left out, since they lead to its secret. So is SHELL, which only the file sets. */
+/* For --inherit: gives the jobs the agent's environment. The BATON_ variables and CREDENTIALS_DIRECTORY are left out,
+ * because they lead to the agent's API token. SHELL is left out because only the crontab chooses the shell. */
 static bool inherit_variables(struct reader *reader)
 {
     struct loader *loader = reader->loader;
@@ -228,7 +234,7 @@ static bool add_variable(struct reader *reader, const struct crontab_item *item)
 
 /* ---- jobs ---- */
 
-/* Gives the next job a value, unless a comment has set that key. */
+/* Sets `key` for the next job, unless a `# baton:` comment has already set it. */
 static bool add_unless_set(struct reader *reader, const char *key, const char *text, int line)
 {
     return value_get(&reader->settings, key) != NULL ||
@@ -241,8 +247,12 @@ static bool add_timetable(struct reader *reader, const struct crontab_item *item
     return value_get(&reader->settings, "every") != NULL || add_unless_set(reader, "cron", item->timetable, item->line);
 }
 
-/* Debian's cron asks PAM before every line. cronie doesn't for root's lines in system crontabs, and busybox never does. SUSE's
- * cronie is /usr/sbin/cron too, but its PAM service is crond. A user's crontab has a user column only once it is adopted. */
+/* Whether the line must not run while its user's account is expired. This imitates the host's cron, which learns of
+ * expiry from PAM. Debian's cron asks PAM before every line. cronie does not ask for root's lines in system crontabs,
+ * and busybox never asks. So root's system lines are checked only if the host has Debian's cron.
+ *
+ * SUSE installs cronie as /usr/sbin/cron too, but names its PAM service crond, hence the test for /etc/pam.d/cron. A
+ * line with a user column is a system line, unless `baton adopt` has moved it from a user's crontab. */
 static bool checks_expiry(const struct loader *loader, const struct crontab_item *item, const struct user *user)
 {
     static const char adopted_from_user[] = "/etc/baton/adopted/user-";
@@ -252,7 +262,8 @@ static bool checks_expiry(const struct loader *loader, const struct crontab_item
            (access("/usr/sbin/cron", F_OK) == 0 && access("/etc/pam.d/cron", F_OK) == 0);
 }
 
-/* Sets HOME, LOGNAME and the directory. Like cron, the agent runs the job of a user whose home is missing. */
+/* Sets the job's HOME, LOGNAME and working directory from its user's account. Like cron, the agent still runs the job
+ * if the home directory is missing. */
 static bool set_account(struct reader *reader, const struct crontab_item *item, struct config_job *job)
 {
     struct loader *loader = reader->loader;
@@ -277,8 +288,9 @@ static bool set_account(struct reader *reader, const struct crontab_item *item, 
     return name == NULL || variables_add(loader, &job->environment, "LOGNAME", name);
 }
 
-/* Only a warning: programs such as mail and backup have the name of a user. A failed look-up asks every name service,
- * which is slow, so they end once the file clearly has no user column. */
+/* Warns if the command begins with a user's name, which suggests a user column and a missing --system. This is no
+ * error, because programs such as `mail` and `backup` have the name of a user. A failed lookup queries every name
+ * service and is slow, so the lookups stop after USER_MISSES_MAX failures, when the file clearly has no user column. */
 static void warn_of_user_column(struct reader *reader, const struct crontab_item *item)
 {
     char word[33] = "";
@@ -315,7 +327,8 @@ static const char *find_host_local(const struct reader *reader, const char *comm
     return what;
 }
 
-/* An explicit `hosts` shows that the operator has decided. */
+/* Warns of a line that seems to maintain its own host, since only one host would run it. An explicit `hosts` setting
+ * silences the warning, because it shows that the operator has made a choice. */
 static void warn_of_host_local(struct reader *reader, const struct crontab_item *item)
 {
     const char *what = reader->is_packaged ? "a package's line" : find_host_local(reader, item->command);
@@ -334,7 +347,11 @@ static bool is_id_taken(const struct loader *loader, const struct crontab_item *
     return job_is_defined(loader, id) || (crontab_legacy_id(item, id, legacy) && job_is_defined(loader, legacy));
 }
 
-/* In a directory the file's name counts, and among several files the owner. The path only tells equal lines apart. */
+/* Derives the job's default id from its line. The hash also covers the file's base name and the user or owner, if the
+ * file was found in a directory, or is a user's own crontab and there are several --crontab paths.
+ *
+ * With several paths, identical lines in two files could get the same id. If the id is taken, the function therefore
+ * tries again with the base name, and then with the absolute path. */
 static void derive_id(const struct loader *loader, const struct crontab_item *item, char id[CRONTAB_ID_BYTES])
 {
     const struct config_file *file = loader->source;
@@ -360,7 +377,9 @@ static struct value *id_of_next_job(const struct reader *reader)
     return id != NULL ? id : value_get(&reader->settings, "job");
 }
 
-/* Gives the next job its legacy id if it is to use that. `baton adopt` writes derived ids into comments, so those count too. */
+/* If releases up to 0.5.0 derive a different id for the next job, stores that *legacy id* in *legacy_id. If
+ * options->legacy_ids lists it, it also becomes the job's id. This applies to an id that a `# baton:` comment sets too,
+ * because `baton adopt` writes derived ids into such comments. */
 static bool choose_id(struct reader *reader, const struct crontab_item *item, const char **legacy_id)
 {
     struct loader *loader = reader->loader;
@@ -402,7 +421,10 @@ static bool add_owner(struct reader *reader, const struct crontab_item *item)
     return owner == NULL || add_unless_set(reader, "user", owner, item->line);
 }
 
-/* An unknown user or a `line_error` costs only its line. `accounts` is the loader's list before that line. */
+/* Handles a failure of job_read. If the cause is an unknown user, or an error that has set loader->line_error, a load
+ * with `is_tolerant` records the error, omits only this line and returns true. Otherwise returns false. `accounts` is
+ * the value of loader->accounts before the line was read. A newer entry without a user shows that this line's lookup
+ * has failed. */
 static bool skip_line(struct reader *reader, const struct crontab_item *item, const struct account *accounts)
 {
     struct loader *loader = reader->loader;
@@ -422,7 +444,8 @@ static bool skip_line(struct reader *reader, const struct crontab_item *item, co
     return true;
 }
 
-/* Returns the standard input. For supercronic, % and backslashes belong to the shell. */
+/* Copies the shell line of `command` to `line`, and returns the command's standard input or NULL. With --seconds, as in
+ * supercronic, % and backslashes reach the shell unchanged, and there is no input. */
 static char *split_command(const struct loader *loader, const char *command, char *line)
 {
     if (loader->options->has_seconds) {

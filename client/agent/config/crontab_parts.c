@@ -1,4 +1,5 @@
-/* What one crontab may add to the configuration besides its jobs: the agent's own keys. */
+/* The agent's own keys in crontabs, such as `endpoints`: which crontabs may set them, and how the keys of several files
+ * are merged. */
 #include <string.h>
 
 #include "agent/config/loader.h"
@@ -18,7 +19,8 @@ static const char *first_text(const struct value *value)
     return value->first != NULL ? value->first->text : value->text;
 }
 
-/* The first value of a key counts, and limits add up. */
+/* Moves the entries of `own`, one crontab's agent keys, into `all`. If a key is already set, the earlier value wins.
+ * The entries of `limits` are combined. */
 static void merge(struct loader *loader, struct value *all, const struct value *own)
 {
     for (struct value *value = own->first, *next; value != NULL; value = next) {

@@ -1,4 +1,5 @@
-/* Several crontabs as one configuration: the agent's keys of all files first, then each file's jobs. */
+/* Reads one or more crontabs into one configuration. The first pass collects the agent's keys from all files, and the
+ * second reads each file's jobs. */
 #include <string.h>
 
 #include "agent/config/loader.h"
@@ -53,7 +54,7 @@ bool crontabs_read(struct loader *loader, const struct config_files *files)
     for (int i = 0; is_valid && i < files->count; i++) {
         is_valid = files->list[i].owner != NULL || read_jobs(loader, &files->list[i]);
     }
-    /* Users come last, so that none can take the id of one of root's jobs. */
+    /* Users' own crontabs are read last, so that a user can't take the id of one of root's jobs. */
     for (int i = 0; is_valid && i < files->count; i++) {
         is_valid = files->list[i].owner == NULL || read_jobs(loader, &files->list[i]);
     }

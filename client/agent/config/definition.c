@@ -1,4 +1,5 @@
-/* A short hash of a job's definition, by which the service finds hosts whose files differ. */
+/* Computes a short hash of a job's definition. The service compares these hashes to find hosts that define the same job
+ * differently. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +8,8 @@
 #include "agent/config/loader.h"
 #include "agent/crontab/crontab.h"
 
-/* A key that is not set adds nothing, so that a release with more keys computes the same hash. */
+/* Adds one key's name and value to `hash`. A key that is not set adds nothing, so that a release with more keys
+ * computes the same hash. */
 static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field)
 {
     char number[32];
@@ -47,7 +49,8 @@ static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field
     return hash;
 }
 
-/* In any order, and without those that a crontab's job gets from its host. */
+/* Hashes the variables that the job's file sets, regardless of their order. Variables that a crontab's job gets from
+ * its host are left out. */
 static uint64_t hash_variables(const struct config_variable *variable)
 {
     uint64_t sum = 0;
@@ -59,7 +62,8 @@ static uint64_t hash_variables(const struct config_variable *variable)
 
 uint16_t config_job_hash(const struct config_job *job)
 {
-    struct spec spec = job->spec; /* a fixed stage is no field that a key names */
+    /* A numeric stage is not hashed: it is stored in `constraints.stage`, which is not the field of any key. */
+    struct spec spec = job->spec;
     spec.timezone = job->timetable.every_s == 0 ? job->timetable.zone->name : NULL;
     spec.directory = job->is_directory_optional ? NULL : spec.directory;
     uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->input != NULL ? job->input : "");

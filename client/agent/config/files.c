@@ -1,4 +1,5 @@
-/* Which files the command line and `include` name, whether they can be trusted, and their text. Checks use the descriptor that is read. */
+/* Finds the files that the command line and `include` name, decides whether they can be trusted, and reads their text.
+ * A file's owner and mode are checked on the same descriptor from which it is then read. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -26,7 +27,8 @@ static bool is_in_spool(const char *path, char real[PATH_MAX])
     return realpath(path, real) != NULL && strncmp(real, SPOOL, strlen(SPOOL)) == 0;
 }
 
-/* Backups and a ConfigMap's ..data fail this. In cron's spool, a file has its user's name, which may contain a dot. */
+/* Whether a directory entry is named like a crontab: only letters, digits, _ and -. That excludes backup files and the
+ * ..data of a Kubernetes ConfigMap. In cron's spool, a user's name is accepted too, although it may contain a dot. */
 static bool has_crontab_name(const char *path)
 {
     char real[PATH_MAX];
@@ -60,7 +62,8 @@ static bool files_visit(const struct config_options *options, file_visitor *visi
     return goes_on;
 }
 
-/* Of an editor or a package manager. Wildcards already skip names that begin with a dot. */
+/* Whether the file is a backup or temporary file of an editor or a package manager. Names that begin with a dot need no
+ * pattern here, because wildcards don't match them. */
 static bool is_leftover(const char *path)
 {
     static const char *const patterns[] = {"*~",    "#*#",      "*.bak",   "*.old",    "*.orig",    "*.swp",
@@ -91,7 +94,7 @@ static int abort_unless_absent(const char *path, int error)
     return error != ENOENT && error != ENOTDIR;
 }
 
-/* Whether a directory that can't be read may hide matches. */
+/* Whether `pattern` leads through a directory that can't be read, so that glob may have missed matches. */
 static bool pattern_is_unreadable(const char *pattern)
 {
     glob_t matches = {0};
@@ -100,7 +103,7 @@ static bool pattern_is_unreadable(const char *pattern)
     return result == GLOB_ABORTED || (access(pattern, F_OK) != 0 && errno == EACCES);
 }
 
-/* A pipe or a device cannot be read twice. */
+/* Whether `path` is something like a pipe or a device, which cannot be read twice. */
 static bool is_stream(const char *path)
 {
     struct stat status;
@@ -133,7 +136,9 @@ json_t *config_stamps(const struct config_options *options, const struct config 
         (void)pattern_visit(*patterns, stamp_add, stamps);
         if (pattern_is_unreadable(*patterns)) {
             (void)stamp_add(stamps, *patterns, true);
-            for (int i = 1; i < config->files.count; i++) { /* they include its former matches */
+            /* The pattern's directory can't be read, so glob doesn't find the files that it matched in the last load.
+             * Stamp every included file instead, which covers those. */
+            for (int i = 1; i < config->files.count; i++) {
                 (void)stamp_add(stamps, config->files.list[i].path, true);
             }
         }
@@ -150,7 +155,8 @@ static bool is_trusted(uid_t uid)
     return uid == 0 || uid == geteuid();
 }
 
-/* The functions below return why the file is refused, or NULL. */
+/* Checks the type, link count, mode and owner of a file. `may_be_users` permits any owner. Returns why the file is
+ * refused, or NULL. */
 
 static const char *check_entry(const struct stat *status, bool may_be_users)
 {
@@ -163,8 +169,12 @@ static const char *check_entry(const struct stat *status, bool may_be_users)
     return is_trusted(status->st_uid) || may_be_users ? NULL : "wrong owner: give it to root or the agent's user";
 }
 
-/* A user's own crontab is in cron's spool, has the name of its owner, or is one of several. Whoever names any other file on
- * the command line vouches for it: checkouts and bind mounts rarely belong to root. */
+/* For a root agent: decides whether the file, which belongs to `uid`, is a user's own crontab, and if so sets
+ * file->owner. Returns why the file is refused, or NULL.
+ *
+ * A file is a user's own crontab if it is in cron's spool, is named after its owner, or belongs to a user and is one of
+ * several paths on the command line. Any other file that the command line names runs with root's rights. The operator
+ * vouches for it by naming it, and checkouts and bind mounts rarely belong to root. */
 static const char *find_owner(struct config_files *files, struct config_file *file, uid_t uid)
 {
     char real[PATH_MAX];
@@ -177,7 +187,7 @@ static const char *find_owner(struct config_files *files, struct config_file *fi
     if (uid != 0 && (account == NULL || account->pw_uid != uid)) {
         errno = 0;
         account = getpwuid(uid);
-        if (account == NULL && errno == ETIMEDOUT) { /* its jobs must not become root's */
+        if (account == NULL && errno == ETIMEDOUT) { /* refuse the file, or its jobs would run as root */
             file->unknown_uid = uid;
             return "its owner can't be looked up: getent does not answer; check this host's directory service";
         }
@@ -203,7 +213,7 @@ static const char *describe_errno(struct config_files *files)
     return copy != NULL ? copy : "out of memory";
 }
 
-/* The file may be a pipe. */
+/* Reads all of `fd`, which may be a pipe, into file->text. Returns why the file is refused, or NULL. */
 static const char *read_text(struct config_files *files, struct config_file *file, int fd)
 {
     for (size_t size = 0; file->len <= CONFIG_FILE_BYTES_MAX;) {
@@ -225,7 +235,9 @@ static const char *read_text(struct config_files *files, struct config_file *fil
     return "it is larger than 16 MiB";
 }
 
-/* A link's owner and target come from one descriptor, so it cannot be swapped in between. */
+/* Opens a file without blocking, and follows a symbolic link only if root or the agent's user owns the link. Otherwise
+ * it fails with EPERM. The link's owner and target are read from one descriptor, so the link cannot be swapped between
+ * the two reads. */
 static int open_entry(const char *path)
 {
     const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY;
@@ -244,7 +256,8 @@ static int open_entry(const char *path)
     return is_safe ? open(joined, flags) : -1;
 }
 
-/* That user could replace the file by a link or a pipe. */
+/* Whether the file's directory belongs to a user other than root and the agent's user. That user could replace the file
+ * with a link or a pipe. */
 static bool is_in_users_directory(const char *path)
 {
     struct stat status;
@@ -253,7 +266,8 @@ static bool is_in_users_directory(const char *path)
     return stat(directory, &status) == 0 && !is_trusted(status.st_uid);
 }
 
-/* The owners and modes of a checkout say nothing about those on a host, so `is_portable` ignores them. */
+/* Opens, checks and reads one file. Returns why the file is refused, or NULL. `is_portable` skips the checks of owner
+ * and mode, because a file in a source checkout has a different owner and mode than it will have on a host. */
 static const char *file_read(struct config_files *files, struct config_file *file, bool is_portable)
 {
     struct stat status;
@@ -321,7 +335,9 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
     const json_t *changing = reading->options->changing;
     struct config_files *files = reading->files;
     char absolute[PATH_MAX];
-    if (reading->options->only_identity && is_stream(path)) { /* the first load has emptied it */
+    /* A load with `only_identity` runs only after a failed load. That load has already read a pipe to its end, so the
+     * pipe can't be read again. */
+    if (reading->options->only_identity && is_stream(path)) {
         return false;
     }
     identity_make_absolute(path, absolute);
@@ -356,7 +372,8 @@ bool files_read(const struct config_options *options, struct config_files *files
                                    .is_single = options->paths[1] == NULL && !is_directory(options->paths[0])};
     struct reading reading = {options, files};
     bool is_read = files_visit(options, file_add, &reading);
-    /* A file that has just left its directory may be about to return. */
+    /* A file that is in `changing` stays in the list even if it is missing from its directory. It has only just
+     * disappeared, and may be about to return. */
     for (int i = 0; is_read && options->changing != NULL && i < options->previous->files.count; i++) {
         const struct config_file *old = &options->previous->files.list[i];
         is_read = json_object_get(options->changing, old->path) == NULL ||
@@ -365,7 +382,7 @@ bool files_read(const struct config_options *options, struct config_files *files
     return is_read;
 }
 
-/* Prepends the main file's directory, in which no character is a wildcard. */
+/* Prefixes a relative pattern with the main file's directory, and escapes any wildcard characters in that directory. */
 static char *pattern_resolve(struct config_files *files, const char *pattern)
 {
     const char *path = files->list[0].path;
@@ -384,7 +401,8 @@ static char *pattern_resolve(struct config_files *files, const char *pattern)
     return resolved;
 }
 
-/* The pattern is listed as a refused file. Its former matches stay listed, so that they keep their jobs. */
+/* Handles an `include` pattern whose directory can't be read. The pattern itself is added as a refused file, so that
+ * the error is reported. The files that it matched in the previous load are added too, so that they keep their jobs. */
 static bool pattern_refuse(struct reading *reading, const char *pattern)
 {
     struct config_files *files = reading->files;
@@ -421,7 +439,8 @@ bool files_include(const struct config_options *options, struct config_files *fi
     return is_read;
 }
 
-/* By inode, because two patterns can spell one path differently, and a link can give a file both endings. */
+/* Whether `path` is one of `files`. It compares inodes, because two patterns can spell one path differently, and a link
+ * can give one file both a .yml and a .yaml name. */
 static bool is_listed(const struct config_files *files, const char *path)
 {
     struct stat wanted;
@@ -441,7 +460,7 @@ struct omission_search {
     const struct config_files *files;
     struct place place;
     const char *pattern;
-    char other[PATH_MAX]; /* the pattern with the other ending */
+    char other[PATH_MAX]; /* `pattern` with .yml and .yaml swapped */
 };
 
 static bool warn_if_omitted(void *context, const char *path, bool is_in_directory)
@@ -460,7 +479,7 @@ static bool warn_if_omitted(void *context, const char *path, bool is_in_director
     return true;
 }
 
-/* Turns .yaml into .yml, and the reverse. False: the pattern has neither ending. */
+/* Copies `pattern` with a final .yaml changed to .yml, or the reverse. Returns false if it has neither ending. */
 static bool ending_swap(const char *pattern, char swapped[PATH_MAX])
 {
     const char *dot = strrchr(pattern, '.');

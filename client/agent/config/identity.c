@@ -1,4 +1,5 @@
-/* How the service knows an agent: by its name on its host, and each job by its place in the file. */
+/* The settings by which the service identifies an agent and its jobs: the agent's `name`, the `prefix` of job ids, and
+ * the absolute path of the file. `forget_after` is checked here too. */
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
@@ -15,7 +16,8 @@
 
 enum { BASE_NAME_BYTES = 64 };
 
-/* Symbolic links are not resolved, because a deployment or a ConfigMap points them elsewhere with each edit. */
+/* Symbolic links are not resolved, because a deployment or a Kubernetes ConfigMap changes their targets with each edit,
+ * and the path must stay the same. */
 void identity_make_absolute(const char *path, char *absolute)
 {
     if (path[0] == '/' || getcwd(absolute, PATH_MAX) == NULL || strcmp(absolute, "/") == 0) {
@@ -30,8 +32,9 @@ void identity_make_absolute(const char *path, char *absolute)
     }
 }
 
-/* The first file's base name and a hash of all paths and the user, as in agent.yaml-5f0c21d7. Agents that share a file
- * differ in their BATON_PREFIX or --set prefix. */
+/* Returns the agent's default name, such as agent.yaml-5f0c21d7: the first file's base name, and a hash of all paths
+ * and the agent's uid. A prefix from BATON_PREFIX or --set is hashed too, because that is what distinguishes agents
+ * that share a file. */
 static const char *default_name(struct config *config, const char *const *paths, bool has_prefix_key)
 {
     char base[BASE_NAME_BYTES] = "";

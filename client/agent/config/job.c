@@ -1,4 +1,4 @@
-/* One job: its schedule id, its timetable, and whether its times fit together. */
+/* Reads one job: its schedule id, its timetable and its time zone. Also checks that its durations fit together. */
 #include <search.h>
 #include <stdio.h>
 #include <string.h>
@@ -56,7 +56,8 @@ static bool read_spec(struct loader *loader, const struct value *mapping, const 
     }
     const struct value *after = value_or_default(mapping, defaults, "after");
     job->after_line = after != NULL ? after->place.line : 0;
-    job->spec.has_kill_after = job->spec.kill_after_ms != 0; /* in a file, 0 stands for the default */
+    /* In a file, `kill_after: 0` selects the default. */
+    job->spec.has_kill_after = job->spec.kill_after_ms != 0;
     struct spec_reader reader = job_keys_reader(loader, job);
     reader.label = "hosts";
     job->schedule = spec_complete(&reader, &job->spec, loader->config->holder);
@@ -81,7 +82,8 @@ bool job_check_times(struct loader *loader, struct config_job *job)
     if (spec->window_ms == 0 && timetable_is_at(&job->timetable)) {
         spec->window_ms = TIMETABLE_AT_WINDOW_MS;
     }
-    /* Without a window, a default margin leaves the policy's in force. */
+    /* If the job has no window and the default margin, treat the margin as not given. The margin in the policy that the
+     * service stores for this schedule then applies. */
     spec->has_margin = spec->window_ms != 0 || spec->margin_ms != RUN_MARGIN_MS;
     uint64_t least_ms = spec_least_ttl_ms(spec);
     uint64_t expected_ms = spec->estimate_ms + spec->margin_ms;
@@ -111,7 +113,8 @@ bool job_check_times(struct loader *loader, struct config_job *job)
                        spec->id);
 }
 
-/* `source` is the value that names the zone, for messages. */
+/* Returns the time zone `name` from the configuration's cache, or NULL. `source` is the value that names the zone, and
+ * is used only for messages. */
 static const struct zone *zone_load(struct loader *loader, const char *name, const struct value *source)
 {
     struct zone_cache *zones = &loader->config->zones;
@@ -129,7 +132,8 @@ static const struct zone *zone_load(struct loader *loader, const char *name, con
     return zone;
 }
 
-/* The zone in the expression, else the job's, else the default, else UTC. */
+/* Sets the timetable's time zone: the one in the cron expression (`cron_zone`), else the job's `timezone`, else that of
+ * the defaults, else UTC. */
 static bool read_zone(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       const char *cron_zone, struct config_job *job)
 {
@@ -153,7 +157,8 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
     return timetable->zone != NULL;
 }
 
-/* When the clocks change, a crontab line fires as under cron. The marker tells the service. */
+/* Makes a crontab line fire as it would under cron when daylight saving time begins or ends. Where that differs from
+ * baton's own rule, CRON_DST_MARKER is added to the expression, so that the service computes the same firings. */
 static bool mark_dst(struct loader *loader, struct config_job *job)
 {
     char marked[TIMETABLE_MARKED_BYTES];
@@ -164,7 +169,8 @@ static bool mark_dst(struct loader *loader, struct config_job *job)
     return job->spec.cron != NULL;
 }
 
-/* A period with a start is declared, compared and inherited as an expression. */
+/* Stores a period that has a start, such as "2w from 2027-01-03 01:00", as a canonical expression in spec.cron. The
+ * timetable is declared to the service, compared and inherited in that form. */
 static bool spell_period(struct loader *loader, struct config_job *job)
 {
     char text[CRON_SPELLED_BYTES];
@@ -178,7 +184,8 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
 {
     const struct value *cron = value_get(mapping, "cron");
     const struct value *every = value_get(mapping, "every");
-    if (cron == NULL && every == NULL && job->spec.constraints.after != NULL) { /* parents_resolve gives it one */
+    /* A job with `after` needs no timetable of its own: parents_resolve gives it that of a parent. */
+    if (cron == NULL && every == NULL && job->spec.constraints.after != NULL) {
         return value_get(mapping, "timezone") == NULL || read_zone(loader, mapping, defaults, "", job);
     }
     if ((cron == NULL) == (every == NULL)) {
@@ -213,8 +220,9 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
     return true;
 }
 
-/* With one attempt, the default TTL is the rest of the window. The gaps between firings are taken in UTC, so that the
- * warning does not come and go with daylight saving time. */
+/* Warns if the window is longer than a gap between two firings. With one attempt, the default TTL is the rest of the
+ * window, so the lock of a dead host would block the next firing. The gaps are measured in UTC, so that the warning
+ * does not come and go with daylight saving time. */
 static void warn_of_long_ttl(struct loader *loader, const struct value *window, const struct config_job *job)
 {
     struct zone utc;
@@ -238,7 +246,9 @@ static void warn_of_long_ttl(struct loader *loader, const struct value *window, 
     }
 }
 
-/* A weekday within seven days in a row, as in 8-14 * sun, has an exact form. Other expressions get an example. */
+/* Warns that the job fires when either of its two day fields matches. If the expression has one weekday and seven
+ * consecutive days, as in 8-14 * sun, the warning suggests the exact replacement (sun#2). Otherwise it gives an
+ * example. */
 static void warn_of_either_day(struct loader *loader, struct place place, const struct cron *cron)
 {
     static const char *const names[] = {"sun", "mon", "tue", "wed", "thu", "fri", "sat"};
@@ -257,7 +267,8 @@ static void warn_of_either_day(struct loader *loader, struct place place, const 
                 form);
 }
 
-/* In a crontab, two restricted day fields get no warning, because cron has always read them that way. */
+/* Warns of likely mistakes in the day fields of `cron`. A crontab line gets no warning for restricting both fields,
+ * because cron too fires when either matches. */
 static void warn_of_days(struct loader *loader, const struct value *cron, const struct value *either_day,
                          const struct config_job *job)
 {

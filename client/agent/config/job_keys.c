@@ -1,4 +1,5 @@
-/* A job's values into its spec: defaults, the rules of the keys, and what YAML makes of lists and shell lines. */
+/* Fills a job's `struct spec` from its values and the defaults. Enforces the rules of each key, and catches shell lines
+ * that YAML has read as lists. */
 #include <string.h>
 #include <strings.h>
 
@@ -7,7 +8,7 @@
 
 enum { CHECK_BYTES_MAX = 4096 };
 
-/* As in cron, the job's own SHELL chooses the shell, and the agent's doesn't. */
+/* As in cron, the SHELL among the job's own variables chooses the shell. The agent's SHELL is ignored. */
 struct spec_reader job_keys_reader(struct loader *loader, const struct config_job *job)
 {
     const char *shell = job->environment != NULL ? job->environment->shell : NULL;
@@ -28,7 +29,8 @@ static bool check_list(struct loader *loader, const struct key *key, const struc
            loader_fail(loader, value->place, "\"%s\" has to be a value, or a list such as [a, b]", value->key);
 }
 
-/* It travels as JSON in the handover, whose size is limited. */
+/* Checks a command such as `only_if` or `verify`. The agent passes these commands to `baton run` in a JSON message of
+ * limited size, so the length is counted in bytes of JSON. */
 static bool check_run_command(struct loader *loader, const struct value *value, char *const *words)
 {
     if (value->is_plain && text_is_same(value->text, "")) {
@@ -45,7 +47,7 @@ static bool check_run_command(struct loader *loader, const struct value *value, 
         return loader_fail(loader, value->place, "%s: it is longer than %d bytes: move it into a script", value->key,
                            CHECK_BYTES_MAX);
     }
-    /* YAML takes the shell's [ -f FILE ] for a list. */
+    /* YAML parses an unquoted shell test, such as [ -f FILE ], as a list with one entry. */
     if (value->count == 1 && value->first->is_plain && strchr(value->first->text, ' ') != NULL) {
         return loader_fail(loader, value->place,
                            "%s: YAML reads [%.60s] as a list with one word: put the whole shell line in quotes",
@@ -54,7 +56,7 @@ static bool check_run_command(struct loader *loader, const struct value *value, 
     return true;
 }
 
-/* `value` is NULL for the key's default. */
+/* Reads one key into job->spec. If `value` is NULL, the key gets its built-in default. */
 static bool read_key(struct loader *loader, const struct key *key, const struct value *mapping,
                      const struct value *value, struct config_job *job)
 {
@@ -70,7 +72,8 @@ static bool read_key(struct loader *loader, const struct key *key, const struct 
     }
     if (reader.is_too_long) {
         (void)loader_fail(loader, mapping->place, "job \"%.60s\"%s", job->spec.id, reader.why + strlen(reader.label));
-        return rejection_explain(loader, reader.why); /* it names the key and the limit, but not the value */
+        /* `reader.why` is safe to send to the service: it names the key and the limit, but not the value. */
+        return rejection_explain(loader, reader.why);
     }
     const struct value *at_fault = given != NULL ? given : mapping;
     for (int i = 0; given != NULL && given->first != NULL && i <= reader.entry; i++) {
@@ -84,7 +87,8 @@ static bool fail_needs_each(struct loader *loader, const struct value *value)
     return loader_fail(loader, value->place, "%s needs hosts: each: add that, or remove %s", value->key, value->key);
 }
 
-/* A host that reboots starts no job of any user, so a user's own crontab can't ask for that, not even through a default from --set. */
+/* Whether `key` must be ignored for this job. A host that is about to reboot starts no job of any user. So a user's own
+ * crontab may not request a reboot, not even through a default from --set. */
 static bool is_withheld(const struct key *key, const struct config_job *job)
 {
     return config_job_owner(job) != NULL &&

@@ -1,4 +1,5 @@
-/* Which keys may stand where and in what shape, for YAML and crontabs alike; and the agent's own keys. */
+/* Checks which keys may appear in which part of a YAML file or crontab, and the shapes of their values. Also reads the
+ * agent's own keys. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,8 @@ enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32 };
 
 #define AT(field) offsetof(struct config, field)
 
-/* A key without a field is read by name. */
+/* The agent's own keys. A key with an `offset` is stored in that member of `struct config`. The others are looked up by
+ * name where they are needed. */
 static const struct key agent_keys[] = {
     {"holder", KEY_TEXT, .offset = AT(holder)},
     {"name", KEY_TEXT, .offset = AT(name)},
@@ -41,7 +43,7 @@ static const struct key root_keys[] = {
 static const struct key *const tables[] = {agent_keys, root_keys, spec_keys};
 enum { TABLES = sizeof tables / sizeof tables[0] };
 
-/* What other schedulers call these keys. */
+/* Pairs of a name that other schedulers use and baton's key for it, for the hint in an "unknown key" error. */
 static const char *const synonyms[][2] = {
     {"timeout", "max_runtime"},  {"time_limit", "max_runtime"},
     {"deadline", "max_runtime"}, {"name", "job"},
@@ -81,7 +83,7 @@ const struct value *keys_get(const struct value *mapping, const struct key *key)
     return entry;
 }
 
-/* ---- shapes ---- */
+/* ---- checks of keys and of their values' shapes ---- */
 
 static bool fail_unknown(struct loader *loader, const struct value *value, unsigned scopes)
 {
@@ -111,7 +113,7 @@ static bool fail_unknown(struct loader *loader, const struct value *value, unsig
     return rejection_explain(loader, cause);
 }
 
-/* `value` is the key's, or an entry of its list. */
+/* Checks that `value` is of the given kind. `value` is the value of `key`, or an entry of that value's list. */
 static bool check_kind(struct loader *loader, const struct key *key, const struct value *value, enum value_kind kind)
 {
     static const char *const kinds[] = {"a text", "a list, such as [a, b]", "keys with values"};
@@ -124,7 +126,8 @@ static bool check_kind(struct loader *loader, const struct key *key, const struc
     if (kind == VALUE_TEXT && strlen(value->text) > TEXT_BYTES_MAX) {
         return loader_fail(loader, value->place, "a string in \"%s\" is longer than %d bytes", name, TEXT_BYTES_MAX);
     }
-    if (value_is_null(value) && key_is_in_scope(name, SCOPE_AGENT)) { /* else every host would have the holder "null" */
+    /* An unquoted null would be read as text, so that `holder: null` would name every host "null". */
+    if (value_is_null(value) && key_is_in_scope(name, SCOPE_AGENT)) {
         return loader_fail(loader, value->place, "%s: null is not a value: give one, or remove the key for the default",
                            key->name);
     }
@@ -135,7 +138,7 @@ static bool check_shape(struct loader *loader, const struct key *key, const stru
 {
     if (key->type == KEY_COMMAND || key->type == KEY_IDS || key->type == KEY_EXIT_CODES ||
         strcmp(key->name, "environment") == 0 || strcmp(key->name, "include") == 0) {
-        return true; /* checked when it is read */
+        return true; /* the shape of these values is checked when they are read */
     }
     bool is_jobs = strcmp(key->name, "jobs") == 0;
     if (key->type == KEY_CUSTOM && !is_jobs) {
@@ -145,7 +148,8 @@ static bool check_shape(struct loader *loader, const struct key *key, const stru
     if (!check_kind(loader, key, value, is_list ? VALUE_LIST : VALUE_TEXT)) {
         return false;
     }
-    /* A template that leaves a value out must not turn it off: that takes "". */
+    /* A key with KEY_NULLABLE can be turned off with a quoted "". An unquoted empty value is an error, because it may
+     * come from a template that has left the value out. */
     bool may_be_empty = is_jobs || ((key->flags & KEY_NULLABLE) != 0 && !value->is_plain);
     if ((is_list ? value->count == 0 : value->text[0] == 0) && !may_be_empty) {
         return loader_fail(loader, value->place, "\"%s\" is empty", value->key);
@@ -178,7 +182,8 @@ bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
                                key->alias, key->name,
                                strcmp(key->name, "job") == 0 ? "; a timetable goes into \"cron\"" : "");
         } else if (strcmp(key->name, "on_failure") == 0 || strcmp(key->name, "environment") == 0) {
-            /* an error would reject files that are in use */
+            /* Repeating one of these two keys is only a warning, because an error would reject existing configurations
+             * that repeat them. */
             loader_warn(loader, value->place, "\"%s\" appears twice: only the first one counts", key->name);
             *link = value->next;
         } else {
@@ -190,7 +195,8 @@ bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
 
 /* ---- the agent's own settings ---- */
 
-/* An empty variable counts as unset, as for every option. */
+/* Returns `given`, or if that is NULL, the environment variable `name`. An empty variable counts as unset, as it does
+ * for every option. */
 static const char *given_or_variable(const char *given, const char *name)
 {
     const char *value = getenv(name);
@@ -207,7 +213,9 @@ struct baton_options config_client_options(const struct config *config)
     };
 }
 
-/* The file's values become the agent's own, so that `baton run` gets them as arguments and no job inherits them. */
+/* Fills the unset `options` from the client file (base/client_file.h). The endpoints, token file and CA file taken from
+ * it are also stored in the configuration, so that `baton run` gets them as arguments, and no job inherits them in its
+ * environment. */
 static bool apply_client_file(struct loader *loader, struct baton_options *options)
 {
     struct config *config = loader->config;
@@ -242,12 +250,14 @@ static const char *invalid_key(const struct baton_result *result)
     return (result->facts & RESULT_BAD_CA_FILE) != 0 ? "ca_file" : "endpoints";
 }
 
-/* libbaton validates its options without a connection. */
+/* Validates the endpoints, holder, token file and CA file, and sets config->holder. It does so by opening a libbaton
+ * client, which makes no connection. */
 static bool read_client(struct loader *loader, const struct value *mapping)
 {
     struct config *config = loader->config;
     struct baton_options options = config_client_options(config);
-    if (loader->options->is_portable) { /* only what the file itself says, and no file that it names */
+    /* --portable checks only the values in the configuration, and not the token file or CA file that it names. */
+    if (loader->options->is_portable) {
         options = (struct baton_options){.endpoints = config->endpoints,
                                          .holder = config->holder != NULL ? config->holder : "host"};
     } else if (!apply_client_file(loader, &options)) {
@@ -262,13 +272,14 @@ static bool read_client(struct loader *loader, const struct value *mapping)
     if (status == SECRET_OK) {
         return config->holder != NULL;
     }
-    const struct value *value = value_get(mapping, invalid_key(&result)); /* NULL: it came from the environment */
+    /* `value` is NULL if the invalid setting is not from the file, but for example from the environment. */
+    const struct value *value = value_get(mapping, invalid_key(&result));
     (void)loader_fail(loader, value != NULL ? value->place : loader->file, "%s", result.text);
     config->awaited = status == SECRET_EMPTY ? client_arena_copy(&config->arena, loader->why) : NULL;
     return config->awaited != NULL && config->holder != NULL;
 }
 
-/* libbaton takes one text with commas. */
+/* Joins the list of endpoints with commas, because libbaton takes them as one string. */
 static bool read_endpoints(struct config *config, const struct value *list)
 {
     char *end = config->endpoints = client_arena_alloc(&config->arena, (size_t)list->count * (TEXT_BYTES_MAX + 1));

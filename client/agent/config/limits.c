@@ -1,4 +1,4 @@
-/* The top-level `limits`, and a job's `limit`. */
+/* Reads the top-level `limits`, which cap how many jobs run at once on this host, and resolves a job's `limit`. */
 #include <string.h>
 
 #include "agent/config/loader.h"

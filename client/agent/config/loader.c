@@ -1,4 +1,4 @@
-/* Messages and values. */
+/* The loader's helpers: error messages, warnings, and the tree of `struct value`. */
 #include "agent/config/loader.h"
 
 #include <stdarg.h>
@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* The capacity is the next power of two. */
+/* The capacity is not stored. It is always `count` rounded up to a power of two. */
 void *array_grow(void *array, int count, size_t item_size)
 {
     bool is_full = (count & (count - 1)) == 0;

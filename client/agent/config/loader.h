@@ -1,9 +1,10 @@
-/* loader: what the files of this folder share while a configuration is loaded.
+/* loader: the state and functions that the files of this folder share while they load a configuration.
  *
- *     yaml_file.c ────┐   values: key, text,    ┌─ keys.c   which keys may stand where; the agent's own settings
+ *     yaml_file.c ────┐   values: key, text,    ┌─ keys.c   which keys are allowed where; the agent's own settings
  *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with job_keys.c, command.c, …
  *
- * The first error ends the load. A function that returns false or NULL has either set the message or run out of memory. */
+ * The first error ends the attempt, which config.c may repeat without the faulty text. A function that fails returns
+ * false or NULL, and has either called loader_fail or run out of memory. */
 #ifndef BATON_AGENT_CONFIG_LOADER_H
 #define BATON_AGENT_CONFIG_LOADER_H
 
@@ -21,16 +22,16 @@ struct place {
 
 enum value_kind { VALUE_TEXT, VALUE_LIST, VALUE_MAPPING };
 
-/* A node of the file's tree. It lives until the load ends; its text and words live as long as the configuration. */
+/* A node of a parsed file. It is freed after the load, but `text` and `words` live as long as the configuration. */
 struct value {
     enum value_kind kind;
     bool is_plain;      /* a YAML scalar without quotes */
-    bool has_tag;       /* YAML has taken a leading !WORD off it, or off an entry of its list */
-    struct place place; /* of its key, if it has one */
-    const char *key;    /* NULL unless it is an entry of a mapping */
+    bool has_tag;       /* the value, or an entry of its list, had a YAML tag (a leading !WORD); see tags.c */
+    struct place place; /* where the value's key is, or the value itself if it has no key */
+    const char *key;    /* NULL unless the value is an entry of a mapping */
     char *text;         /* NULL unless VALUE_TEXT */
-    char **words;       /* of a list that has only texts, ending with NULL; else NULL */
-    int count;          /* of entries */
+    char **words;       /* if the value is a list of only texts: those texts, ending with NULL; else NULL */
+    int count;          /* the number of entries in a list or mapping */
     struct value *first, *last, *next;
 };
 
@@ -38,192 +39,209 @@ struct loader {
     const struct config_options *options;
     struct config *config;
     struct place file;
-    const struct config_file *source;   /* the file that is being read */
-    struct value *settings;             /* collects the agent's keys in the first pass over crontabs; else NULL */
-    struct place failed;                /* of the last error */
-    const struct config_file *involved; /* another YAML file that may have caused that error; else NULL */
-    char cause[CONFIG_CAUSE_BYTES];     /* of the last error, without anything from the file */
-    const char *line_error;             /* the summary of an error that costs only one job; else NULL */
+    const struct config_file *source; /* the file that is being read */
+    struct value *settings;           /* collects the agent's keys in the first pass over crontabs; else NULL */
+    struct place failed;              /* where the last error is */
+    /* With `include`, an error can be a conflict between two YAML files. This is the file on the other side of the
+     * conflict, or `source` if there is none. */
+    const struct config_file *involved;
+    char cause[CONFIG_CAUSE_BYTES]; /* the last error's reason for the service, which does not quote the file */
+    const char *line_error;         /* the last error's summary, if omitting one job resolves it; else NULL */
     int64_t now_s;
     bool has_include;
     bool is_id_taken; /* the last error is that another file has the job's id */
     bool has_warned_of_mailer;
     bool has_warned_of_setuid_default;
-    char *why;                  /* CONFIG_WHY_BYTES */
+    char *why;                  /* the last error's message, in a buffer of CONFIG_WHY_BYTES */
     struct client_arena *arena; /* freed when the load ends */
-    void *schedules;            /* tsearch tree of the jobs' `schedule` values */
-    struct account *accounts;   /* the users that were looked up */
+    void *schedules;            /* tsearch tree of each job's `job` or `schedule` value, to find duplicate ids */
+    struct account *accounts;   /* the users that were looked up, newest first */
 };
 
 struct account {
-    const char *name; /* as the file has it */
+    const char *name; /* as written in the file */
     struct user *user;
     struct account *next;
 };
 
-/* An immutable list, newest first. Jobs share its tails, so a variable is stored once, however many jobs get it. */
+/* An entry of an immutable list of environment variables, newest first. Jobs share the tails of their lists, so a
+ * variable is stored once, however many jobs get it. */
 struct config_variable {
     const struct config_variable *previous;
     int index;                /* the number of older entries */
-    bool is_from_file;        /* else from the host */
-    const char *shell, *path; /* SHELL and PATH as of this entry; NULL: not set */
-    const char *value;        /* within `text` */
+    bool is_from_file;        /* set by the YAML file or crontab, and not taken from the host */
+    const char *shell, *path; /* the newest SHELL and PATH among this and older entries; NULL: not set */
+    const char *value;        /* points into `text` */
     char text[];              /* NAME=value */
 };
 
 /* ---- loader.c ---- */
 
-/* Makes room for one more item in a malloc'd array that only this function grows. NULL: `array` is unchanged. */
+/* Makes room for one more item in a malloc'd array that only this function grows. Returns the array, which may have
+ * moved, or NULL if out of memory. `array` is then unchanged. */
 void *array_grow(void *array, int count, size_t item_size);
 
-/* Sets the message to "FILE:LINE: …" and returns false. */
+/* Records an error: sets loader->why to "FILE:LINE: …", and also loader->failed and loader->cause. Returns false. */
 bool loader_fail(struct loader *loader, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void loader_warn(struct loader *loader, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Appends an error of the file that is being read. `summary` quotes nothing. The result is valid until the next call. */
+/* Appends an error about the current file to config->errors. `summary` goes to the service, so it must not quote the
+ * file. The result is valid until the next call. */
 struct config_error *loader_add_error(struct loader *loader, int line, const char *summary, const char *message);
 
 /* Appends a text, or an empty mapping if `text` is NULL, to `parent`. It borrows `key` and copies `text`. */
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line);
 struct value *value_get(const struct value *mapping, const char *key); /* NULL: no such key, or no mapping */
-bool value_is_null(const struct value *value);                         /* an unquoted null or ~ */
-bool value_is_off(const struct value *value); /* absent, null or empty, which turns a default off */
+bool value_is_null(const struct value *value);                         /* whether it is an unquoted null or ~ */
+bool value_is_off(const struct value *value); /* whether it is absent, null or empty; the last two turn a default off */
 
-/* A job's own value, else the default. */
+/* Returns the job's own value for `key`, else the one in `defaults`, else NULL. */
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key);
 
 /* ---- rejection.c, salvage.c ---- */
 
-/* Sets loader->cause to the message with … in place of each argument that is neither the name of a job's key nor a duration. */
+/* Formats a message into loader->cause, with … in place of each argument that is not a job key's name or a duration. */
 void rejection_redact(struct loader *loader, const char *format, va_list arguments);
-/* After loader_fail, for a message that is one argument: names its cause, and returns false. */
+/* Replaces loader->cause after a loader_fail whose redacted message would say too little. Returns false. */
 bool rejection_explain(struct loader *loader, const char *cause);
-/* For `only_identity`: reads the entries of `mapping` that say who the agent is, and where its service is. The mapping may
- * lack those from `lost_line` on; 0: it is whole. */
+/* For a load with `only_identity`, which recovers the agent's identity from an invalid file: reads the entries of
+ * `mapping` that identify the agent and its service. If parsing failed at `lost_line`, `mapping` may lack the entries
+ * from that line on. `lost_line` is 0 if the whole file was parsed. */
 bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line);
 
 /* ---- tags.c ---- */
 
-/* Gives each command of `mapping` that has a tag a harmless text, and warns of any other tag. */
+/* Replaces each command in `mapping` that has a YAML tag (a leading !) with the command `false`, and warns of tags on
+ * other values. */
 void tags_disarm(struct loader *loader, struct value *mapping);
-/* Sets the job's `problem` if one of its commands had a tag. Unless the load is tolerant, that is an error. */
+/* Sets job->problem and job->error if a command of the job had a YAML tag. In a load without `is_tolerant`, the
+ * function fails instead. */
 bool tags_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                     struct config_job *job);
 
 /* ---- keys.c ---- */
 
-/* Where a key may stand. */
+/* The parts of a file in which a key may appear. A `scopes` argument is a mask of these. */
 enum scope { SCOPE_AGENT = 1, SCOPE_YAML_ROOT = 2, SCOPE_DEFAULTS = 4, SCOPE_JOB = 8 };
 
 bool key_is_in_scope(const char *name, unsigned scopes);
 
-/* Checks the keys of a mapping and the shapes of their values. What the values mean is checked when they are read. */
+/* Checks that each key of `mapping` is allowed in `scopes`, and that its value has the right shape (text, list or
+ * mapping). The contents of the values are checked later, when they are read. */
 bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes);
 
-/* The first entry with the key's name or alias; NULL: none, or no mapping. */
+/* Returns the first entry of `mapping` with the key's name or alias; NULL if there is none, or `mapping` is NULL. */
 const struct value *keys_get(const struct value *mapping, const struct key *key);
 
-bool keys_read_agent(struct loader *loader, const struct value *mapping); /* of a checked mapping */
+bool keys_read_agent(struct loader *loader, const struct value *mapping); /* `mapping` has passed keys_check */
 
 /* ---- job_keys.c, limits.c, parents.c ---- */
 
 struct spec_reader job_keys_reader(struct loader *loader, const struct config_job *job);
 
-/* Fills the job's spec from a checked mapping. The job has its environment, whose SHELL runs the shell lines. */
+/* Fills job->spec from a mapping that has passed keys_check. job->environment must already be set, because its SHELL is
+ * the shell for the job's shell lines. */
 bool job_keys_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                    struct config_job *job);
 
-/* The values may be NULL. */
+/* These read the top-level `limits` and a job's `limit`. `mapping` and `name` are NULL if the key is absent. */
 bool limits_read(struct loader *loader, const struct value *mapping);
 bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job);
 
-/* Checks that durations, numbers and switches are well-formed. The other rules apply only to a job that uses the value. */
+/* Checks that the durations, numbers and switches in `mapping` are well-formed. The other rules for a value are checked
+ * only when a job uses it. */
 bool job_keys_check_values(struct loader *loader, const struct value *mapping);
 
-/* Both follow the last job. Defaults for rolling jobs are an error in a file without such a job. */
+/* Fails if `defaults` has a key that only rolling jobs take, but no job is rolling. Call it after the last job. */
 bool job_keys_check_defaults(struct loader *loader, const struct value *defaults);
-/* With `include`, a job whose parents are all missing may be left without a timetable. */
+/* Checks `after` for cycles, and gives each job without a timetable the timetable of a parent (a job in its `after`).
+ * Call it once all jobs are read. With `include`, a job whose parents are all missing may be left without a
+ * timetable. */
 bool parents_resolve(struct loader *loader);
 
 /* ---- identity.c, variables.c, command.c, job.c ---- */
 
-/* Checks the agent's `name`, `prefix` and `forget_after`, gives them their defaults, and sets the path. */
+/* Checks the agent's `name`, `prefix` and `forget_after`, applies their defaults, and sets config->path. */
 bool identity_read(struct loader *loader, const struct value *mapping);
 
 bool variables_add(struct loader *loader, const struct config_variable **list, const char *name, const char *value);
 bool variables_add_from_file(struct loader *loader, const struct config_variable **list, const char *name,
                              const char *value);
 
-/* Adds the entries of an `environment` value, which may be NULL. */
+/* Adds the entries of `mapping`, the value of an `environment` key, to `*list`. `mapping` may be NULL. */
 bool variables_read(struct loader *loader, const struct config_variable **list, const struct value *mapping);
 
-/* Looks each user up once; the loader owns the result. `name` is a job's `user` value. */
+/* Returns the account for `name`, a job's `user` value. The loader caches and owns the result. */
 const struct user *accounts_get(struct loader *loader, const struct value *name);
 
-/* Sets the job's command, and checks it with its user and directory. */
+/* Sets the job's command, and checks the command, user, directory and environment file. */
 bool command_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                   const char *crontab_command, struct config_job *job);
 
-/* reboot.c: warns of what a job with reboot_if lacks on this host. `user` is the job's, or NULL. */
+/* In reboot.c: warns of reboot settings that can't work or have no effect. `user` is the job's user, or NULL. */
 void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       const struct config_job *job, const struct user *user);
 
-/* False until parents_resolve for a job that takes its parent's. */
+/* For a job that inherits its timetable from an `after` job, this is false until parents_resolve has run. */
 static inline bool job_has_timetable(const struct config_job *job)
 {
     return job->spec.cron != NULL || job->timetable.every_s != 0;
 }
 
-/* Once the job has its timetable. Sets `needs_ms`, and the default window of @at. */
+/* Sets `needs_ms` and the default window of an @at job, and checks that the job's durations fit its window and TTL. The
+ * job must already have its timetable. */
 bool job_check_times(struct loader *loader, struct config_job *job);
 
-/* Appends a job to the configuration; the result is valid until the next call. The job inherits `variables`.
- * `crontab_command` is the shell line of a crontab's job, in the configuration's arena; NULL for a YAML job. */
+/* Reads a job and appends it to the configuration. The result is valid until the next call. The job inherits
+ * `variables`. `crontab_command` is a crontab job's shell line, in the configuration's arena; NULL for a YAML job. */
 struct config_job *job_read(struct loader *loader, struct value *mapping, const struct value *defaults,
                             const struct config_variable *variables, const char *crontab_command);
 
-bool job_is_defined(const struct loader *loader, const char *id);            /* without the prefix */
-void identity_make_absolute(const char *path, char *absolute);               /* PATH_MAX bytes */
-bool identity_read_prefix(struct loader *loader, const struct value *value); /* NULL: BATON_PREFIX */
+bool job_is_defined(const struct loader *loader, const char *id);            /* `id` has no prefix */
+void identity_make_absolute(const char *path, char *absolute);               /* `absolute` has PATH_MAX bytes */
+bool identity_read_prefix(struct loader *loader, const struct value *value); /* if `value` is NULL, uses BATON_PREFIX */
 
 /* ---- files.c, crontabs.c, crontab_parts.c ---- */
 
-bool files_read(const struct config_options *options, struct config_files *files); /* close them even if it fails */
+/* Finds and reads the files that the command line names. Call files_close afterwards, even on failure. */
+bool files_read(const struct config_options *options, struct config_files *files);
 const struct config_file *files_find(const struct config_files *files, const char *absolute);
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old);
-/* Adds the files that match, unless that has been done. This moves files->list. `patterns` ends with NULL. */
+/* Adds the files that match the NULL-terminated `patterns`, unless an earlier call has. May reallocate files->list. */
 bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns);
-/* After files_include: warns of each file that `patterns` miss only by .yml against .yaml. */
+/* After files_include: warns of each file that `patterns` miss only because it ends in .yml and not .yaml, or the
+ * reverse. */
 void files_warn_of_endings(struct loader *loader, const struct config_files *files, char *const *patterns,
                            struct place place);
-/* Whether its text differs from that in `previous`, which may be NULL. */
+/* Whether the text of `file` differs from its text in `previous`, which may be NULL. */
 bool file_has_changed(const struct config *previous, const struct config_file *file);
-/* Which of two YAML files that conflict is rejected: the one that has changed, else the included one, else `a`. */
+/* Chooses which of two conflicting YAML files to reject: the one that has changed, else the included one, else `a`. */
 const struct config_file *files_blame(const struct config *previous, const struct config_file *a,
                                       const struct config_file *b);
 void files_close(struct config_files *files);
 
 bool crontabs_read(struct loader *loader, const struct config_files *files);
-/* Collects a file's agent keys in the first pass, and applies its prefix in the second. */
+/* Takes the agent's keys from one crontab. Crontabs are read in two passes: the first collects these keys in
+ * loader->settings, and the second applies the file's `prefix` to its jobs. */
 bool crontabs_add_settings(struct loader *loader, const struct value *agent);
-/* Refuses a setting through which a user's own crontab would affect others. */
+/* Fails if a user's own crontab sets `user` or an agent key, through which it could affect other users. */
 bool crontabs_check_rights(struct loader *loader, int line, const char *key);
 
 /* ---- settings.c ---- */
 
 /* Like value_add, but `endpoints` becomes a list and `limits` a mapping. */
 bool settings_add(struct loader *loader, struct value *mapping, const char *key, const char *text, int line);
-/* Adds each --set of SCOPE_AGENT or of SCOPE_DEFAULTS, unless `mapping` has its key. */
+/* Adds the --set options of `scope` (SCOPE_AGENT or SCOPE_DEFAULTS) to `mapping`, except keys that it already has. */
 bool settings_add_options(struct loader *loader, struct value *mapping, enum scope scope);
-/* Before any file is read, so that none is blamed for a wrong --set. */
+/* Validates the --set options. Call it before any file is parsed, so that no file is blamed for a wrong option. */
 bool settings_check_options(struct loader *loader);
 
-/* ---- the formats; a zero byte follows the `len` bytes of `text` ---- */
+/* ---- the file formats (a zero byte must follow the `len` bytes of `text`) ---- */
 
 bool yaml_config_read(struct loader *loader, struct config_files *files);
-/* Sets *root, to NULL if the file is empty. With `only_identity`, it reads that instead. */
+/* Parses `text` into *root, which is NULL for an empty file. With `only_identity`, calls salvage_identity instead. */
 bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct value **root);
 bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users); /* modifies `text` */
 

@@ -1,15 +1,16 @@
-/* What depends on other jobs of the file: cycles in `after`, inherited timetables, and clashes with a JOB@HOST. */
+/* The steps that need all jobs of the configuration: finds cycles in `after`, lets jobs inherit the timetable of a
+ * parent (a job in their `after`), and rejects a job whose id equals a rolling job's JOB@HOST. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/config/loader.h"
 
-/* Of a depth-first search. */
+/* A job in the depth-first search along `after`. */
 struct vertex {
     const char *id;
     struct config_job *job;
-    const struct vertex *parent; /* the one that is being visited; NULL: the search is not inside this vertex */
+    const struct vertex *parent; /* the parent that the search is following; NULL: this job is not on the search path */
     bool is_done;
 };
 
@@ -49,7 +50,8 @@ static bool fail_cycle(struct loader *loader, const struct vertex *first)
     return false;
 }
 
-/* Until now, the job's zone is that of its own `timezone`, or NULL. */
+/* Gives `job` the timetable of `parent`, which is NULL if no parent with a timetable is loaded. On entry,
+ * job->timetable.zone is the zone from the job's own `timezone` key, or NULL. */
 static bool inherit_timetable(struct loader *loader, struct config_job *job, const struct config_job *parent)
 {
     if (parent == NULL) {
@@ -70,7 +72,8 @@ static bool inherit_timetable(struct loader *loader, struct config_job *job, con
     return job_check_times(loader, job);
 }
 
-/* CONFIG_JOBS_MAX bounds the recursion. */
+/* Visits the job's parents first. If the job has no timetable, it then inherits that of the first parent that has one.
+ * CONFIG_JOBS_MAX bounds the recursion. */
 static bool visit(const struct graph *graph, struct vertex *vertex)
 {
     struct config_job *job = vertex->job;
@@ -106,7 +109,8 @@ static bool check_participant(const struct graph *graph, const struct config_job
                        other->id, job->line);
 }
 
-/* Parents may run on other hosts, but a misspelt one would block the job in silence. */
+/* A parent that this configuration lacks is no error, because it may run on other hosts. It gets a warning, because a
+ * misspelt name would silently block the job. */
 static void warn_of_absent_parents(const struct graph *graph, const struct config_job *job)
 {
     for (const char *const *id = job->spec.constraints.after; id != NULL && *id != NULL; id++) {

@@ -33,7 +33,8 @@ static bool is_executable(const char *path, const struct user *user)
            (user == NULL || user_may_access(user, path, X_OK));
 }
 
-/* The program in the first `len` bytes of `folder`. A relative result begins at the job's directory. False: it is too long. */
+/* Builds the program's path in the directory that the first `len` bytes of `folder` name. A relative path is prefixed
+ * with the job's directory. Returns false if the path is too long. */
 static bool join(const struct program *program, const char *folder, int len, char path[PATH_MAX])
 {
     bool needs_directory = program->directory != NULL && (len > 0 ? folder : program->name)[0] != '/';
@@ -41,7 +42,7 @@ static bool join(const struct program *program, const char *folder, int len, cha
                     needs_directory ? "/" : "", len, folder, len > 0 ? "/" : "", program->name) < PATH_MAX;
 }
 
-/* Searches as execvp will. */
+/* Whether the program is found in PATH, searched as execvp will search it when the job starts. */
 static bool is_in_path(const struct program *program, const struct user *user)
 {
     const char *list = program->path != NULL ? program->path : getenv("PATH");

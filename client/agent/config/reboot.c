@@ -9,7 +9,7 @@
 #include "agent/config/loader.h"
 #include "agent/config/unit.h"
 
-/* systemd sets STATE_DIRECTORY, to a list if the unit has several. */
+/* systemd sets STATE_DIRECTORY. If the unit has several, it is a list with colons, whose first entry is used. */
 bool state_directory_find(char path[PATH_MAX])
 {
     const char *list = getenv("STATE_DIRECTORY");
@@ -25,7 +25,7 @@ bool reboot_can_store(char why[PROGRAM_WHY_BYTES])
                        "reboot, as StateDirectory= does in a systemd unit");
         return false;
     }
-    memcpy(path + strlen(path), "/.", sizeof "/."); /* so that a file doesn't pass */
+    memcpy(path + strlen(path), "/.", sizeof "/."); /* with "/.", access() fails for a regular file */
     if (access(path, W_OK) != 0) {
         (void)snprintf(why, PROGRAM_WHY_BYTES, "reboot_if needs a STATE_DIRECTORY that the agent can write to: %s",
                        strerror(errno));

@@ -1,4 +1,4 @@
-/* reboot: what a job with reboot_if needs of its host. */
+/* reboot: checks that this host has what a job with `reboot_if` needs: a state directory, and the right to reboot. */
 #ifndef BATON_AGENT_CONFIG_REBOOT_H
 #define BATON_AGENT_CONFIG_REBOOT_H
 
@@ -7,13 +7,15 @@
 
 #include "agent/config/program.h"
 
-/* False: the agent has none. */
+/* Copies the path of the agent's state directory to `path`. Returns false if the agent has none. */
 bool state_directory_find(char path[PATH_MAX]);
 
-/* False: a turn could not be stored, and `why` says why. It only looks at files, and may be called on any thread. */
+/* Whether the agent has a writable state directory, in which it can store a turn across the reboot. If not, `why` gets
+ * the reason. It only looks at files, and may be called on any thread. */
 bool reboot_can_store(char why[PROGRAM_WHY_BYTES]);
 
-/* The same for the right to reboot. `user` is the job's, or NULL. */
+/* Returns false, with the reason in `why`, if the job would reboot with `systemctl` but does not run as root. `user` is
+ * the job's user, or NULL. May be called on any thread. */
 bool reboot_is_permitted(const struct config *config, const struct config_job *job, const struct user *user,
                          char why[PROGRAM_WHY_BYTES]);
 

@@ -1,4 +1,5 @@
-/* The cause of an error as the service gets it, which quotes nothing from the file but keys and durations. */
+/* Redacts the message of a configuration error for the service. The result quotes nothing from the file except the
+ * names of keys, and durations. */
 #include <stdio.h>
 #include <string.h>
 
@@ -10,7 +11,7 @@ static bool is_key(const char *text)
     return key_find(spec_keys, text) != NULL;
 }
 
-/* As the loader writes one. */
+/* Whether `text` is a duration in exactly the form in which the loader's messages print one. */
 static bool is_duration(const char *text)
 {
     uint64_t ms;
@@ -23,7 +24,8 @@ static void append(struct loader *loader, const char *text, size_t len)
     (void)snprintf(loader->cause + used, sizeof loader->cause - used, "%.*s", (int)len, text);
 }
 
-/* Another module has written it, and begins with the key if it knows that. */
+/* Redacts a message that another module has already formatted. Any part of it might quote the file, so only the key's
+ * name is kept, if the message begins with one. */
 static void redact_whole(struct loader *loader, const char *message)
 {
     char key[32];
@@ -32,7 +34,7 @@ static void redact_whole(struct loader *loader, const char *message)
                    is_key(key) ? ": " : "");
 }
 
-/* The messages have only strings and ints as arguments. */
+/* This relies on the loader's messages having only strings and ints as arguments. */
 void rejection_redact(struct loader *loader, const char *format, va_list arguments)
 {
     if (strcmp(format, "%s") == 0) {

@@ -1,4 +1,5 @@
-/* The agent's name and service in a file that is invalid, so that it can report that. */
+/* Recovers the agent's identity and connection settings from an invalid file, so that an agent that can't start can
+ * still report the error to the service. */
 #include <stdio.h>
 #include <string.h>
 
@@ -15,7 +16,8 @@ static bool is_identity_key(const char *name)
     return *key != NULL;
 }
 
-/* As KEY: at the start of a line of YAML, as "KEY": in JSON, or as KEY= in a crontab's comment. */
+/* Whether `text` seems to set one of `identity_keys`: as KEY: at the start of a YAML line, as "KEY": in JSON, or as
+ * KEY= in a crontab's comment. */
 static bool may_set_identity(const char *text)
 {
     static const char *const forms[][2] = {{"\n", ":"}, {"\"", "\":"}, {" ", "="}};
@@ -31,7 +33,8 @@ static bool may_set_identity(const char *text)
     return false;
 }
 
-/* A report under the wrong name would never be cleared, so the agent makes none if it may have missed a key. */
+/* Fails if the part of the file that was not parsed may set an identity key. The agent then reports no error to the
+ * service, because a report under the wrong agent name would never be cleared. */
 bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line)
 {
     const char *lost = lost_line > 0 ? loader->source->text : "";

@@ -1,9 +1,9 @@
-/* KEY=VALUE as a value: from a crontab's comment, or from --set. */
+/* Turns a KEY=VALUE setting, from a crontab's comment or from --set, into a `struct value`. */
 #include <string.h>
 
 #include "agent/config/loader.h"
 
-/* limits=heavy:2,io:1 becomes a mapping. The limits of several comments add up. */
+/* Turns a text such as heavy:2,io:1 into entries of the `limits` mapping. Several comments add to the same mapping. */
 static bool add_limits(struct loader *loader, struct value *mapping, const char *key, const char *text, int line)
 {
     struct value *limits = value_get(mapping, key);
@@ -36,7 +36,7 @@ bool settings_add(struct loader *loader, struct value *mapping, const char *key,
 bool settings_add_options(struct loader *loader, struct value *mapping, enum scope scope)
 {
     const struct words *settings = &loader->options->settings;
-    for (size_t i = settings->count; i > 0; i--) { /* the last one wins */
+    for (size_t i = settings->count; i > 0; i--) { /* backwards, so that the last --set of a key wins */
         char *text = client_arena_copy(&loader->arena, settings->list[i - 1]);
         const char *key = strsep(&text, "=");
         if (key == NULL) {

@@ -1,11 +1,14 @@
-/* YAML reads the ! of `shell: ! test -e FILE` as a tag and drops it. What is left would do the opposite, so it never runs. */
+/* Handles YAML tags in the values of jobs. YAML reads the ! in `shell: ! test -e FILE` as a tag, and drops it. The
+ * remaining command would do the opposite of what was written, so such a job is never run. */
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/config/loader.h"
 
-enum { PATH_SHOWN_BYTES = 120 }; /* the cause must fit into a message of `cannot_start` too */
+/* A message shows only the last PATH_SHOWN_BYTES of a file's path. The agent reports the message in its heartbeat,
+ * where the length is limited, and the cause must fit too. */
+enum { PATH_SHOWN_BYTES = 120 };
 
 static bool is_command(const struct key *key)
 {
@@ -25,7 +28,8 @@ static void warn_of_tags(struct loader *loader, const struct value *value)
     }
 }
 
-/* The rest of the text may be empty, or have the wrong shape, and that must not cost the whole file. */
+/* The value is replaced because what follows the tag may be empty or have the wrong shape, and that error would reject
+ * the whole file instead of one job. */
 void tags_disarm(struct loader *loader, struct value *mapping)
 {
     static char failure[] = "false";

@@ -18,7 +18,7 @@ bool unit_is_elsewhere(const struct config *config)
            (access(PACKAGED_UNIT, F_OK) == 0 || access("/usr/local" PACKAGED_UNIT, F_OK) == 0);
 }
 
-/* Whether "KEY=value" is the last word of the drop-ins on that key. */
+/* Whether the last assignment to KEY in the unit's drop-in files is `setting`, which has the form "KEY=value". */
 static bool drop_ins_set(const char *setting)
 {
     glob_t files = {0};
@@ -45,7 +45,8 @@ bool unit_is_root(void)
     return drop_ins_set("User=root");
 }
 
-/* For a user other than root, a filter of system calls implies NoNewPrivileges. */
+/* The drop-ins must turn off both settings, because for a user other than root, SystemCallFilter= implies
+ * NoNewPrivileges. */
 bool unit_blocks_setuid(const struct config *config)
 {
     return unit_is_elsewhere(config) ? !drop_ins_set("NoNewPrivileges=no") || !drop_ins_set("SystemCallFilter=")

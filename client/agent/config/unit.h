@@ -1,10 +1,12 @@
-/* unit: how the packaged baton-agent.service will run the jobs, also as seen from `baton agent --check` in a shell. */
+/* unit: finds out how the packaged baton-agent.service will run the jobs. This also works outside the unit, as when
+ * `baton agent --check` runs in a shell. */
 #ifndef BATON_AGENT_CONFIG_UNIT_H
 #define BATON_AGENT_CONFIG_UNIT_H
 
 #include "agent/config/config.h"
 
-/* The configuration is the unit's, but this process isn't in it: the unit's environment and user count, and not its own. */
+/* Whether `config` is the packaged unit's configuration, but this process runs outside that unit. Checks must then
+ * assume the unit's environment and user instead of those of this process. */
 bool unit_is_elsewhere(const struct config *config);
 
 bool unit_is_root(void);

@@ -1,4 +1,5 @@
-/* The variables of jobs. */
+/* The environment variables of jobs: builds the lists of `struct config_variable`, and turns one into a job's
+ * environment. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -61,7 +62,7 @@ static int compare_names(const struct config_variable *a, const struct config_va
     return strncmp(a->text, b->text, (size_t)(a->value - a->text));
 }
 
-/* By name, and the newest first. */
+/* Orders variables by name, and those with the same name newest first. */
 static int compare_variables(const void *left, const void *right)
 {
     const struct config_variable *a = *(const struct config_variable *const *)left;

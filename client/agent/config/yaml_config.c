@@ -1,7 +1,8 @@
-/* The main YAML file and the files that it includes, as one configuration.
+/* Reads the main YAML file and the files that it includes into one configuration.
  *
- * An error in an included file ends the load, and config.c repeats it with that file's last valid text. Two errors cost only
- * one job, because another file can cause them: a name that is taken, and a missing parent. */
+ * An error in an included file ends the load, and config.c repeats the load with that file's last valid text. Two
+ * errors only omit the one job, because a change in another file can cause them: the job's name is already taken, or
+ * the parent whose timetable it inherits is missing. */
 #include <glob.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -13,7 +14,7 @@
 struct document {
     struct config_file *file;
     struct value *first_job;
-    struct value *defaults; /* its own, followed by the main file's; lookups take the first */
+    struct value *defaults; /* the file's own defaults, followed by the main file's; the first match wins */
     const struct config_variable *variables;
 };
 
@@ -74,7 +75,8 @@ static bool check_defaults(struct loader *loader, struct value *defaults)
     return keys_check(loader, defaults, SCOPE_DEFAULTS);
 }
 
-/* Like every default, the variables are checked only if a job uses them. */
+/* Adds the `environment` of `defaults` to the document's variables. Like every default, it is checked only if the file
+ * has a job that uses it. */
 static bool add_variables(struct loader *loader, struct document *document, const struct value *defaults)
 {
     return document->first_job == NULL ||
@@ -88,7 +90,8 @@ static bool read_job(struct loader *loader, const struct document *document, str
     return job != NULL && tags_check_job(loader, mapping, document->defaults, job);
 }
 
-/* Follows loader_fail, and reports its error in place of one job. `id` is that of struct config_error. */
+/* Records the error of the preceding loader_fail as affecting only one job, and returns true so that the load goes on.
+ * In a load without `is_tolerant`, it returns false instead. `id` becomes config_error.job. */
 static bool skip_job(struct loader *loader, int line, const char *summary, const char *id)
 {
     struct config_error *error =
@@ -114,7 +117,7 @@ static bool refuse_main_keys(struct loader *loader, const struct value *root)
 
 static bool parse_included(struct loader *loader, struct document *document, const struct value *main_defaults)
 {
-    if (document->file->text == NULL && document->file->refusal == NULL) { /* it has no valid text */
+    if (document->file->text == NULL && document->file->refusal == NULL) { /* rejected, with no earlier valid text */
         return true;
     }
     struct value *root = parse_mapping(loader, document->file);
@@ -148,7 +151,7 @@ static bool read_included_job(struct loader *loader, struct config_files *files,
     return loader->is_id_taken && skip_job(loader, mapping->place.line, loader->line_error, NULL);
 }
 
-/* A new object with the path of each job's file, by id. */
+/* Returns a new JSON object that maps the id of each job in `config` to the absolute path of its file. */
 static json_t *owners_of(const struct config *config)
 {
     json_t *owners = json_object();
@@ -170,7 +173,8 @@ static bool is_new_in_file(const struct loader *loader, const json_t *owners, co
     return owner == NULL || strcmp(owner, loader->source->absolute) != 0;
 }
 
-/* New jobs come last, so that none takes the name of a job that is in force. */
+/* Reads the jobs of all included files, in two passes. Jobs that their file did not have in the previous load come
+ * last, so that a new job can't take the name of an existing one. */
 static bool read_included_jobs(struct loader *loader, struct config_files *files, const struct document *documents)
 {
     json_t *owners = owners_of(loader->options->previous);
@@ -199,7 +203,9 @@ static bool report_rejected(struct loader *loader, const struct config_file *fil
     return error != NULL;
 }
 
-/* Whether the job is in force and its own file has changed. A typo in `after` must not remove it. */
+/* Whether the previous configuration has this job, and the job's file has changed since. If so, a missing parent makes
+ * the caller reject the whole file and keep its last valid text, because a typo in `after` must not remove a working
+ * job. */
 static bool is_edited(const struct config *previous, const struct config_job *job)
 {
     for (int i = 0; previous != NULL && i < previous->job_count; i++) {
@@ -288,8 +294,9 @@ static bool has_jobs_in_main_file(const struct config *config)
     return false;
 }
 
-/* A watched file may end in "jobs:" until its first job is appended, and one with `include` may lack the key. Where there were
- * jobs, that is more likely a truncation. */
+/* Treats "jobs:" without a value as an empty list if the main file has `watch` or `include`, because the first job may
+ * be appended later. With `include`, the key may also be absent. If the main file had jobs in the previous load, either
+ * form is an error, since the file has more likely been truncated. */
 static bool accept_bare_jobs(struct loader *loader, struct value *root)
 {
     struct value *jobs = value_get(root, "jobs");
@@ -327,7 +334,9 @@ static bool read_main(struct loader *loader, struct config_files *files, struct 
             return false;
         }
     }
-    if (include != NULL) { /* defaults for rolling jobs are no error, since such a job may come with any file */
+    /* With `include`, job_keys_check_defaults is skipped. An included file may add a rolling job at any time, so unused
+     * defaults for rolling jobs are no error. */
+    if (include != NULL) {
         return read_included(loader, files, document.defaults);
     }
     return job_keys_check_defaults(loader, document.defaults) && parents_resolve(loader);

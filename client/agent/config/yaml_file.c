@@ -1,4 +1,5 @@
-/* A YAML file as values. They are built from libyaml's events, because its own tree takes several times the memory. */
+/* Parses a YAML file into a tree of `struct value`. The tree is built from libyaml's events, because libyaml's own
+ * document tree takes several times the memory. */
 #include <string.h>
 
 #include "agent/config/loader.h"
@@ -10,8 +11,8 @@ struct reader {
     struct loader *loader;
     yaml_parser_t parser;
     yaml_event_t event;
-    /* The first thing that is valid YAML but not allowed here. Parsing continues, because a syntax error
-     * that began earlier, such as an open bracket, can be its cause. */
+    /* The message for the first construct that is valid YAML but is not allowed here, or NULL. Parsing continues after
+     * it, because the real cause may be a syntax error that began earlier, such as an unclosed bracket. */
     const char *problem;
     int problem_line;
 };
@@ -26,7 +27,7 @@ static const char *event_text(const struct reader *reader)
     return reader->event.type == YAML_SCALAR_EVENT ? (const char *)reader->event.data.scalar.value : NULL;
 }
 
-/* Those that only name a type, such as !!str, change nothing. */
+/* Whether the event has a tag. Standard tags that only name a type, such as !!str, are harmless and don't count. */
 static bool event_has_tag(const yaml_event_t *event)
 {
     static const char *const types[] = {YAML_STR_TAG, YAML_SEQ_TAG,   YAML_MAP_TAG, YAML_NULL_TAG,
@@ -115,7 +116,8 @@ static bool read_mapping(struct reader *reader, struct value *mapping)
     return reader->parser.error == YAML_NO_ERROR;
 }
 
-/* Adds the value that begins with the current event. syntax_check_limits bounds the recursion. */
+/* Adds the value that begins with the current event to `parent`. syntax_check_limits has limited the nesting, which
+ * bounds the recursion. */
 static bool read_value(struct reader *reader, struct value *parent, const char *key, int line)
 {
     struct value *value = value_add(reader->loader, parent, key, event_text(reader), line);
@@ -129,7 +131,7 @@ static bool read_value(struct reader *reader, struct value *parent, const char *
                                                             : true;
 }
 
-/* Adds the root of the only document to `stream`. */
+/* Parses the whole input, and adds the root value of its document to `stream`. A second document is an error. */
 static bool read_stream(struct reader *reader, struct value *stream)
 {
     while (next_event(reader) && reader->event.type != YAML_STREAM_END_EVENT) {

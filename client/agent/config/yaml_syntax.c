@@ -6,16 +6,16 @@
 
 enum { LINE_BYTES = 1024 };
 
-/* ---- a pass over the tokens ---- */
+/* ---- the scan of the tokens ---- */
 
-/* Lines count from 1; 0: none. */
+/* What a scan of the file's tokens has found. Line numbers count from 1, and 0 means none. */
 struct survey {
     int flow_depth;
     int block_depth;
-    int anchors;    /* and %TAG directives */
-    int line;       /* of the last token */
-    int flow_line;  /* where the last outermost [ or { stands */
-    int quote_line; /* where a quoted text began that runs into the line asked about */
+    int anchors;    /* the number of anchors and %TAG directives */
+    int line;       /* the line of the last token */
+    int flow_line;  /* the line of the latest [ or { that is not nested in another */
+    int quote_line; /* where a quoted string begins that runs on into the line of the syntax error */
 };
 
 static void survey_take(struct survey *survey, const yaml_token_t *token, int line)
@@ -59,7 +59,8 @@ static bool is_too_deep(const struct survey *survey)
     return survey->flow_depth + survey->block_depth > SYNTAX_DEPTH_MAX;
 }
 
-/* Stops at the end, at an error, or just past a limit. */
+/* Scans the tokens of `text` until the end, an error, or the first token that exceeds a limit. `line` is the line of a
+ * syntax error, or 0. */
 static struct survey survey_make(const uint8_t *text, size_t len, int line)
 {
     struct survey survey = {0};
@@ -91,7 +92,7 @@ int syntax_check_limits(const uint8_t *text, size_t len, char *why, size_t why_s
     return survey.line;
 }
 
-/* ---- the text by lines ---- */
+/* ---- access to the text by line ---- */
 
 struct cursor {
     const uint8_t *text;
@@ -101,7 +102,7 @@ struct cursor {
     int line;
 };
 
-/* The next code unit, with CRLF and CR as LF; -1 at the end. */
+/* Returns the next code unit, or -1 at the end. CRLF and CR are returned as LF. */
 static int cursor_next(struct cursor *cursor)
 {
     bool is_wide = cursor->encoding == YAML_UTF16LE_ENCODING || cursor->encoding == YAML_UTF16BE_ENCODING;
@@ -129,7 +130,7 @@ static int line_at(struct cursor cursor, size_t offset)
     return cursor.line;
 }
 
-/* The beginning of a line, with '_' for what isn't ASCII. */
+/* Copies as much of line number `line` as fits, with '_' in place of each code unit that is not ASCII. */
 static void line_copy(struct cursor cursor, int line, char copy[LINE_BYTES])
 {
     size_t len = 0;
@@ -141,7 +142,8 @@ static void line_copy(struct cursor cursor, int line, char copy[LINE_BYTES])
     copy[len] = 0;
 }
 
-/* Text pasted from a web page has them. Returns the first line, from `first` to `last`, with one outside a comment; 0: none. */
+/* Returns the first line from `first` to `last` that has a no-break space outside a comment, or 0. Text that was pasted
+ * from a web page often contains them. */
 static int line_with_no_break_space(struct cursor cursor, int first, int last)
 {
     bool is_utf8 = cursor.encoding == YAML_UTF8_ENCODING;
@@ -184,7 +186,7 @@ static bool has_context(const yaml_parser_t *failed, const char *word)
     return failed->context != NULL && strstr(failed->context, word) != NULL;
 }
 
-/* A common mistake that shows in the line itself; NULL: none. */
+/* Returns a hint if the failing line shows a common mistake, else NULL. */
 static const char *line_hint(const yaml_parser_t *failed, const char *line)
 {
     bool is_in_line = failed->problem_mark.column < strlen(line);
@@ -208,7 +210,8 @@ static const char *line_hint(const yaml_parser_t *failed, const char *line)
     return NULL;
 }
 
-/* libyaml notices that something was left open only in a later line. Returns where it was opened; 0: nothing was. */
+/* Explains an unclosed quote or bracket, or a key without a colon, which libyaml reports only at a later line. Fills
+ * `why` and returns the line where the construct began, or returns 0 if the error is of another kind. */
 static int explain_unclosed(const yaml_parser_t *failed, const struct survey *survey, char *why, size_t why_size)
 {
     int begin_line = (int)failed->context_mark.line + 1;

@@ -1,4 +1,5 @@
-/* yaml_syntax: limits that are checked before libyaml parses a file, and its errors as messages with the right line. */
+/* yaml_syntax: checks limits on a YAML file before libyaml parses it, and turns libyaml's errors into clear messages
+ * that name the right line. */
 #ifndef BATON_AGENT_YAML_SYNTAX_H
 #define BATON_AGENT_YAML_SYNTAX_H
 
@@ -6,17 +7,17 @@
 #include <stdint.h>
 #include <yaml.h>
 
-/* libyaml's time grows with the square of each. The schema needs a depth of 4, and neither anchors nor directives. */
+/* libyaml's running time grows quadratically with the nesting depth, and with the number of anchors and directives. A
+ * valid configuration needs a depth of only 4, and neither anchors nor directives. */
 enum { SYNTAX_DEPTH_MAX = 16, SYNTAX_ANCHORS_MAX = 1000 };
 
 #define SYNTAX_QUOTE_CRON "cron: quote it, as in cron: \"*/5 * * * *\": YAML gives *, @, ? and , a meaning of their own"
 
-/* Both return a line, from 1, and fill `why`. */
-
-/* 0: `text` is within the limits. */
+/* Returns 0 if `text` is within the limits. Otherwise fills `why`, and returns the line (from 1) that exceeds one. */
 int syntax_check_limits(const uint8_t *text, size_t len, char *why, size_t why_size);
 
-/* `failed` is the parser that refused `text`. */
+/* Explains in `why` why the parser `failed` rejected `text`. Returns the line of the mistake (from 1), or 0 if the
+ * parser ran out of memory. */
 int syntax_explain(const yaml_parser_t *failed, const uint8_t *text, size_t len, char *why, size_t why_size);
 
 #endif
