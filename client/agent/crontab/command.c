@@ -1,9 +1,10 @@
-/* Percent signs and backslashes in a job's command. */
+/* Splits a crontab command into its shell line and its standard input, by cron's rules for % and backslashes. */
 #include <string.h>
 
 #include "agent/crontab/crontab.h"
 
-/* \% is %, and \\ is \. Returns where the input begins; NULL: there is no unescaped %. */
+/* Copies the shell line, which ends at the first unescaped %. \% becomes %, and two backslashes become one. Returns the
+ * text after that %, which is the standard input, or NULL if there is no unescaped %. */
 static const char *copy_line(const char *from, char *to)
 {
     for (; *from != 0 && *from != '%'; from++) {
@@ -14,7 +15,8 @@ static const char *copy_line(const char *from, char *to)
     return *from == '%' ? from + 1 : NULL;
 }
 
-/* % is a newline and \% is %; other backslashes stay. The last line gets a newline unless only backslashes follow one. */
+/* Copies the standard input. % becomes a newline and \% becomes %; other backslashes are kept. A final newline is added
+ * if the last character that is not a backslash is not already a newline. */
 static void copy_input(const char *from, char *to)
 {
     bool needs_newline = false;

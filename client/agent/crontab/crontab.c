@@ -63,7 +63,7 @@ static void trim_end(char *text)
     }
 }
 
-/* Cuts the next word off *rest; "" at the end. */
+/* Terminates the next word of *rest in place, returns it, and advances *rest. Returns "" at the end of the line. */
 static char *take_word(char **rest)
 {
     char *word = *rest;
@@ -125,7 +125,8 @@ static bool parse_setting(struct parser *parser, enum crontab_kind kind, char **
     return add(parser, (struct crontab_item){kind, .name = name, .value = value + 1});
 }
 
-/* What follows `prefix`; NULL: the text begins otherwise. */
+/* If `text` begins with `prefix`, ignoring case, returns the rest without its leading blanks. Otherwise returns
+ * NULL. */
 static char *after(char *text, const char *prefix)
 {
     return strncasecmp(text, prefix, strlen(prefix)) == 0 ? skip_blanks(text + strlen(prefix)) : NULL;
@@ -137,7 +138,8 @@ static bool looks_like_job(const char *text)
     return text[0] == '@' || (len >= strlen("0 0 * ") && memchr(text, '*', len) != NULL);
 }
 
-/* Whether there is nothing but KEY=VALUE, up to the end or a further comment. A sentence that mentions a setting has other words. */
+/* Whether `text` consists only of KEY=VALUE pairs, up to its end or another #. An ordinary sentence that mentions a
+ * setting has other words too, and does not match. */
 static bool looks_like_settings(char *text)
 {
     do {
@@ -153,7 +155,8 @@ static bool looks_like_settings(char *text)
     return true;
 }
 
-/* How a comment such as "baton hosts=each" should begin. NULL: it is an ordinary comment. */
+/* Recognizes a settings comment with a mistyped beginning, such as "baton hosts=each" without the colon. Returns the
+ * correct beginning, or NULL for an ordinary comment. */
 static const char *find_intended_prefix(char *text)
 {
     static const char *const forms[][2] = {
@@ -166,7 +169,7 @@ static const char *find_intended_prefix(char *text)
             continue;
         }
         rest += strspn(rest, separators);
-        bool begins_word = strchr(BLANKS ":;", rest[-1]) != NULL; /* unlike in BATON_TTL=1m */
+        bool begins_word = strchr(BLANKS ":;", rest[-1]) != NULL; /* false for a comment such as BATON_TTL=1m */
         if (begins_word && looks_like_settings(rest)) {
             return forms[i][1];
         }
@@ -204,13 +207,14 @@ static char *skip_words(char *text, int count)
     return text;
 }
 
-/* A date and a time, which a T may join. */
+/* Returns how many words the date and time at `text` take: 1 if they are joined by a T, else 2. */
 static int count_date_fields(const char *text)
 {
     return text[strcspn(text, BLANKS ":")] == ':' ? 1 : 2;
 }
 
-/* Without a date after it, `from` is a command or a user. */
+/* Whether `text` begins with the "from DATE" of an @every line. If no date follows, the word `from` is the name of a
+ * command or a user. */
 static bool is_period_start(char *text)
 {
     return strcspn(text, BLANKS) == strlen("from") && strncasecmp(text, "from", strlen("from")) == 0 &&
@@ -235,7 +239,8 @@ static bool is_year(const char *text)
            (text[0] == '*' || text[0] == '?' || strspn(text, "0123456789") == 4);
 }
 
-/* Tells a field from a command such as `monitor` or `7z`. The timetable's parser checks the rest. */
+/* Whether the next word looks like a weekday field, and not like a command such as `monitor` or `7z`. The timetable's
+ * parser validates the field later. */
 static bool is_weekday(const char *text)
 {
     static const char *const days[] = {"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"};
@@ -248,7 +253,7 @@ static bool is_weekday(const char *text)
     return strspn(text, "0123456789*?L") > 0 && strspn(text, "0123456789*?/#Ll") == strcspn(text, BLANKS ",-+");
 }
 
-/* Joins the time fields in place. */
+/* Takes the time fields from *rest, and joins them in place with single spaces. */
 static const char *take_timetable(char **rest, bool has_seconds)
 {
     char *timetable = take_word(rest);
@@ -326,12 +331,12 @@ static int compare_jobs(const void *left, const void *right)
 
 static void keep_item(void *item)
 {
-    (void)item; /* the array owns it */
+    (void)item; /* crontab->items owns the item */
 }
 
 static bool count_repeats(struct parser *parser)
 {
-    void *tree = NULL; /* the latest of each set of identical jobs */
+    void *tree = NULL; /* a tsearch tree with the latest job of each set of identical jobs */
     bool has_memory = true;
     for (size_t i = 0; has_memory && i < parser->crontab->count; i++) {
         struct crontab_item *item = &parser->crontab->items[i];

@@ -1,4 +1,5 @@
-/* This is no shell parser. It splits a line at its operators, and gives no warning for what it doesn't understand. */
+/* This file has no complete shell parser. It splits a line at the shell's operators, and gives no warning for a line
+ * that it doesn't understand. */
 #include "agent/crontab/exit_code.h"
 
 #include <regex.h>
@@ -48,10 +49,10 @@ struct command {
     size_t len;
     enum separator next;
     bool reads_pipe;
-    bool is_negated; /* its pipeline begins with ! */
+    bool is_negated; /* the command's pipeline begins with ! */
 };
 
-/* Skips one character, or all of an escape, a quoted string or a pair of brackets. */
+/* Skips one character, or a whole escape sequence, quoted string or bracketed group. Returns the position after it. */
 static const char *skip_part(const char *at)
 {
     char quote = 0;
@@ -81,7 +82,7 @@ static bool ends_command(const char *command, const char *at)
     if (*at == '#') {
         return is_first || strchr(BLANKS, at[-1]) != NULL;
     }
-    if (*at == '&' || *at == '|') { /* unless it is part of a redirection, as in 2>&1 or &>log */
+    if (*at == '&' || *at == '|') { /* an operator, unless part of a redirection such as 2>&1 or &>log */
         return (is_first || strchr("<>", at[-1]) == NULL) && strncmp(at, "&>", 2) != 0;
     }
     return *at == 0 || *at == ';' || *at == '\n';
@@ -98,7 +99,8 @@ static enum separator separator_at(const char *at)
     return SEPARATOR_END;
 }
 
-/* Moves to the following command. False: there is none, and `command` is unchanged. */
+/* Advances `command` to the next command of the line. If there is none, returns false and leaves `command`
+ * unchanged. */
 static bool command_advance(struct command *command)
 {
     const char *start = command->text + command->len;
@@ -123,7 +125,7 @@ static bool command_advance(struct command *command)
     return true;
 }
 
-/* Cuts the next word off *rest, and removes the quotes around it. NULL: there is none. */
+/* Terminates the next word of *rest in place, and returns it without its enclosing quotes. Returns NULL at the end. */
 static char *take_word(char **rest)
 {
     char *word = *rest + strspn(*rest, BLANKS);
@@ -143,9 +145,10 @@ static char *take_word(char **rest)
     return word;
 }
 
-/* ---- the mistakes ---- */
+/* ---- detection of the mistakes ---- */
 
-/* A test for today's file, or of an age in seconds, is probably meant to fail. */
+/* Whether `text` is a test on the output of `date`. Two kinds of test don't count, because the job is probably meant to
+ * fail if they are false: a test for a file whose name contains the date, and a comparison of an age in seconds. */
 static bool is_date_test(const char *text)
 {
     return strstr(text, "date") != NULL &&
@@ -153,7 +156,8 @@ static bool is_date_test(const char *text)
            !matches(text, "^[^ ]+ +(! +)?-[a-z] ") && !matches(text, "%s.* -[lg][te] | -[lg][te] .*%s");
 }
 
-/* A test with an alternative can also be true under systemd. */
+/* Whether `text` tests that systemd is not running. A test with an alternative (-o or ||) doesn't count, because it can
+ * also be true under systemd. */
 static bool is_systemd_test(const char *text)
 {
     return strstr(text, "/run/systemd") != NULL && !matches(text, " (-o|\\|\\|) ") &&
@@ -174,7 +178,8 @@ static const char *check_guard(const struct command *command)
     return is_systemd_test(text) ? systemd_warning : NULL;
 }
 
-/* With -q, grep prints nothing, so it is there for its exit code. Modifies `arguments`. */
+/* Whether grep's `arguments` make it a filter that drops lines: they have -v, but not -q. With -q, grep prints nothing,
+ * so its exit code is what the author wanted. Modifies `arguments`. */
 static bool drops_lines(char *arguments)
 {
     bool inverts = false;
@@ -184,7 +189,8 @@ static bool drops_lines(char *arguments)
             inverts = inverts || strncmp(word, "--inv", strlen("--inv")) == 0;
             is_quiet = is_quiet || strcmp(word, "--quiet") == 0 || strcmp(word, "--silent") == 0;
         } else if (word[0] == '-') {
-            size_t flags = strcspn(word, "efmdABCD"); /* these take the rest of the word, or else the next word */
+            /* These options take a value: the rest of the word, or else the next word. */
+            size_t flags = strcspn(word, "efmdABCD");
             inverts = inverts || memchr(word, 'v', flags) != NULL;
             is_quiet = is_quiet || memchr(word, 'q', flags) != NULL;
             if (strlen(word) == flags + 1) {
@@ -195,17 +201,17 @@ static bool drops_lines(char *arguments)
     return inverts && !is_quiet;
 }
 
-/* Modifies `text`. */
+/* Whether the command `text` is a grep that drops lines (see drops_lines). Modifies `text`. */
 static bool is_grep_filter(char *text)
 {
     const char *program = take_word(&text);
-    while (program != NULL && strchr(program, '=') != NULL) { /* as in LC_ALL=C grep */
+    while (program != NULL && strchr(program, '=') != NULL) { /* skip assignments, as in LC_ALL=C grep */
         program = take_word(&text);
     }
     return program != NULL && matches(program, "(^|/)[ef]?grep$") && drops_lines(text);
 }
 
-/* The line within (LINE), { LINE; } or sh -c 'LINE'; NULL: the command has none. Modifies `text`. */
+/* Returns the LINE inside a command of the form (LINE), { LINE; } or sh -c 'LINE', else NULL. Modifies `text`. */
 static const char *find_inner_line(char *text)
 {
     if (*text == '(' || *text == '{') {
@@ -238,7 +244,8 @@ static const char *check_last_command(const struct command *command, int nesting
     return warning;
 }
 
-/* The exit code is that of the last command, or of a test that fails in the last chain of &&. */
+/* Returns the warning for a shell line, or NULL. The line's exit code is that of its last command, unless an earlier
+ * command in the final chain of && fails. So the function checks the last command, and the tests in that chain. */
 static const char *check_line(const char *line, int nesting)
 {
     const char *guard_warning = NULL;

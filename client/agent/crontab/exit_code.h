@@ -1,5 +1,5 @@
-/* exit_code: recognizes shell lines whose exit code is not that of their job. Cron ignores exit codes, so crontabs have many such
- * lines, but baton records every code except 0 as a failure.
+/* exit_code: recognizes shell lines whose exit code does not tell whether the job has succeeded. Cron ignores exit
+ * codes, so crontabs have many such lines, but baton records every code except 0 as a failure.
  *
  *     [ $(date +%u) = 7 ] && job                exits with 1 on the other days
  *     test ! -d /run/systemd/system && job      exits with 1 on every host with systemd
@@ -7,7 +7,8 @@
 #ifndef BATON_AGENT_CRONTAB_EXIT_CODE_H
 #define BATON_AGENT_CRONTAB_EXIT_CODE_H
 
-/* A constant message that says what to write instead. NULL: `line` has none of these forms. */
+/* If `line` has one of these forms, returns a static warning that says what to write instead. Otherwise returns
+ * NULL. */
 const char *exit_code_find_warning(const char *line);
 
 #endif

@@ -19,7 +19,8 @@ static bool is_in_url(const char *command, const char *at)
     return memmem(start, (size_t)(at - start), "://", strlen("://")) != NULL;
 }
 
-/* What follows `word` as a word of its own or as the end of a path; NULL: there is none. */
+/* Finds `word` in `command`, as a whole word or as the last component of a path, but not in a URL. Returns the text
+ * after it, or NULL if it is not found. */
 static const char *find_word(const char *command, const char *word)
 {
     for (const char *at = command; (at = strstr(at, word)) != NULL; at++) {
@@ -36,7 +37,7 @@ static bool continues_name(char c)
     return isalnum((unsigned char)c) || c == '.' || c == '-' || c == '_';
 }
 
-/* root@localhost is only a mail address. */
+/* Whether `command` refers to the host name or address `host`. A mail address such as root@localhost doesn't count. */
 static bool has_host(const char *command, const char *host)
 {
     for (const char *at = command; (at = strstr(at, host)) != NULL; at++) {
@@ -50,7 +51,8 @@ static bool has_host(const char *command, const char *host)
     return false;
 }
 
-/* Quotes around the word and a closing parenthesis are ignored. */
+/* Whether the `len` bytes at `word` equal an entry of `list`. Quotes around the word and a closing parenthesis are
+ * ignored. */
 static bool is_one_of(const char *word, size_t len, const char *const *list)
 {
     while (len > 0 && strchr("\"')", word[len - 1]) != NULL) {
@@ -65,8 +67,9 @@ static bool is_one_of(const char *word, size_t len, const char *const *list)
     return *list != NULL;
 }
 
-/* Whether the arguments of a backup program, up to the end of that command, name the host's own files as a source. Without an
- * `action` they are duplicity's, which restores or verifies if the directory comes after the URL. */
+/* Whether the arguments of a backup program, from `at` to the end of that command, name /, /etc or /home as a source.
+ * Sources follow the subcommand `action`. For duplicity, `action` is NULL, and only arguments before the URL count:
+ * with the directory after the URL, duplicity restores or verifies. */
 static bool backs_up_host(const char *at, const char *action)
 {
     static const char *const sources[] = {"/", "/*", "/etc", "/etc/", "/etc/*", "/home", "/home/", "/home/*", NULL};
@@ -164,7 +167,8 @@ const char *host_local_program(const char *command)
                                            "swapoff",
                                            "drop_caches",
                                            "crictl"};
-    /* Programs that also do work that hosts can share. */
+    /* These programs also do work that hosts can share, so each counts as host-local only if the second word follows
+     * it. */
     static const char *const actions[][2] = {{"docker", "prune"},           {"docker", "restart"},
                                              {"podman", "prune"},           {"podman", "restart"},
                                              {"nerdctl", "prune"},          {"buildah", "prune"},

@@ -1,17 +1,21 @@
-/* host_local: recognizes crontab lines that maintain their own host. Shared, they would stop on all hosts but one. */
+/* host_local: recognizes crontab lines that maintain the host on which they run, such as log rotation. If hosts shared
+ * such a line as one job, each firing would run on only one of them. */
 #ifndef BATON_AGENT_CRONTAB_HOST_LOCAL_H
 #define BATON_AGENT_CRONTAB_HOST_LOCAL_H
 
 #include <stdbool.h>
 
-/* A well-known per-host program in `command`, or its name for the host itself; NULL: it has none. */
+/* Returns what makes `command` look host-local: the name of a well-known per-host program, or a name of the local host
+ * such as "localhost". Returns NULL if the command has neither. */
 const char *host_local_program(const char *command);
 
-/* Finds the next $NAME or ${NAME} of a command, whose value counts as part of it. Advances *at. False: there is none. */
+/* host_local_next_variable finds the next $NAME or ${NAME} in a command, so that the caller can check the variable's
+ * value too. It copies NAME to `name`, and advances *at. Returns false if there is no further variable. */
 enum { HOST_LOCAL_NAME_BYTES = 64 };
 bool host_local_next_variable(const char **at, char name[HOST_LOCAL_NAME_BYTES]);
 
-/* Whether `path` is a file in /etc/cron.d that dpkg installed. Reads the file lists of all packages. */
+/* Whether `path` is a file in /etc/cron.d that dpkg has installed. This runs dpkg-query, which reads the file lists of
+ * all packages. */
 bool host_local_is_packaged(const char *path);
 
 #endif

@@ -1,4 +1,5 @@
-/* Changing anything here changes ids: see crontab_schedule_id. */
+/* Derives schedule ids from crontab lines. Any change to the logic here changes ids, which must stay the same across
+ * releases: see crontab_schedule_id in crontab.h. */
 #include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -24,7 +25,7 @@ static uint64_t hash_job(const struct crontab_item *job)
     return crontab_hash(crontab_hash(hash, job->user != NULL ? job->user : ""), job->command);
 }
 
-/* `words` have a space before and after each. */
+/* Whether the `len` bytes at `word` are one of `words`, a string with a space before and after each word. */
 static bool is_among(const char *word, size_t len, const char *words)
 {
     char needle[16];
@@ -32,7 +33,8 @@ static bool is_among(const char *word, size_t len, const char *words)
            strstr(words, needle) != NULL;
 }
 
-/* The first word that says what the line does, as run-parts does in "cd / && run-parts /etc/cron.hourly". */
+/* Finds the word that names the line's real program, such as run-parts in "cd / && run-parts /etc/cron.hourly". It
+ * skips assignments, and preparatory commands such as `cd` and `test`. Sets *len to the word's length. */
 static const char *find_program(const char *at, size_t *len)
 {
     for (;;) {
@@ -48,7 +50,8 @@ static const char *find_program(const char *at, size_t *len)
     }
 }
 
-/* "": it has no character for a name. */
+/* Makes the PROGRAM part of an id from `word`: its last path component, reduced to NAME_CHARACTERS and cut to fit. The
+ * result may be empty. */
 static void name_word(const char *word, size_t len, char name[PROGRAM_BYTES])
 {
     size_t used = 0;
@@ -62,13 +65,15 @@ static void name_word(const char *word, size_t len, char name[PROGRAM_BYTES])
     name[used] = 0;
 }
 
-/* Cron turns two backslashes into one. */
+/* Steps to the next character as the shell will see it. Cron turns two backslashes into one, so they count as one
+ * unless the job is verbatim. */
 static const char *next_character(const struct crontab_item *job, const char *at)
 {
     return at + (*at == 0 ? 0 : !job->is_verbatim && at[0] == '\\' && at[1] == '\\' ? 2 : 1);
 }
 
-/* What ends the quotation or substitution that `at` opens within one that `closer` ends; 0: it opens none. */
+/* If the character at `at` opens a quotation or substitution, returns the character that will close it, else 0.
+ * `closer` is the closing character of the enclosing construct, or 0 if there is none. */
 static char closer_of(const char *at, bool follows_dollar, char closer)
 {
     if (closer == '\'' || closer == '$' || closer == '`') {
@@ -84,12 +89,12 @@ static char closer_of(const char *at, bool follows_dollar, char closer)
         return ')';
     }
     if (*at == '\'' && closer != '"') {
-        return follows_dollar ? '$' : '\''; /* $'…' ends with a quote too, but has escapes */
+        return follows_dollar ? '$' : '\''; /* '$' stands for $'…', which ends with ' too but allows escapes */
     }
     return 0;
 }
 
-/* The end of the shell's word that begins at `word`. */
+/* Returns the end of the shell word that begins at `word`, taking quotes, escapes and substitutions into account. */
 static const char *word_end(const struct crontab_item *job, const char *word)
 {
     char closers[NESTING_MAX + 1] = "";
@@ -114,7 +119,9 @@ static const char *word_end(const struct crontab_item *job, const char *word)
     return at;
 }
 
-/* Whether what follows the first `len` bytes of a word is data: it is behind an =, or behind an operator that is only quoted text. */
+/* Whether the text after the first `len` bytes of a shell word is data rather than a program's name. It is data if
+ * those bytes contain an =, as in PW='secret'. It is also data if they contain ; & or | but no command substitution,
+ * because such a character inside a word is only quoted text, and starts no new command. */
 static bool begins_value(const char *word, size_t len)
 {
     bool has_operator = false;
@@ -126,13 +133,15 @@ static bool begins_value(const char *word, size_t len)
     return memchr(word, '=', len) != NULL || (has_operator && !has_substitution);
 }
 
-/* A job's PROGRAM, now and up to 0.5.0. */
+/* The PROGRAM part of a job's id: as this release derives it, and as releases up to 0.5.0 do. */
 struct names {
     char current[PROGRAM_BYTES];
     char legacy[PROGRAM_BYTES];
 };
 
-/* find_program knows no quotes. Where it ends up in a value, it goes on after that word. */
+/* Derives both names. find_program ignores quoting, so the word that it finds can be part of a value, such as `secret`
+ * in PW='secret' dump. The legacy name is always that word. For the current name, the search continues after the shell
+ * word that holds the value, and finds `dump`. */
 static struct names names_of(const struct crontab_item *job)
 {
     struct names names = {0};
@@ -163,7 +172,7 @@ void crontab_schedule_id(const struct crontab_item *job, char id[CRONTAB_ID_BYTE
     }
 }
 
-/* The rest of an id that begins with "cron.PROGRAM-" and a hash; NULL: it is another id. */
+/* If `id` begins with "cron.PROGRAM-" and a hash, returns a pointer to the hash within `id`. Otherwise returns NULL. */
 static const char *find_hash(const char *id, const char *program)
 {
     char head[CRONTAB_ID_BYTES];
