@@ -13,7 +13,8 @@ enum { RESPONSE_PATIENCE_MS = 1000 };
 
 /* ---- attempts ---- */
 
-/* 0.3.0 doesn't say how many are left. There they are the policy's. */
+/* A service of version 0.3.0 doesn't report how many attempts are left. For a standby, this computes that number from
+ * the attempt's number and the policy's `max_attempts`. */
 static void count_attempts(struct run *run, struct acquire_reply *reply)
 {
     const json_t *lock =
@@ -96,7 +97,9 @@ static void give_warning(void *context, const char *code, const char *line)
     run_warn_as(context, code, line);
 }
 
-/* A grant of 0.3.0 that nobody learns of lasts for its TTL, so a signal waits for a response that should come soon. */
+/* Returns how long a request may continue after a stop signal before it is cancelled. In version 0.3.0, a grant whose
+ * response is never read holds the lock for its whole TTL. So a request that doesn't wait in the queue gets time for
+ * its response. */
 static uint64_t patience_ms(const struct run *run, uint64_t wait_ms)
 {
     if (wait_ms > 0) {
@@ -118,7 +121,7 @@ static enum baton_status take_reply(struct ask *ask, struct run *run)
 
 enum baton_status ask_adopt(struct ask *ask, struct run *run)
 {
-    ask->request.ttl_ms = 0; /* the agent has chosen it */
+    ask->request.ttl_ms = 0; /* the agent has chosen the TTL */
     (void)acquire_adopt(run->client, &ask->request, run->handover.grant, run->handover.sent_ns, &ask->reply);
     return take_reply(ask, run);
 }

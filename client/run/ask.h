@@ -1,4 +1,5 @@
-/* ask: the requests of `baton run` for its lock: their key and TTL, and the grant that comes of them. */
+/* ask: sends the acquire requests of `baton run`. It manages their idempotency key and TTL, and stores the resulting
+ * grant. */
 #ifndef BATON_RUN_ASK_H
 #define BATON_RUN_ASK_H
 
@@ -8,23 +9,25 @@
 #include "run/ttl.h"
 
 struct ask {
-    /* Its key stays the same until a grant is used up, so that one whose response was lost is found again. */
+    /* The request's idempotency key stays the same until a grant has been used or given back, so that a retry recovers
+     * a grant whose response was lost. */
     struct baton_request request;
     char drawn_key[RANDOM_KEY_BYTES];
     struct ttl ttl;
-    struct acquire_reply reply; /* to the last request */
+    struct acquire_reply reply; /* the reply to the last request */
 };
 
 void ask_open(struct ask *ask, struct run *run);
 void ask_close(struct ask *ask);
 
-/* The next request is for another grant. */
+/* Forgets the idempotency key, so that the next request asks for a new grant. */
 void ask_drop_key(struct ask *ask);
 
-/* Sends the request and gives its warnings. BATON_OK: run->grant is filled, and has yet to be confirmed. */
+/* Sends the request, and issues the warnings that its response calls for. With BATON_OK, `run->grant` holds the grant,
+ * which has yet to be confirmed. */
 enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms);
 
-/* The same with the grant that the agent has handed over, without a request. */
+/* Like `ask_send`, but takes the grant that the agent has handed over instead of sending a request. */
 enum baton_status ask_adopt(struct ask *ask, struct run *run);
 
 /* Declares the timetable without asking for the lock. */

@@ -1,5 +1,5 @@
-/* The command while its lock is held, with its retries. News of the lock, and signals from users and the terminal, reach it
- * here. */
+/* Runs and supervises the command while its lock is held, including its retries. This file also handles the lock's
+ * events, and passes signals from users on to the command. */
 #include "run/attempt.h"
 
 #include <errno.h>
@@ -18,13 +18,14 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
-/* Some ask twice for one stop: `timeout` sends its signal to its child and to the group that this is in. */
+/* A second stop request within this time counts as the same request. For example, `timeout` sends its signal both to
+ * its child and to the process group, so `baton run` gets it twice. */
 enum { AGAIN_MS = 1000 };
 
-/* The command's last lines precede the log lines about its end, unless the log takes longer than this. */
+/* How long to wait for the command's last lines to be logged, so that they precede the log lines about its end. */
 enum { LAST_LINES_MS = 250 };
 
-/* Asked again, the command has no more time. */
+/* Stops the command, with a grace period. A later call, at least AGAIN_MS after the first, kills it at once. */
 static void stop(struct attempt *attempt)
 {
     uint64_t now = clock_boot_ms();
@@ -34,7 +35,7 @@ static void stop(struct attempt *attempt)
     attempt->stopped_ms = attempt->stopped_ms == 0 ? now : attempt->stopped_ms;
 }
 
-/* ---- news ---- */
+/* ---- lock events and signals ---- */
 
 static void take_event(void *context, struct baton_lock *lock, enum baton_event event,
                        const struct baton_result *result)
@@ -57,13 +58,14 @@ static void hear_lock(struct attempt *attempt)
     if (attempt->job == NULL) {
         return;
     }
-    job_extend(attempt->job, baton_lock_deadline_ns(grant->lock)); /* in the past when the lock is lost */
+    job_extend(attempt->job, baton_lock_deadline_ns(grant->lock)); /* the deadline is in the past if the lock is lost */
     if (grant->is_revoked && attempt->stopped_ms == 0) {
         stop(attempt);
     }
 }
 
-/* SIGTERM is how services are stopped: it gives the command a limited time. */
+/* Forwards signals to the command. SIGTERM is how services are stopped, so it stops the command instead, which then has
+ * a limited time to exit. */
 static void hear_signals(struct attempt *attempt)
 {
     for (int number; (number = control_next_signal(&attempt->run->control)) != 0;) {
@@ -74,7 +76,9 @@ static void hear_signals(struct attempt *attempt)
         }
     }
     if (attempt->job != NULL && attempt->run->control.stop_signal != 0) {
-        job_keep_nothing(attempt->job); /* a command that catches Ctrl-C and exits has not ended by itself */
+        /* After a stop signal, background processes are not kept: a command that catches Ctrl-C and exits has not ended
+         * by itself. */
+        job_keep_nothing(attempt->job);
     }
 }
 
@@ -107,9 +111,9 @@ void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_
     (void)(attempt->is_extended ? baton_observe : baton_keep)(own, take_event, attempt);
 }
 
-/* ---- one start ---- */
+/* ---- one start of the command or a check ---- */
 
-/* Adds to `job` what the command and its checks have in common. */
+/* Runs `job` until it ends, after adding the options that the command and its checks have in common. */
 static struct job_result run_job(struct attempt *attempt, struct job_options job)
 {
     struct run *run = attempt->run;
@@ -159,7 +163,8 @@ static struct job_result execute(struct attempt *attempt)
     return result;
 }
 
-/* A check gets no time between the stop signal and SIGKILL, so it never outlasts its limit. It opens `relay` for its output. */
+/* Runs a check with its output going to `relay`, which this function opens. A check gets no grace period between the
+ * stop signal and SIGKILL, so it never outlasts its time limit. */
 static struct job_result run_check(struct attempt *attempt, struct job_options job, int archive, struct relay *relay)
 {
     const struct run *run = attempt->run;
@@ -207,14 +212,15 @@ char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t 
 
 /* ---- retries ---- */
 
-/* A turn that has begun goes on when its agent restarts. */
+/* Whether nothing more may start under this lock. For a rolling job whose command has already run once (`has_begun`),
+ * only a stop signal counts and a drain does not, so that a restart of the agent doesn't cancel the turn's retries. */
 static bool is_called_off(const struct run *run, bool has_begun)
 {
     return has_begun && run->firing.rules.is_participant ? run->control.stop_signal != 0
                                                          : control_is_stopping(&run->control);
 }
 
-/* Keeps the lock for `ms` without a command. False: nothing may start any more. */
+/* Waits for `ms` while holding the lock. Returns false if nothing may start any more. */
 static bool rest(struct attempt *attempt, uint64_t ms, bool has_begun)
 {
     const struct run *run = attempt->run;
@@ -232,7 +238,8 @@ static bool rest(struct attempt *attempt, uint64_t ms, bool has_begun)
     }
 }
 
-/* The lock is renewed, so its TTL is no limit. */
+/* Whether --retry starts the command again after `result`. If so, this first waits for the retry delay. The lock is
+ * renewed meanwhile, so its TTL does not limit the retries. */
 static bool retries(struct attempt *attempt, const struct job_result *result)
 {
     const struct run *run = attempt->run;
@@ -251,7 +258,7 @@ static bool retries(struct attempt *attempt, const struct job_result *result)
     return rest(attempt, options->spec.retry_delay_ms, true);
 }
 
-/* ---- the whole ---- */
+/* ---- the steps of an attempt ---- */
 
 static void begin_report(struct run *run)
 {
@@ -269,7 +276,9 @@ static void open_record(struct attempt *attempt)
     record_open(&attempt->record, run->handover.records, &lock);
 }
 
-/* What held before the wait may not hold now. Unless the checks pass with the stage of the grant, the lock is given back. */
+/* Repeats the checks under the grant, because their result may have changed while the host waited for the lock. Checks
+ * that have only just passed are not repeated, unless the job has a stage command. The lock is given back if the checks
+ * don't pass, or if the stage differs from the one that the request reported. */
 static enum firing_event check_again(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -298,7 +307,8 @@ static bool has_succeeded(const struct attempt *attempt)
            !run->report.is_unverified;
 }
 
-/* A success that can't be reported stays in the record, for the agent. */
+/* Ends the attempt and reports its outcome. A success that can't be reported stays in the lock's record, so that the
+ * agent reports it later. */
 static enum firing_event conclude(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -323,7 +333,8 @@ static enum firing_event conclude(struct attempt *attempt)
     return event;
 }
 
-/* What follows the reboot, or the success of a command that needs none. `began_ms` is the end of what the duration has so far. */
+/* Finishes the attempt after the reboot, or after a successful command that needs no reboot. `began_ms` is the time up
+ * to which `report.duration_ms` has been counted. */
 static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboot, uint64_t began_ms)
 {
     struct run *run = attempt->run;
@@ -341,7 +352,8 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
     return conclude(attempt);
 }
 
-/* It follows run_capture_open, so sendmail gets none of the variables. */
+/* Reads the job's environment file. Call it after `run_capture_open`, so that the mailer, which gets its environment
+ * there, sees none of the file's variables. */
 static bool read_environment_file(struct run *run)
 {
     return environment_file_read(&run->environment_file, run->options.spec.environment_file, run->handover.owner,
@@ -387,7 +399,8 @@ static enum firing_event supervise(struct attempt *attempt)
     return end_turn(attempt, reboot_if_needed(attempt), ended_ms);
 }
 
-/* The report already has a text if the job's user is gone. Nothing may run then. */
+/* Resumes the turn that an earlier process has stored. If the job's user is missing or has expired, `run->report`
+ * already holds that error, and the turn fails without running anything. */
 static enum firing_event resume(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -395,7 +408,7 @@ static enum firing_event resume(struct attempt *attempt)
     uint64_t began_ms = clock_boot_ms();
     begin_report(run);
     run->report.started_ms = clock_wall_ms();
-    atomic_store(run->grant.lock->deadline_ns, 0); /* the handover's times may be of another boot */
+    atomic_store(run->grant.lock->deadline_ns, 0); /* the handover's times may be from an earlier boot */
     if (!record_adopt(&attempt->record, run->handover.records, run->report.token)) {
         return end_turn(attempt, REBOOT_LEFT, began_ms);
     }

@@ -1,7 +1,7 @@
-/* attempt: one turn under a lock, shared by the files of its steps.
+/* attempt: the state of one attempt under a lock, shared by the files that implement its steps.
  *
- *     command ── succeeded ──▶ reboot_if ── 0 ──▶ reboot.c ── the boot, and another process ──▶ verify.c ──▶ outcome.c
- *                                  └── otherwise ──────────────────────────────────────────────────▲
+ *     command ── succeeded ──▶ reboot_if ── exit 0 ──▶ reboot.c ── boot, new process ──▶ verify.c ──▶ outcome.c
+ *                                  └── otherwise ───────────────────────────────────────────▲
  */
 #ifndef BATON_RUN_ATTEMPT_H
 #define BATON_RUN_ATTEMPT_H
@@ -9,58 +9,66 @@
 #include "run/record/record.h"
 #include "run/run.h"
 
-/* The library's thread writes `told` and `news`, and nothing else. Times are on CLOCK_BOOTTIME. */
+/* libbaton's background thread writes `told` and `news`, and no other field. Times are on CLOCK_BOOTTIME. */
 struct attempt {
     struct run *run;
-    struct job *job;       /* NULL between two starts */
-    int news;              /* eventfd: `told` has changed */
-    _Atomic unsigned told; /* bit N: enum baton_event N */
+    struct job *job;       /* the running command or check; NULL while none runs */
+    int news;              /* an eventfd that becomes readable when `told` changes */
+    _Atomic unsigned told; /* the lock's unhandled events; bit N stands for `enum baton_event` N */
     struct record record;
-    uint64_t stopped_ms;      /* when it was first asked to stop; 0: it wasn't */
-    struct job_result result; /* the command's. Its `end` changes if a later step is stopped */
-    uint64_t until_ms;        /* the present step after the command fails at this time */
-    bool is_extended;         /* the lock lasts beyond `until_ms`, and is no longer renewed in the background */
-    bool has_rebooted;        /* the turn was stored in an earlier boot */
+    uint64_t stopped_ms;      /* when the command was first asked to stop; 0: never */
+    struct job_result result; /* the command's result; its `end` changes if a later step is stopped */
+    uint64_t until_ms;        /* the deadline of the current step after the command */
+    bool is_extended;  /* for a reboot, the lock was extended beyond `until_ms`; nothing renews it in the background */
+    bool has_rebooted; /* the host has rebooted since the turn was stored */
 };
 
 /* ---- attempt.c ---- */
 
-/* Returns when there is news of a signal, the lock or the job, at the latest after `timeout_ms` unless that is -1. */
+/* Waits for a signal, an event of the lock or activity of the job, and handles the signals and lock events. Waits for
+ * at most `timeout_ms`, or without a limit if that is -1. */
 void attempt_hear(struct attempt *attempt, int timeout_ms);
 
-/* Takes the deadline from `lock`, the response to a request that was sent at `sent_ns`. If that has a phase, it is extended. */
+/* Sets the lock's local deadline from `lock`, the service's response to a request that was sent at `sent_ns`. If `lock`
+ * has a `phase` ("rebooting" or "verifying"), this also sets `is_extended` and ends the background renewals. */
 void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_ns);
 
-/* Runs the command of a key for at most `limit_ms`, and keeps the end of its output in run->check_output. */
+/* Runs a command that a job key configures, such as `verify`, for at most `limit_ms`. Keeps the end of its output in
+ * `run->check_output`. */
 struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
                                     bool keeps_children);
 
-/* Runs a command of baton's own, which is no part of the job's output. Returns what it printed, malloc'd, or NULL if it failed. */
+/* Runs a helper command that baton itself needs, whose output does not count as the job's. Returns that output, which
+ * the caller frees, or NULL if the command failed or printed nothing. */
 char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t limit_ms);
 
 /* ---- verify.c ---- */
 
-/* Starts a step after the command. `step` is static, and names it in messages. */
+/* Begins a step that follows the command. `step` is a static string that names the step in messages. */
 void attempt_begin_step(struct attempt *attempt, const char *step);
 
-uint64_t attempt_left_ms(const struct attempt *attempt); /* until `until_ms` */
+uint64_t attempt_left_ms(const struct attempt *attempt); /* the time left until `until_ms` */
 
-/* Whether a signal, a revocation, the loss of the lock or a check's survivors have ended the attempt. Sets `result`. */
+/* Whether the attempt can't go on: it has already failed, a stop signal has arrived, the lock was revoked or lost, or a
+ * check has left processes that can't be killed. Records the cause in `attempt->result` or in the report. */
 bool attempt_is_interrupted(struct attempt *attempt);
 
-/* The attempt ends as `unverified`. */
+/* Marks the attempt as failed, with the outcome `unverified` and the given message. */
 void attempt_fail(struct attempt *attempt, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 enum { CHECK_END_BYTES = 160 };
 
-/* "exited with 3", "timed out", … */
+/* Describes how a check ended, such as "exited with 3" or "timed out". Returns `text`. */
 const char *attempt_describe_check(const struct job_result *result, char text[CHECK_END_BYTES]);
 
-/* A renewal with `fields`, which it takes and which state the phase. It leaves the lock's local deadline alone. `response` may be NULL. */
+/* Renews the lock to report the attempt's phase ("rebooting" or "verifying"), which the caller passes in the additional
+ * request `fields`. Takes ownership of `fields`, and does not update the lock's local deadline. `response` may be
+ * NULL. */
 enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_t ttl_ms, json_t **response,
                                 struct baton_result *result);
 
-/* Tells the service that the host has rebooted, which the release of a failed turn does not show. */
+/* Tells the service that the host has rebooted, by entering the phase `verifying`. The release of a failed turn would
+ * not show that by itself. */
 void attempt_announce_boot(struct attempt *attempt);
 
 /* Runs `verify`, if the job has it, until it succeeds or the attempt has failed. */
@@ -71,27 +79,30 @@ void attempt_verify(struct attempt *attempt);
 enum { REBOOT_POLL_MS = 1000 };
 
 enum reboot_end {
-    REBOOT_DONE,   /* or not needed: `verify` is next */
+    REBOOT_DONE,   /* the host has rebooted, or didn't need to; `verify` is next */
     REBOOT_FAILED, /* the attempt is over */
-    REBOOT_LEFT,   /* this process is to end, and to leave the lock and the record to the next agent */
+    REBOOT_LEFT,   /* this process must exit, and leave the lock and the record to the next agent */
 };
 
-/* After the command has succeeded. */
+/* Runs `reboot_if` after the command has succeeded, and reboots the host if that exits with 0. */
 enum reboot_end reboot_if_needed(struct attempt *attempt);
 
-/* In place of the command, for the turn that an earlier process has stored in `attempt->record`. */
+/* Continues the turn that an earlier process has stored in `attempt->record`. The command is not run again. */
 enum reboot_end reboot_resume(struct attempt *attempt);
 
 /* ---- reboot_wait.c ---- */
 
-/* Asks until `until_ms`. Returns the lock, to be decref'd, as of the request at `sent_ms` that was permitted. NULL: `end` says what follows. */
+/* Polls the service for permission to reboot, until `attempt->until_ms`. On success, returns the lock from the
+ * response, which the caller decrefs, and sets `*sent_ms` to when that request was sent. Otherwise returns NULL and
+ * sets `*end`. */
 json_t *reboot_await_permission(struct attempt *attempt, uint64_t *sent_ms, enum reboot_end *end);
 
 /* ---- inhibitor.c ---- */
 
 enum { INHIBITOR_BYTES = 256 };
 
-/* Sets `inhibitor` to what blocks a shutdown, or to "". It stays as it is if logind can't be asked, as on a host without it. */
+/* Sets `inhibitor` to a description of a systemd inhibitor that blocks a shutdown, or to "" if there is none. Leaves
+ * `inhibitor` unchanged if logind can't be queried, as on a host without logind. */
 void inhibitor_update(struct attempt *attempt, char inhibitor[INHIBITOR_BYTES]);
 
 #endif

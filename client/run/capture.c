@@ -1,4 +1,5 @@
-/* What a command prints, when it doesn't inherit the descriptors: its relay, and what a failure reports of it. */
+/* Captures a command's output through a relay, when the command doesn't write directly to the inherited descriptors.
+ * Also prepares the excerpt of the output that is reported with a failure. */
 #include <errno.h>
 #include <libgen.h>
 #include <limits.h>
@@ -14,7 +15,8 @@
 #include "run/output/excerpt.h"
 #include "run/run.h"
 
-/* The path is copied, because the relay's new name overwrites the arguments. */
+/* Opens a relay that also mails the output. The mailer's path is copied, because it points into argv, which the relay
+ * process overwrites when it renames itself. */
 static bool open_with_mail(struct run *run, struct relay_options relay)
 {
     char program[PATH_MAX];
@@ -87,7 +89,7 @@ void run_capture_check(struct run *run, struct relay *relay)
         free(run->check_output);
         run->check_output = output;
     }
-    relay_flush(relay, CLOCK_SECOND_MS); /* reaps it */
+    relay_flush(relay, CLOCK_SECOND_MS); /* reaps the relay process */
     relay_close(relay);
 }
 
@@ -97,7 +99,8 @@ void run_capture_clear_check(struct run *run)
     run->check_output = NULL;
 }
 
-/* The output of the step that ran last. The caller frees it. NULL: there is none to report. */
+/* Returns a copy of the output of the command, or of the latest step after it, which the caller frees. Returns NULL if
+ * there is no output to report. */
 static struct relay_output *copy_reported_output(const struct run *run)
 {
     if (!run->options.spec.reports_output) {
@@ -113,7 +116,8 @@ static struct relay_output *copy_reported_output(const struct run *run)
     return copy;
 }
 
-/* A pipe can be read only once, and the client has kept what it delivered. */
+/* Adds the API token to the values that are masked. If the token file is a pipe, it can't be read again, so the
+ * client's copy is used. */
 static void add_api_token(struct words *variables, const struct baton *client)
 {
     char secret[SECRET_BYTES_MAX + 1];
@@ -128,7 +132,8 @@ static void add_api_token(struct words *variables, const struct baton *client)
     explicit_bzero(secret, sizeof secret);
 }
 
-/* The fencing token is a plain number and no secret. */
+/* Lists the variables from which the excerpt takes the secrets to mask. BATON_TOKEN is left out if it is a plain
+ * number, because the fencing token is no secret. */
 static void list_variables(const struct run *run, struct words *variables)
 {
     run_environment(run, variables);
@@ -142,7 +147,8 @@ static void list_variables(const struct run *run, struct words *variables)
     const struct words *secrets = &run->environment_file.variables;
     for (size_t i = 0; i < secrets->count; i++) {
         if (!excerpt_is_plain_setting(secrets->list[i])) {
-            words_add(variables, "SECRET%s", secrets->list[i]); /* masked whatever its own name is */
+            /* A name that contains SECRET makes the excerpt mask the value, whatever the variable's own name is. */
+            words_add(variables, "SECRET%s", secrets->list[i]);
         }
     }
     add_api_token(variables, run->client);

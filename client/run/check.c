@@ -19,13 +19,14 @@
 #include "run/output/relay.h"
 #include "run/spec/keys.h"
 
-enum { DECLINE_MS = 500 }; /* to record a time-out before the window ends */
-enum { LOGGED_MAX = 10 };  /* checks of one firing */
+enum { DECLINE_MS = 500 }; /* checks time out this long before the window ends, so the decline can be recorded */
+enum { LOGGED_MAX = 10 };  /* the most times that one firing logs the output of its checks */
 enum { RELAY_END_MS = 100 };
 
 enum check_step { STEP_SKIP_IF, STEP_ONLY_IF, STEP_STAGE, STEPS };
 
-/* Each message begins with its key. The service knows a failed stage command by that in a release, and before feature version 7. */
+/* Each decline message begins with one of these keys. The service relies on the prefix "stage" to recognize a failed
+ * stage command when the message comes with the release of a lock, and in any request before feature version 7. */
 static const char *const keys[STEPS] = {"skip_if", "only_if", "stage"};
 
 struct check {
@@ -34,14 +35,14 @@ struct check {
     struct user *user;
     char *directory;
     bool is_directory_optional;
-    int events;        /* epoll over the descriptor of `job` */
+    int events;        /* an epoll descriptor that watches `job` */
     int stage_pipe[2]; /* the stage command's standard output; -1 without one */
-    uint64_t end_ns;   /* of all commands */
+    uint64_t end_ns;   /* the deadline for all commands together */
     struct job *job;
-    struct relay relay; /* of `job` */
+    struct relay relay; /* captures the output of `job` */
     char outputs[STEPS][EXCERPT_LOG_BYTES];
-    enum check_step step;   /* of `job` */
-    struct decline verdict; /* so far */
+    enum check_step step;   /* the step that `job` runs */
+    struct decline verdict; /* the verdict of the commands that have run so far */
     bool is_stopped;
 };
 
@@ -53,7 +54,7 @@ static struct decline decline_unstarted(enum check_step step, const char *cause)
     return decline;
 }
 
-/* The message never quotes the output, which may hold a secret. */
+/* Parses the stage command's output. The error message never quotes that output, which may hold a secret. */
 static struct decline read_stage(const struct check *check)
 {
     char text[64];
@@ -105,8 +106,9 @@ static struct decline judge(const struct check *check, const struct job_result *
     return decline;
 }
 
-/* The first decline counts, unless a later one shows that the stage command is broken. That alone is no decline yet, because a retry
- * needs no stage. */
+/* Merges one command's verdict into the overall one. The first decline is kept, except that a failure of the stage
+ * command replaces an ordinary decline. If only the stage command has failed, the verdict is marked as an error but
+ * does not decline yet, because the service needs no stage for a retry. */
 static void add_verdict(struct check *check, struct decline verdict)
 {
     bool has_passed = check->verdict.reason == DECLINE_NONE;
@@ -120,7 +122,7 @@ static void add_verdict(struct check *check, struct decline verdict)
     check->verdict.stage = verdict.stage;
 }
 
-/* Closes the relay. */
+/* Saves the end of the current command's output for the log, and closes its relay. */
 static void keep_output(struct check *check)
 {
     relay_finish(&check->relay);
@@ -131,7 +133,7 @@ static void keep_output(struct check *check)
     relay_close(&check->relay);
 }
 
-/* False: the verdict says why not. */
+/* Starts the command of the current step. If it can't start, records the error in the verdict and returns false. */
 static bool start_command(struct check *check)
 {
     static char *const no_variables[] = {NULL};
@@ -167,7 +169,8 @@ static bool start_command(struct check *check)
     return true;
 }
 
-/* Starts the first command from `step` on that is due. False: none is left. */
+/* Starts the first command, from `step` on, that the job has and that the verdict so far calls for. Returns false if
+ * none is left. */
 static bool start_next(struct check *check, enum check_step step)
 {
     for (check->step = step; check->step < STEPS && !check->is_stopped; check->step++) {
@@ -194,7 +197,7 @@ static bool copy_words(struct words *words, char *const *list)
     return !words->is_broken;
 }
 
-/* False: `why` says why not. */
+/* On failure, returns false and writes the error to `why`. */
 static bool check_open(struct check *check, const struct check_options *options, char *why, size_t why_size)
 {
     *check = (struct check){.events = epoll_create1(EPOLL_CLOEXEC), .stage_pipe = {-1, -1}, .user = options->account};

@@ -1,4 +1,4 @@
-/* The checks of `baton run`: before it asks for the lock, and again under a grant that it had to wait for. */
+/* Runs the checks of `baton run`: before it asks for the lock, and again under a grant that it had to wait for. */
 #include <poll.h>
 
 #include "run/check.h"
@@ -54,7 +54,8 @@ enum firing_event run_check_conditions(struct run *run)
     return decline.reason == DECLINE_NONE ? FIRING_CHECK_PASSED : FIRING_DECLINED;
 }
 
-/* A halt from before the checks doesn't count: the service grants the lock in spite of it to a host that has failed. */
+/* The job's halt is read before and after the checks, and only a new halt declines the firing. An older halt doesn't
+ * count, because during a halt the service deliberately grants the lock to a host that has failed. */
 enum firing_event run_recheck_conditions(struct run *run)
 {
     json_t *before = run_get_halt(run);

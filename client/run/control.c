@@ -30,12 +30,15 @@ bool control_open(struct control *control, const struct run_options *options, st
         return false;
     }
     if (options->progress_fd != OPTION_ABSENT) {
-        /* A hang-up is always reported. A regular file has none, and is refused. */
+        /* epoll always reports a hang-up, even if no event is requested. A regular file can't hang up, so it doesn't
+         * matter that `epoll_ctl` rejects one. */
         event = (struct epoll_event){.events = EPOLLONESHOT | (options->is_agents ? EPOLLRDHUP : 0),
                                      .data = {.fd = (int)options->progress_fd}};
         (void)epoll_ctl(control->events, EPOLL_CTL_ADD, event.data.fd, &event);
         control->drains_by_signal = true;
-        (void)sigdelset(&heritage->blocked, SIGUSR2); /* a supervisor blocks it so that an early drain isn't fatal */
+        /* The program that reads --progress-fd may start this process with SIGUSR2 blocked, so that an early drain
+         * request doesn't kill it. The command must not inherit that block. */
+        (void)sigdelset(&heritage->blocked, SIGUSR2);
     }
     return true;
 }
@@ -58,8 +61,9 @@ static void hear_reader(struct control *control)
     }
 }
 
-/* Returns whether to pass it on. What the terminal sent went to the whole process group, so the command has it already; but
- * only the session's first process hears of a broken connection, and that may be this one. */
+/* Records a signal, and returns whether to forward it to the command. A signal from the terminal is not forwarded,
+ * because it went to the whole process group, which includes the command. The exception is SIGHUP: when the terminal
+ * disconnects, only the session leader gets it, and that may be this process. */
 static bool record(struct control *control, const struct signalfd_siginfo *signal)
 {
     int number = (int)signal->ssi_signo;

@@ -1,7 +1,9 @@
-/* control: what tells `baton run` to stop: signals, and the death of the reader of --progress-fd.
+/* control: detects when `baton run` is asked to stop or to drain. Such a request comes as a signal, or as the death of
+ * the process that reads --progress-fd. To drain means to start nothing more, while a running command may finish and is
+ * reported.
  *
- * The signals are blocked and read from a descriptor, so they also reach PID 1, for which the kernel drops those that have no
- * handler. To drain is to start nothing more, while a running command may end and is reported. */
+ * The signals are blocked and read from a signalfd. That also works as PID 1, for which the kernel would otherwise drop
+ * signals that have no handler. */
 #ifndef BATON_RUN_CONTROL_H
 #define BATON_RUN_CONTROL_H
 
@@ -10,39 +12,42 @@
 #include "run/options.h"
 
 struct control {
-    int events;  /* readable: call control_next_signal */
+    int events;  /* an epoll descriptor; when it is readable, call `control_next_signal` */
     int signals; /* signalfd */
     bool drains_by_signal;
-    sigset_t ignored; /* by whoever started this process, as by nohup */
+    sigset_t ignored; /* the signals that were ignored when this process started, as under nohup */
     int stop_signal;  /* the first signal that asked this process to end; 0: none */
     int terminal_signal;
     bool is_draining;
-    /* of the calls to the service that are under way */
+    /* The following fields control the cancellation of calls to the service. */
     bool drain_cancels;
     uint64_t patience_ms;
-    uint64_t cancel_at_ms; /* 0: no stop was seen yet */
+    uint64_t cancel_at_ms; /* when to cancel the calls; 0: no stop was seen yet */
 };
 
-/* Call it before any thread starts. False: the error was printed. */
+/* Blocks the signals and starts watching. Call it before any thread starts. Returns false after printing an error. */
 bool control_open(struct control *control, const struct run_options *options, struct job_heritage *heritage);
 void control_close(struct control *control);
 
-/* Records what has arrived. Returns the next signal that a running command is to get, or 0. */
+/* Records the stop and drain requests that have arrived. Returns the next signal to forward to a running command, or 0
+ * if there is none. */
 int control_next_signal(struct control *control);
 
-/* The same while no command runs. Returns control_is_stopping. */
+/* Like `control_next_signal`, for use while no command runs: it discards the signals to forward. Returns
+ * `control_is_stopping`. */
 bool control_poll(struct control *control);
 
-/* Whether nothing more may start. */
+/* Whether a stop or a drain was requested, so that nothing more may start. */
 bool control_is_stopping(const struct control *control);
 
-/* Ends early when control_is_stopping. */
+/* Sleeps for `ms`, or until a stop or a drain is requested. */
 void control_sleep(struct control *control, uint64_t ms);
 
-/* From now on the client's calls are cancelled `patience_ms` after a stop or drain. */
+/* Arranges for the following calls of `client` to be cancelled `patience_ms` after a stop or a drain is requested. */
 void control_cancel_calls(struct control *control, struct baton *client, uint64_t patience_ms);
 
-/* The same for the report of a result, which a drain doesn't cancel. */
+/* Like `control_cancel_calls`, but only a stop signal cancels the calls, and a drain doesn't. Use it to report a
+ * result. */
 void control_cancel_report(struct control *control, struct baton *client, uint64_t patience_ms);
 
 #endif

@@ -1,4 +1,4 @@
-/* What the command is told through its environment. */
+/* Builds the environment of the command and its checks. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,7 +15,8 @@ static bool is_named(const char *variable, const char *name)
     return strncmp(variable, name, length) == 0 && variable[length] == '=';
 }
 
-/* Options of this run, which a `baton run` within the command would take for its own, and what is told anew. */
+/* Whether `variable` is a BATON_ variable that the command must not inherit. Some are options of this run, which a
+ * nested `baton run` would take for its own. The others get new values in `run_environment`. */
 static bool is_dropped(const char *variable)
 {
     static const char *const names[] = {"OCCURRENCE",     "SIGNAL",     "SKIP_EXIT_CODE", "STATUS_FILE", "SCHEDULE",
@@ -37,7 +38,8 @@ static bool is_dropped(const char *variable)
     return false;
 }
 
-/* "NAME=value" if `variable` sets that for the command alone; else NULL. */
+/* If `variable` has one of the prefixes that set a variable for the command alone, such as BATON_JOB_ENV_, returns the
+ * "NAME=value" after the prefix. Returns NULL otherwise, or if the setting doesn't apply to this run. */
 static char *unwrap(const struct run *run, char *variable)
 {
     if (strncmp(variable, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0) {
@@ -51,7 +53,8 @@ static char *unwrap(const struct run *run, char *variable)
     return run->user != NULL && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : NULL;
 }
 
-/* Whether a variable is set that way, or by the environment file. `name` ends at a zero byte or "=". */
+/* Whether the job sets the variable `name` itself, with a prefix (see `unwrap`) or in its environment file. `name` ends
+ * at a zero byte or at "=". */
 static bool is_overridden(const struct run *run, const char *name)
 {
     size_t length = strcspn(name, "=");
@@ -64,7 +67,8 @@ static bool is_overridden(const struct run *run, const char *name)
     return words_get(&run->environment_file.variables, name) != NULL;
 }
 
-/* What a command with --user doesn't inherit. Another user isn't told where the caller's secret is. */
+/* Whether `variable` belongs to the calling user, so that a command with --user doesn't inherit it. That includes
+ * BATON_TOKEN_FILE, because another user must not learn where the caller's API token is. */
 static bool is_callers(const struct run *run, const char *variable)
 {
     if (run->user == NULL) {
@@ -84,7 +88,7 @@ static bool is_inherited(const struct run *run, const char *variable)
            !is_overridden(run, variable);
 }
 
-/* Unless `value` is NULL, or the job sets the variable itself. */
+/* Adds a variable, unless `value` is NULL or the job sets the variable itself. */
 static void add(struct words *environment, const struct run *run, const char *name, const char *value)
 {
     if (value != NULL && !is_overridden(run, name)) {
@@ -106,7 +110,7 @@ static void add_lock(struct words *environment, const struct run *run)
     add(environment, run, "BATON_ATTEMPT", attempt);
 }
 
-/* Without a planned instant, it is when this process started. */
+/* Adds BATON_PLANNED_AT. If the firing has no planned instant, the value is the time at which this process started. */
 static void add_planned_at(struct words *environment, const struct run *run)
 {
     char instant[CLOCK_TEXT_BYTES];
@@ -132,7 +136,8 @@ void run_environment(const struct run *run, struct words *environment)
     const char *directory = run->options.spec.directory;
     add(environment, run, "BATON_SCHEDULE", run->options.schedule);
     add(environment, run, "BATON_HOLDER", baton_holder(run->client));
-    if (run->report.attempts > 0 && run->report.outcome == NULL) { /* the command, not a check */
+    /* The lock's variables are set from the command's first start on, so the checks before it don't get them. */
+    if (run->report.attempts > 0 && run->report.outcome == NULL) {
         add_lock(environment, run);
     }
     add_planned_at(environment, run);

@@ -55,7 +55,8 @@ static bool send_message(int channel, const json_t *message)
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
 }
 
-/* Adds what the agent's present configuration says, and where the agent has reached the service. */
+/* Sends `message`, after adding the settings and commands from the agent's current configuration, and the addresses at
+ * which the agent has reached the service. */
 static bool send_with_job(int channel, const struct handover *handover, json_t *message, const struct spec *spec)
 {
     json_t *job = json_pack("{s:s?, s:s?, s:s, s:I, s:b, s:b, s:o}", "owner", handover->owner, "records",

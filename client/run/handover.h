@@ -1,12 +1,16 @@
-/* handover: the first message on the channel between `baton agent` and a `baton run` that it starts. It carries a grant that is
- * not confirmed yet, the firing that it is for, and the job's checks. Its other keys are arguments.
+/* handover: the first message on the channel between `baton agent` and a `baton run` that it starts. It carries an
+ * unconfirmed grant, the firing that the grant is for, and the job's checks. The job's other keys are passed as
+ * command-line arguments.
  *
- * The channel is a SOCK_SEQPACKET socket. The process sends the events of --progress-fd over it, and last an "exited" event with
- * its status. When the agent shuts down its side, or dies, the process drains.
- * A "settled" event follows the attempt to confirm the grant, whatever its result.
- * A "phase" event tells of each step after the command, and an "output" event of what a check has printed.
- * A "reboot_if" event has the exit code of that check, unless it fails the turn.
- * With --report-output, the "ended" event of a failure carries a file with the end of the output. */
+ * The channel is a SOCK_SEQPACKET socket. When the agent shuts down its side, or dies, `baton run` drains. `baton run`
+ * sends the events of --progress-fd over the channel, and also these:
+ * - "settled" follows the attempt to confirm the grant, whatever its result.
+ * - "phase" announces the wait for a reboot, the reboot, and `verify`.
+ * - "output" has what a check has printed.
+ * - "reboot_if" has the exit code of that check, unless the check fails the turn.
+ * - "exited" comes last, and has the status of the process.
+ *
+ * With --report-output, the "ended" event of a failure carries the descriptor of a file with the end of the output. */
 #ifndef BATON_RUN_HANDOVER_H
 #define BATON_RUN_HANDOVER_H
 
@@ -19,50 +23,55 @@
 #include "run/firing/firing.h"
 #include "run/spec/spec.h"
 
-enum { HANDOVER_MESSAGE_BYTES = 32768 }; /* of any message on the channel */
+enum { HANDOVER_MESSAGE_BYTES = 32768 }; /* the maximum size of any message on the channel */
 
 struct handover {
-    json_t *grant;                             /* NULL: this process is not the agent's */
-    json_t *timetable;                         /* as in the request; NULL with a service that has none */
-    uint64_t sent_ns;                          /* CLOCK_BOOTTIME before the request */
-    const char *endpoint;                      /* the address to ask first */
-    const json_t *addresses;                   /* for known_addresses_import; only after handover_receive */
-    bool is_directory_optional, checks_expiry; /* as in struct config_job */
-    bool has_yielded;                          /* the firing's last process has; only for handover_send */
-    const char *records;                       /* the directory for record.h; NULL: none */
-    const char *agent;                         /* its name; only for sending */
+    json_t *grant;                             /* the response with the grant; NULL: no agent started this process */
+    json_t *timetable;                         /* as in the request; NULL if the service doesn't support timetables */
+    uint64_t sent_ns;                          /* CLOCK_BOOTTIME just before the acquire was sent */
+    const char *endpoint;                      /* the endpoint to try first */
+    const json_t *addresses;                   /* for `known_addresses_import`; set only by `handover_receive` */
+    bool is_directory_optional, checks_expiry; /* as in `struct config_job` */
+    bool has_yielded;                          /* only for sending: the previous process has let other hosts go first */
+    const char *records;                       /* the directory of the lock records (record.h); NULL: none */
+    const char *agent;                         /* only for sending: the agent's name */
     const char *owner;                         /* the user whose own crontab has the job; NULL: none */
     uint64_t margin_ms;
     uint64_t window_until_ms; /* the end of an explicit window, on CLOCK_BOOTTIME; 0: there is none */
-    bool is_stored;           /* the message is that of an earlier process, whose turn this one resumes … */
-    uint64_t agent_began_ms;  /* … for an agent that started then, on CLOCK_BOOTTIME */
-    json_t *message;          /* owns the texts of all of these, after handover_receive */
+    bool is_stored;           /* this process resumes the turn of an earlier one, which stored the message */
+    uint64_t agent_began_ms;  /* with `is_stored`: when the current agent started, on CLOCK_BOOTTIME */
+    json_t *message;          /* after `handover_receive`, owns the strings and JSON values above */
 };
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec);
 
-/* Sends the `message` that an earlier process has received and stored, perhaps one of an older release. Only its grant and its firing
- * are kept: a job may have written the file, so nothing in it may decide what runs. */
+/* Sends a `message` that an earlier process, perhaps of an older release, has received and stored. Only its grant and
+ * its firing are kept, and the rest comes from `handover` and `spec`. A job could have modified the stored file, so
+ * nothing in it may decide what runs. */
 bool handover_send_stored(int channel, const struct handover *handover, json_t *message, const struct spec *spec);
 
-/* Also fills the times and rules of `firing`, and `declaration`, which borrows from the message. False: there is none. */
+/* Reads the message into `handover`. Also fills the times and rules of `firing`, and `declaration`, which points into
+ * the message. Returns false if no valid message is waiting. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,
                       struct baton_timetable *declaration);
 
-/* After handover_receive: the commands of `spec`, which borrow from the message. False: no memory. */
+/* After `handover_receive`, sets the commands of `spec` from the message, into which they then point. Returns false if
+ * memory runs out. */
 bool handover_get_commands(const struct handover *handover, struct spec *spec, struct client_arena **arena);
 
-/* Frees what handover_receive has filled. */
+/* Frees what `handover_receive` has allocated. */
 void handover_close(struct handover *handover);
 
-/* The "exited" event of a process whose checks declined under the grant. False: they did not. */
+/* These write and read the decline in an "exited" event, for checks that declined under the grant. The reader returns
+ * false if the checks did not decline. */
 void handover_write_decline(json_t *event, const struct decline *decline);
 bool handover_read_decline(const json_t *event, struct decline *decline);
 
 /* Sends an event together with a copy of `fd`. */
 bool handover_send_event(int channel, char *event, int fd);
 
-/* Like a recv that doesn't wait. *fd is the descriptor that came with the event, which the caller closes, or -1. */
+/* Receives an event like a non-blocking `recv`. `*fd` is the descriptor that came with the event, which the caller
+ * closes, or -1. */
 ssize_t handover_receive_event(int channel, char event[HANDOVER_MESSAGE_BYTES], int *fd);
 
 #endif

@@ -1,4 +1,5 @@
-/* systemd's shutdown inhibitors. Up to systemd 256, `systemctl reboot` ignores them for root. Later versions fail instead of waiting. */
+/* Queries systemd's shutdown inhibitors, so that a reboot can wait for them. `systemctl reboot` doesn't wait: up to
+ * systemd 256 it ignores them for root, and later versions fail. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +9,8 @@
 
 enum { QUERY_LIMIT_MS = 10000 };
 
-/* Cuts the next quoted string out of `*rest`. Its escapes stay. NULL: there is none. */
+/* Returns the next quoted string in `*rest`, terminated in place, and advances `*rest` past it. Escape sequences are
+ * not decoded. Returns NULL if there is no such string. */
 static const char *next_string(char **rest)
 {
     char *begin = strchr(*rest, '"');
@@ -28,7 +30,9 @@ static const char *next_string(char **rest)
     return NULL;
 }
 
-/* busctl prints the reply as in: a(ssssuu) 1 "shutdown:sleep" "WHO" "WHY" "block" UID PID. Its JSON needs systemd 240. */
+/* Finds the first inhibitor that blocks a shutdown in busctl's reply, which looks like this:
+ * a(ssssuu) 1 "shutdown:sleep" "WHO" "WHY" "block" UID PID
+ * busctl's JSON output is not used, because it needs systemd 240. */
 static void find_in_reply(char *reply, char inhibitor[INHIBITOR_BYTES])
 {
     for (;;) {

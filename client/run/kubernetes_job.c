@@ -1,5 +1,6 @@
-/* The CronJob controller names a Job CRONJOB-MINUTES, the planned time in minutes since 1970. A pod cannot see who created its
- * Job, and people number manual Jobs too (x-manual-1, x-20261226, x-1798253327), so only a plausible time counts as planned. */
+/* The CronJob controller names a Job CRONJOB-MINUTES, where MINUTES is the planned time in minutes since 1970. A pod
+ * cannot see who created its Job, and people also put numbers on manual Jobs (x-manual-1, x-20261226, x-1798253327). So
+ * a Job counts as scheduled only if its number is a plausible time. */
 #include "run/kubernetes_job.h"
 
 #include <stdlib.h>
@@ -11,7 +12,7 @@ enum {
     MINUTE_S = 60,
     AHEAD_MINUTES = 60,           /* the node's clock may be behind the controller's */
     LATE_MINUTES = 366 * 24 * 60, /* a Job may be suspended, or start long after a missed firing */
-    NAME_BYTES = 63,              /* as a label value */
+    NAME_BYTES = 63,              /* the longest Job name, which must fit into a label value */
 };
 
 static bool is_job_name(const char *name)
@@ -20,7 +21,7 @@ static bool is_job_name(const char *name)
     return length > 0 && length <= NAME_BYTES && name[length] == 0;
 }
 
-/* False: the Job is a manual one. */
+/* Reads the planned time from a Job's name. Returns false for a manual Job. */
 static bool planned_time(const char *name, int64_t *planned_s)
 {
     const char *dash = strrchr(name, '-');
@@ -37,7 +38,8 @@ static bool planned_time(const char *name, int64_t *planned_s)
     return true;
 }
 
-/* A manual Job has the same command line as the scheduled ones, and must run without using up one of their firings. */
+/* Drops all options about firings. A manual Job has the same command line as the scheduled ones, but must run without
+ * using up one of their firings. */
 static void take_plain_lock(struct run_options *options)
 {
     struct spec *spec = &options->spec;

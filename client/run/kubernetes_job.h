@@ -1,4 +1,5 @@
-/* kubernetes_job: --kubernetes-job, which names the firing by the name of a CronJob's Job. */
+/* kubernetes_job: implements --kubernetes-job, which derives the firing from the name of a Job that a CronJob
+ * created. */
 #ifndef BATON_RUN_KUBERNETES_JOB_H
 #define BATON_RUN_KUBERNETES_JOB_H
 
@@ -6,8 +7,8 @@
 
 #include "run/options.h"
 
-/* Before run_options_settle: sets the occurrence of a scheduled Job, and drops all options about firings for a manual one.
- * Does nothing without the option. False: the error was printed. */
+/* Sets the occurrence of a scheduled Job, or drops all options about firings for a manual one. Does nothing without
+ * --kubernetes-job. It must run before the options about firings are checked. Returns false after printing an error. */
 bool kubernetes_job_apply(struct run_options *options);
 
 #endif

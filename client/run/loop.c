@@ -1,4 +1,5 @@
-/* Does what the firing's state says, one blocking step at a time, and explains a firing that did not start here. */
+/* The main loop of `baton run`. It performs the step that the firing's state calls for, one blocking step at a time. If
+ * the firing does not start on this host, it reports why. */
 #include <stdio.h>
 #include <string.h>
 
@@ -14,7 +15,7 @@ enum { CONFIRM_PATIENCE_MS = 1000 };
 struct loop {
     struct run *run;
     struct ask ask;
-    struct baton_result last_refusal; /* or outage, since the last grant; BATON_OK: none */
+    struct baton_result last_refusal; /* the last refusal or outage since the last grant; BATON_OK: none */
     bool has_waited;
 };
 
@@ -23,9 +24,10 @@ static struct firing_response respond(enum firing_event event)
     return (struct firing_response){.event = event};
 }
 
-/* ---- no lock ---- */
+/* ---- refusals and outages ---- */
 
-/* The service's text for a held lock says "skipped", which a run that waits is not. */
+/* Tells a user at a terminal why the job is skipped or waiting. The service's text for a held lock is replaced, because
+ * it says "skipped", which is wrong for a run that waits. */
 static void tell_terminal(const struct loop *loop, const char *state, const char *code, const char *why)
 {
     char held[sizeof "lock held by peer " + BATON_NAME_MAX];
@@ -78,7 +80,8 @@ static void report_refusal(struct loop *loop, const struct firing_response *resp
     }
 }
 
-/* A call that a signal has cut short is no outage. */
+/* Returns the event for a failed request. A call that was cancelled by a stop or a drain counts as aborted, not as an
+ * outage. */
 static struct firing_response respond_refused(const struct loop *loop)
 {
     const struct acquire_reply *reply = &loop->ask.reply;
@@ -88,9 +91,11 @@ static struct firing_response respond_refused(const struct loop *loop)
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
 }
 
-/* ---- a lock ---- */
+/* ---- grants ---- */
 
-/* With @firing, a later request may be given the next firing, which is not this process's to run. */
+/* Returns the event for the result of an acquire, and takes the firing's name from the grant if the service chooses it.
+ * With @firing, a request after an attempt may be granted the next firing, which this process must not run. In that
+ * case `last_start_ms` is set to the current time, which makes `firing_decide` return the grant. */
 static struct firing_response respond_to_request(struct loop *loop, enum baton_status status)
 {
     struct run *run = loop->run;
@@ -111,7 +116,8 @@ static struct firing_response respond_to_request(struct loop *loop, enum baton_s
     return respond(FIRING_GRANTED);
 }
 
-/* False: the grant was given back, and the report says why. */
+/* Checks that the grant's TTL is long enough, and that the firing has not run under other time zone rules. Otherwise
+ * gives the grant back, fills the report with the reason, and returns false. */
 static bool check_grant(struct run *run)
 {
     char other[CLOCK_TEXT_BYTES];
@@ -135,7 +141,9 @@ static bool check_grant(struct run *run)
     return true;
 }
 
-/* An earlier process on this host may have failed without letting the others go first, as before a restart. */
+/* Whether this host must give the grant back so that another host goes first. That is the case if an earlier process on
+ * this host has failed the firing, and ended before it had let the other hosts try, for example because of a
+ * restart. */
 static bool owes_turn(struct run *run)
 {
     if (run->grant.attempt <= 1 || run->firing.has_yielded || !run->options.standby ||
@@ -185,7 +193,7 @@ static struct firing_response attempt(struct loop *loop)
         .event = event, .attempts_left = loop->run->grant.attempts_left, .decline = &loop->run->decline};
 }
 
-/* ---- the end ---- */
+/* ---- the final report ---- */
 
 static void conclude_stopped(struct loop *loop)
 {
@@ -213,7 +221,7 @@ static void conclude_refused(struct loop *loop)
 {
     struct run *run = loop->run;
     const struct baton_result *result = &loop->last_refusal;
-    if (!run->firing.is_settled) { /* the window ended during a pause */
+    if (!run->firing.is_settled) { /* the window ended while the host was waiting to ask again */
         announce(loop, result, false);
     }
     run_refuse(run, result);
@@ -263,7 +271,8 @@ static void conclude(struct loop *loop)
 
 /* ---- the loop ---- */
 
-/* The agent's process makes one attempt, and leaves the next check or request to the agent. */
+/* Performs the step for the firing's current state, and returns its result. A process that the agent has started makes
+ * only one attempt, and leaves any further check or request to the agent. */
 static struct firing_response take_step(struct loop *loop, uint64_t ms)
 {
     struct run *run = loop->run;
@@ -298,7 +307,9 @@ void run_loop(struct run *run)
     if (run->handover.grant != NULL) {
         response = respond_to_request(&loop, ask_adopt(&loop.ask, run));
         response.event = response.event == FIRING_GRANTED && run->handover.is_stored ? FIRING_STARTED : response.event;
-    } else if (run_left_ms(run) == 0 || run->options.spec.has_expected_every) { /* an acquire can't declare that */
+    } else if (run_left_ms(run) == 0 || run->options.spec.has_expected_every) {
+        /* An acquire normally declares the timetable. A separate request is needed if no acquire will be sent because
+         * the window has closed, and for --expected-every, which an acquire can't carry. */
         ask_declare(run);
     }
     for (;;) {

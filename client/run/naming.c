@@ -14,12 +14,15 @@
 
 enum {
     WHY_BYTES = 400,
-    UNPLANNED_WINDOW_MS = 60000, /* at least, for an instant of an expression that has been replaced */
+    /* The shortest window for an instant that is not a firing of the timetable, for example because the cron expression
+     * has been replaced. */
+    UNPLANNED_WINDOW_MS = 60000,
 };
 
 /* ---- the timetable ---- */
 
-/* The option, or its variable if `value` came from there. */
+/* Returns where `value` came from, for an error message: the name of the environment variable, or else of the
+ * option. */
 static const char *place_of(const char *value, const char *option, const char *variable)
 {
     return value == getenv(variable) ? variable : option;
@@ -35,7 +38,8 @@ static bool load_zone(struct naming *naming, const char *name, const char *place
     return true;
 }
 
-/* `written`: the zone in front of the expression, or "". */
+/* Chooses and loads the timetable's time zone. `written` is the zone that is written in front of the cron expression,
+ * or "". */
 static bool open_zone(struct naming *naming, const struct run_options *options, const char *written)
 {
     const char *given = options->spec.timezone;
@@ -102,12 +106,12 @@ static bool repeats(const struct timetable *timetable)
     return !timetable_is_manual(timetable) && !timetable_is_at(timetable);
 }
 
-/* Where the window ends without --window. */
+/* Returns the end of the window if --window is not given. */
 static int64_t default_window_end_ms(const struct naming *naming, const struct firing *firing, bool is_instant,
                                      int64_t now_ms)
 {
     if (!is_instant) {
-        return now_ms + CLOCK_HOUR_MS; /* as the service has it for a trigger */
+        return now_ms + CLOCK_HOUR_MS; /* the same window that the service gives a trigger */
     }
     if (!repeats(&naming->timetable)) {
         return firing->planned_ms + TIMETABLE_AT_WINDOW_MS;
@@ -144,7 +148,8 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
         return false;
     }
     naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;
-    firing->is_rerun = naming->awaits_trigger; /* or the service would name no rerun */
+    /* The open trigger may be a rerun, which the service grants only to a request that accepts reruns. */
+    firing->is_rerun = naming->awaits_trigger;
     firing->rules.skips_overlap = firing->rules.skips_overlap && !naming->awaits_trigger;
     if (naming->is_by_clock) {
         clock_format_s(planned_s, firing->name);

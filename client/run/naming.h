@@ -1,4 +1,5 @@
-/* naming: which firing a `baton run` is for, and its window, from its options and this host's wall clock. */
+/* naming: determines which firing a `baton run` is for, and that firing's window, from the options and this host's wall
+ * clock. */
 #ifndef BATON_RUN_NAMING_H
 #define BATON_RUN_NAMING_H
 
@@ -8,15 +9,17 @@
 #include "shared/time/timetable.h"
 
 struct naming {
-    bool is_by_clock;    /* the firing is named by the timetable, not by --occurrence */
-    bool awaits_trigger; /* @manual, or the first firing is not due: the service names the firing, if one is open */
+    bool is_by_clock; /* the firing is named by the timetable, not by --occurrence */
+    /* The timetable is @manual, or its first firing is not due yet. The service then names the firing, if a trigger is
+     * open. */
+    bool awaits_trigger;
     struct zone zone;
     struct timetable timetable;
     struct baton_timetable declaration;
-    char rewritten_cron[TIMETABLE_MARKED_BYTES]; /* the declaration may point here */
+    char rewritten_cron[TIMETABLE_MARKED_BYTES]; /* `declaration.cron` may point here */
 };
 
-/* Reads the timetable, if there is one, and fills `firing`. False: the error was printed. */
+/* Parses the timetable, if there is one, and fills `firing`. Returns false after printing an error. */
 bool naming_open(struct naming *naming, struct firing *firing, const struct run_options *options);
 
 #endif

@@ -18,7 +18,7 @@
 
 /* ---- stopping the command ---- */
 
-/* musl has no sigabbrev_np. */
+/* This table is needed because musl has no `sigabbrev_np`. */
 static const char *const signal_names[NSIG] = {
 #ifdef SIGSTKFLT
     [SIGSTKFLT] = "STKFLT",
@@ -80,7 +80,8 @@ static bool settle_stopping(struct run_options *options)
 
 /* ---- the command ---- */
 
-/* SHELL, which cron would run the line with, if it has the syntax of sh. That of a service account is often nologin. */
+/* Returns the shell for -c. That is SHELL, which cron would use too, provided that it is known to have the syntax of
+ * sh. Otherwise it is /bin/sh: a service account's SHELL is often nologin. */
 static const char *shell_path(void)
 {
     static const char *const names[] = {"/sh", "/bash", "/dash", "/ksh", "/zsh"};
@@ -94,7 +95,9 @@ static const char *shell_path(void)
     return "/bin/sh";
 }
 
-/* Within a job, a name that is made from BATON_SCHEDULE has the prefix already. */
+/* Returns the reader for the job keys among the options. If this `baton run` is nested in another job, BATON_SCHEDULE
+ * already has the prefix, and so does a name that is derived from it. The reader then doesn't add the prefix a second
+ * time. */
 static struct spec_reader reader_of(struct run_options *options)
 {
     const char *outer = getenv("BATON_SCHEDULE");
@@ -138,7 +141,7 @@ bool run_options_serve_firing(const struct run_options *options)
     return run_options_have_timetable(options) || options->standby;
 }
 
-/* Of two ways to name the firing, the one on the command line overrides the one in the environment. */
+/* If both the command line and the environment name the firing, in different ways, the command line wins. */
 static void prefer_command_line(struct run_options *options)
 {
     bool has_cron = options->spec.cron != NULL && options->spec.cron != getenv("BATON_CRON");
@@ -152,8 +155,8 @@ static void prefer_command_line(struct run_options *options)
     }
 }
 
-/* An option on the command line that means nothing without a timetable, or NULL. A crontab's variables also reach lines that
- * have none. */
+/* Returns the name of a command-line option that needs a timetable, or NULL. Environment variables don't count, because
+ * a crontab's variables also apply to its lines without a timetable. */
 static const char *find_orphan(const struct run_options *options)
 {
     if (options->spec.timezone != NULL && options->spec.timezone != getenv("BATON_TIMEZONE")) {
@@ -228,9 +231,10 @@ static bool settle_output(struct run_options *options)
     return true;
 }
 
-/* ---- the whole ---- */
+/* ---- descriptors and the entry points ---- */
 
-/* The command doesn't inherit it. */
+/* Checks that the descriptor of `option` is open in a suitable mode, and sets close-on-exec so that the command doesn't
+ * inherit it. */
 static bool settle_descriptor(const char *option, uint64_t number, int unfit_mode)
 {
     if (number == OPTION_ABSENT) {
@@ -246,7 +250,8 @@ static bool settle_descriptor(const char *option, uint64_t number, int unfit_mod
     return true;
 }
 
-/* After settle_descriptor, so that close-on-exec marks every descriptor that is not for the command. */
+/* Parses and checks --keep-fd. Call it after `settle_descriptor`, because it recognizes the descriptors that `baton
+ * run` itself uses by their close-on-exec flag. */
 static bool settle_kept_descriptors(struct run_options *options)
 {
     const struct words *words = &options->kept_fd_words;
@@ -295,7 +300,7 @@ bool run_options_name_lock(struct run_options *options, const char *holder)
 {
     struct spec *spec = &options->spec;
     if (options->prefix == NULL && !spec_has_constraints(spec)) {
-        return true; /* the acquire checks the id, and so reports to the status file */
+        return true; /* the acquire validates the id instead, so that an error reaches the status file */
     }
     struct spec_reader reader = reader_of(options);
     spec->id = spec_read_id(&reader, options->schedule);

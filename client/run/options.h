@@ -1,5 +1,5 @@
-/* options: what `baton run` was told, and the rules between its options. Those that are job keys are in
- * run/spec/keys.c, and the others in cli/cmd/run.c. */
+/* options: the options of `baton run`, and the checks of their combinations. The options that are also job keys are
+ * defined in run/spec/keys.c, and the others in cli/cmd/run.c. */
 #ifndef BATON_RUN_OPTIONS_H
 #define BATON_RUN_OPTIONS_H
 
@@ -11,40 +11,42 @@
 #include "run/spec/command_line.h"
 
 enum {
-    RUN_TTL_MS = 60000, /* of a firing without an estimate */
-    RUN_REAP_MS = 5000, /* or an eighth of the TTL, or what --kill-after leaves; never below JOB_REAP_MS */
+    RUN_TTL_MS = 60000, /* the default TTL of a firing without an estimate */
+    /* The time from SIGKILL to the lock's deadline. It is reduced to an eighth of the TTL, or to what --kill-after
+     * leaves of half the TTL, but never below JOB_REAP_MS. */
+    RUN_REAP_MS = 5000,
 };
 
-/* What isn't given is NULL or 0, or OPTION_ABSENT where RUN_OPTIONS_UNSET says so. */
+/* An option that isn't given is NULL or 0, or OPTION_ABSENT for the fields that RUN_OPTIONS_UNSET sets. */
 struct run_options {
     struct spec spec;
-    struct client_arena *arena; /* of its ids and lists */
-    const char *schedule;       /* as given, until run_options_name_lock has added prefix and host */
+    struct client_arena *arena; /* holds the ids and lists of `spec` */
+    const char *schedule;       /* as given, until `run_options_name_lock` adds the prefix and the host */
     const char *prefix;
     const char *key;
-    /* the firing */
-    const char *occurrence; /* as it was written */
+    /* Options about the firing. */
+    const char *occurrence; /* as given, so a word such as @hour is not expanded */
     bool standby;           /* implied by --attempts */
     bool keeps_timetable;
     const char *kubernetes_job;
     char kubernetes_firing[CLOCK_TEXT_BYTES]; /* `occurrence` may point here */
-    /* the command */
+    /* Options about the command. */
     uint64_t input_fd;
-    struct words kept_fd_words; /* as given; run_options_settle reads them, and the caller closes them */
-    int *kept_fds;              /* in `arena` */
+    struct words kept_fd_words; /* --keep-fd as given; `run_options_settle` reads the list, and the caller frees it */
+    int *kept_fds;              /* allocated in `arena` */
     size_t kept_fd_count;
     bool has_clean_environment;
     const char *signal_name;
     int stop_signal;
-    /* its output */
+    /* Options about the command's output. */
     const char *log_format;
     const char *mailer; /* the path of sendmail; NULL: no mail */
     bool mails_only_failure;
-    /* the result */
+    /* Options about reporting the result. */
     uint64_t skip_exit_code;
     const char *status_file;
     uint64_t progress_fd;
-    bool is_agents; /* `progress_fd` is the channel of handover.h */
+    bool is_agents; /* the agent started this process, and `progress_fd` is the channel of handover.h */
 };
 
 #define RUN_OPTIONS_UNSET                                                                                              \
@@ -52,14 +54,15 @@ struct run_options {
         .input_fd = OPTION_ABSENT, .progress_fd = OPTION_ABSENT                                                        \
     }
 
-/* Reads the job keys, checks the rules between options, and fills in what follows. Afterwards `attempts` is 0 if it wasn't
- * given. Both return false after printing the error. */
+/* `run_options_settle` reads the job keys, checks the combination of options, and fills in the derived fields.
+ * Afterwards `spec.attempts` is 0 if --attempts wasn't given. `run_options_name_lock` then turns `schedule` into the
+ * lock's full id. Both return false after printing an error. */
 bool run_options_settle(struct run_options *options, const struct spec_options *keys, char **command);
 bool run_options_name_lock(struct run_options *options, const char *holder);
 
-bool run_options_log_json(const struct run_options *options); /* also before they are settled */
+bool run_options_log_json(const struct run_options *options); /* may be called before `run_options_settle` */
 bool run_options_have_timetable(const struct run_options *options);
-bool run_options_serve_firing(const struct run_options *options); /* with a timetable, or as a standby */
+bool run_options_serve_firing(const struct run_options *options); /* true with a timetable, or for a standby */
 
 /* How a command is stopped before its lock ends. */
 struct stop_times {
@@ -67,7 +70,7 @@ struct stop_times {
     uint64_t reap_ms;       /* from SIGKILL to the deadline */
 };
 
-/* False: `ttl_ms` is too short, and the error was printed. */
+/* Computes `times` for a lock with this TTL. Returns false after printing an error if `ttl_ms` is too short. */
 bool run_options_stop_times(const struct run_options *options, uint64_t ttl_ms, struct stop_times *times);
 
 #endif

@@ -1,4 +1,4 @@
-/* How an attempt ended, as an exit code, as a message, and as a report to the service. */
+/* Turns the result of an attempt into an exit code, a message, and a report to the service. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,11 +14,13 @@
 /* ---- the release ---- */
 
 enum {
-    LAST_CHANCE_MS = 1000,     /* for a report that is under way when the signal comes */
-    AFTER_STOPPING_MS = 10000, /* for the report of what the signal has stopped */
+    LAST_CHANCE_MS = 1000,     /* how long a report may continue if a stop signal arrives during it */
+    AFTER_STOPPING_MS = 10000, /* how long a report may take if the stop signal came before it */
 };
 
-/* Reports until that no longer matters. An outage delays it, but a signal doesn't have to wait for the outage to end. */
+/* Releases the lock and reports `ending`. During an outage, it keeps trying until the lock's deadline plus
+ * `ending->overtime_ms`. A stop signal cuts that short, so that the process doesn't have to wait for the outage to
+ * end. */
 static enum baton_status run_release(struct run *run, const struct baton_ending *ending, struct baton_result *result)
 {
     uint64_t first_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : AFTER_STOPPING_MS;
@@ -28,7 +30,8 @@ static enum baton_status run_release(struct run *run, const struct baton_ending 
     return status;
 }
 
-/* A caller that repeats its --key gets this very lock again, and a delayed release would free it under the job. */
+/* Whether an unused grant may be released. A caller that retries with the same --key gets this same grant again, and a
+ * delayed release could then free the lock while the job runs. */
 bool run_may_give_back(const struct run *run)
 {
     return run->options.key == NULL || run->options.standby || control_is_stopping(&run->control);
@@ -36,7 +39,8 @@ bool run_may_give_back(const struct run *run)
 
 static void abandon(struct run *run, const char *reason, const char *message)
 {
-    /* A confirmation that got no response may have extended the lock to its full TTL. */
+    /* A confirmation that got no response may have extended the lock to its full TTL, so during an outage the release
+     * keeps trying for that long. */
     uint64_t left_ms = baton_lock_left_ms(run->grant.lock);
     uint64_t unseen_ms = run->grant.ttl_ms > left_ms ? run->grant.ttl_ms - left_ms : 0;
     (void)run_release(run,
@@ -60,13 +64,14 @@ void run_return_grant(struct run *run)
 struct verdict {
     const char *outcome;
     int exit_code;
-    bool releases; /* else it ends at its deadline: it may not be ours any more, or something may still run */
+    bool releases; /* if false, the lock is left to expire: it may not be ours any more, or something may still run */
     enum baton_outcome told;
 };
 
 static struct verdict judge(const struct run *run, const struct job_result *result)
 {
-    /* Killed together with its guard, it has neither. */
+    /* A command that was killed together with its guard has neither an exit code nor a signal, and counts as ended by
+     * SIGKILL. */
     int own = result->exit_code >= 0 ? result->exit_code : 128 + (result->signal != 0 ? result->signal : SIGKILL);
     own = run->report.step != NULL && result->end == JOB_STOPPED ? 128 + SIGTERM : own;
     bool never_ran = run->report.attempts <= 1;
@@ -81,7 +86,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
         if (spec_is_success(&run->options.spec, own)) {
             return (struct verdict){"succeeded", 0, true, BATON_SUCCEEDED};
         }
-        own = own != 0 ? own : 1; /* --success-codes has no 0 */
+        own = own != 0 ? own : 1; /* 0 is a failure here, because --success-codes doesn't list it */
         break;
     case JOB_SIGNALLED:
         break;
@@ -89,8 +94,9 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
         if (run->grant.is_revoked) {
             return (struct verdict){"revoked", EXIT_LOST, true, BATON_FAILED};
         }
-        break;         /* also with 0: it was interrupted, and nobody can say that it was done */
-    case JOB_DEADLINE: /* a renewal may have come through since */
+        /* A stopped command has failed even if it exited with 0, because nobody knows whether it finished its work. */
+        break;
+    case JOB_DEADLINE: /* the lock is still ours if a late renewal has succeeded */
         return (struct verdict){run->grant.is_revoked ? "revoked" : "lost", EXIT_LOST, is_ours, BATON_FAILED};
     case JOB_LATE:
         if (run->grant.is_revoked) {
@@ -116,7 +122,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 
 #define NO_SHELL_ADVICE ". Without a shell, give the program and its arguments: -- PROGRAM…, or the agent's `command`"
 
-/* What isn't told by the exit code alone. */
+/* Writes to the report, and prints, an explanation of any ending that the exit code alone doesn't explain. */
 static void explain(struct run *run, const struct job_result *result)
 {
     const char *command = run->report.step != NULL ? run->report.step : run->options.spec.command[0];
@@ -181,7 +187,7 @@ static void explain(struct run *run, const struct job_result *result)
     }
 }
 
-/* Why the attempt didn't succeed, in the ledger's words; NULL: it did. */
+/* Returns the reason that the ledger records for an unsuccessful attempt, or NULL for a success. */
 static const char *reason_of(const struct run *run, const struct verdict *verdict, const struct job_result *result)
 {
     if (verdict->told != BATON_FAILED) {
@@ -204,8 +210,9 @@ static const char *reason_of(const struct run *run, const struct verdict *verdic
     }
 }
 
-/* A success that arrives after the lock's deadline still keeps another host from running the firing again, and ends the halt that
- * the expiry has caused. The agent goes on reporting when its process has given up. */
+/* Returns how long after the lock's deadline the process keeps trying to report a success. Even a late success keeps
+ * another host from running the firing again, and ends the halt that the expiry has caused. A process that the agent
+ * has started need not try for as long, because the agent takes over the report when the process gives up. */
 static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
 {
     bool holds_round = run->options.spec.is_rolling && run->options.spec.window_ms != 0 && !run->options.is_agents;
@@ -218,7 +225,8 @@ static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
     return MIN(beyond_ms, holds_round ? 24 * CLOCK_HOUR_MS : CLOCK_HOUR_MS);
 }
 
-/* The note joins baton's own first line of the message, so reported output always begins on the second. */
+/* Appends a count of background processes to the report's text. The note goes on the first line of the message, which
+ * is baton's own, so that quoted output always begins on the second line. */
 static void note_children(struct run_report *facts, const char *fate, unsigned count)
 {
     if (count == 0) {
@@ -250,7 +258,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
         .outcome = verdict->told,
         .has_exit_code = facts->step == NULL || verdict->told == BATON_SUCCEEDED,
         .exit_code = exit_code,
-        .reason = run->grant.is_revoked ? NULL : reason, /* the service knows that one */
+        .reason = run->grant.is_revoked ? NULL : reason, /* the service already knows of a revocation */
         .message = message,
         .overtime_ms = overtime_ms(run, verdict->told),
     };

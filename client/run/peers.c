@@ -1,10 +1,11 @@
-/* Whether other hosts should go first after a failed attempt. */
+/* Finds out whether other hosts should go first after a failed attempt. */
 #include <string.h>
 
 #include "lib/result.h"
 #include "run/run.h"
 
-/* Whether `runs` has a finished attempt of the firing whose `key` is `value`. One that runs may yet turn out never to start. */
+/* Whether `runs` lists a finished attempt of `firing` whose field `key` equals `value`. An attempt that is listed as
+ * running doesn't count, because its command may never start. */
 static bool has_attempt(const char *firing, const json_t *runs, const char *key, const char *value)
 {
     const json_t *list = json_object_get(runs, "runs");
@@ -24,7 +25,7 @@ struct peers run_read_peers(struct run *run)
     json_t *timetable = NULL;
     json_t *runs;
     if (run_get(run, "/runs", &runs) == BATON_UNAVAILABLE) {
-        return (struct peers){.has_untried = true, .has_tried_here = true}; /* in doubt, the others go first */
+        return (struct peers){.has_untried = true, .has_tried_here = true}; /* if in doubt, other hosts go first */
     }
     struct peers peers = {.has_tried_here = has_attempt(run->firing.name, runs, "holder", self)};
     peers.has_untried = run_get(run, "/timetable", &timetable) == BATON_UNAVAILABLE;

@@ -1,4 +1,5 @@
-/* Before the first request: the time that the command needs of its window, and likely mistakes on the command line. */
+/* Preparations before the first request: computes how much of the window the command needs, and warns of likely
+ * mistakes on the command line. Also has the helpers that read from the service. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,8 +16,8 @@
 
 enum {
     GET_TIMEOUT_MS = 3000,
-    GET_WITH_GRANT_MS = 1500, /* leaves time to confirm it */
-    SPREAD_WITHIN_MS = 2000,  /* of the planned instant */
+    GET_WITH_GRANT_MS = 1500, /* the timeout while a grant is unconfirmed, which leaves time to confirm it */
+    SPREAD_WITHIN_MS = 2000,  /* only a start this close to the planned instant gets a random delay */
 };
 
 static enum baton_status get(struct run *run, const char *collection, const char *schedule, const char *rest,
@@ -25,7 +26,7 @@ static enum baton_status get(struct run *run, const char *collection, const char
     char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
     *response = NULL;
     if (!name_is_schedule(schedule)) {
-        return BATON_INVALID; /* the acquire says what is wrong with it */
+        return BATON_INVALID; /* the acquire will report what is wrong with the id */
     }
     (void)snprintf(path, sizeof path, "/%s/%s%s", collection, schedule, rest);
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
@@ -75,7 +76,8 @@ const struct run_policy *run_policy(struct run *run)
     return policy;
 }
 
-/* Estimate and margin. The policy is read unless --margin says that the caller knows them. */
+/* Returns how much of the window the command needs: its estimate plus the margin, and at least the shortest usable TTL.
+ * The policy's values are read from the service, unless --margin shows that the caller has supplied them. */
 static uint64_t needs_ms(struct run *run)
 {
     const struct run_options *options = &run->options;
@@ -100,7 +102,8 @@ static bool fit_window(struct run *run)
     return true;
 }
 
-/* systemd's ExecStart and Kubernetes' args have no shell to take these. */
+/* Returns the first argument that looks like a shell operator, or NULL. In systemd's ExecStart and Kubernetes' args, no
+ * shell interprets these. */
 static const char *find_shell_syntax(char *const *command)
 {
     static const char *const words[] = {"&&", "||", "2>&1", ">/dev/null", "2>/dev/null"};
@@ -135,7 +138,8 @@ static void warn_of_mistakes(struct run *run)
     }
 }
 
-/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. */
+/* Returns a short random delay for a host that starts on time, so that the host with the fastest clock doesn't win
+ * every firing. */
 static uint64_t spread_ms(struct run *run)
 {
     if (!run->naming.is_by_clock || llabs((int64_t)clock_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
@@ -150,7 +154,8 @@ bool run_prepare(struct run *run)
     if (run->options.spec.window_ms != 0 && !fit_window(run)) {
         return false;
     }
-    if (run->options.progress_fd == OPTION_ABSENT) { /* a supervisor has checked the job, and spreads its starts */
+    /* With --progress-fd, a supervising program has already checked the job, and spreads its starts. */
+    if (run->options.progress_fd == OPTION_ABSENT) {
         warn_of_mistakes(run);
         run->firing.ask_ms = clock_boot_ms() + spread_ms(run);
     }

@@ -1,4 +1,4 @@
-/* What `baton run` tells while it runs: its log, warnings, and one JSON line for each event on --progress-fd. */
+/* The messages of a running `baton run`: its log, its warnings, and one JSON line for each event on --progress-fd. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +13,7 @@
 #include "shared/system/errors.h"
 #include "shared/system/text.h"
 
-/* So long a line may wait for the log, which keeps it ahead of what the command prints next. */
+/* How long `run_log` waits for its line to be written, so that the line precedes the command's next output. */
 enum { LINE_PATIENCE_MS = 100 };
 
 void run_log(void *context, const char *level, const char *text)
@@ -35,13 +35,15 @@ void run_log(void *context, const char *level, const char *text)
     log_queue_flush(LINE_PATIENCE_MS);
 }
 
-/* Takes `event`. Only the agent's channel can carry `fd`; -1 is none. A reader that is gone is noticed by control.c. */
+/* Writes `event` to --progress-fd, and decrefs it. `fd` is a descriptor to send along, or -1; only the agent's channel
+ * can carry one. Write errors are ignored, because control.c notices when the reader is gone. */
 static void emit_with(const struct run *run, json_t *event, int fd)
 {
     char *line = run->options.progress_fd != OPTION_ABSENT ? json_dumps(event, JSON_COMPACT) : NULL;
     if (line != NULL && (fd < 0 || !handover_send_event((int)run->options.progress_fd, line, fd))) {
         const struct iovec parts[] = {{line, strlen(line)}, {(char[]){'\n'}, 1}};
-        (void)!writev((int)run->options.progress_fd, parts, 2); /* in one call, so one message on the agent's channel */
+        /* A single call, so that the event is a single message on the agent's channel. */
+        (void)!writev((int)run->options.progress_fd, parts, 2);
     }
     free(line);
     json_decref(event);
@@ -159,7 +161,7 @@ void run_progress_ended(struct run *run, const char *reason)
 
 void run_progress_exited(struct run *run)
 {
-    /* A wait that was interrupted, as by a reload, is left to the next process. */
+    /* If the wait for other hosts was interrupted, for example by a reload, the next process has to yield instead. */
     bool has_yielded = run->firing.has_yielded && run->firing.yield_until_ms <= clock_now().boot_ms;
     json_t *event =
         json_pack("{s:s, s:b, s:b, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",

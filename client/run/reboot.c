@@ -1,12 +1,15 @@
-/* A turn that goes on after a reboot of its host.
+/* Reboots the host during a turn of a rolling job, and continues the turn afterwards.
  *
- *  1. The turn is stored in the lock's record, before the service hears of it: another job of this host may order the reboot as soon
- *     as this lock has a phase.
- *  2. The host waits for the permission (reboot_wait.c), which sets the lock to expire soon after verify_timeout.
- *  3. One job of the host runs its reboot_command. Nothing renews the lock from then on, so its deadline tells how much time is left,
- *     whatever becomes of this host's clocks.
- *  4. A stop leaves the lock and the record alone, unless the service says that no reboot can be under way.
- *  5. The next agent starts a process for the record. In the same boot, that returns to step 2 or 3. */
+ *  1. The turn is stored in the lock's record before the service is told of the reboot, because another job of this
+ *     host may order the reboot as soon as the service has this lock in the phase `rebooting`.
+ *  2. The host waits for the service's permission (reboot_wait.c). With the permission, the lock is set to expire soon
+ *     after `verify_timeout`.
+ *  3. One job of the host runs its `reboot_command`. Nothing renews the lock from then on, so its deadline shows how
+ *     much time is left, whatever happens to this host's clocks.
+ *  4. If this process is stopped, it leaves the lock and the record in place, unless the service's response shows that
+ *     no reboot can be under way.
+ *  5. The next agent starts a new process for the record. If the host has not rebooted yet, that process returns to
+ *     step 2 or 3. */
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -27,7 +30,8 @@ static json_int_t integer_of(const json_t *object, const char *key)
     return json_integer_value(json_object_get(object, key));
 }
 
-/* The service's wall clock at the time of a response, rounded down to a second at most. */
+/* Returns the service's wall-clock time at which it produced the response `lock`. The result may be up to a second too
+ * early, because it is derived from whole seconds. */
 static int64_t service_time_ms(const json_t *lock)
 {
     int64_t expires_s = 0;
@@ -35,7 +39,8 @@ static int64_t service_time_ms(const json_t *lock)
     return expires_s * CLOCK_SECOND_MS - integer_of(lock, "remaining_ms");
 }
 
-/* Takes `note`. False: the attempt has failed. */
+/* Appends `note` to the lock's record, syncs it to disk, and decrefs `note`. On an error, fails the attempt and returns
+ * false. */
 static bool store(struct attempt *attempt, json_t *note)
 {
     if (record_append(&attempt->record, note) && record_sync(&attempt->record)) {
@@ -46,9 +51,10 @@ static bool store(struct attempt *attempt, json_t *note)
     return false;
 }
 
-/* ---- step 3 ---- */
+/* ---- step 3: the reboot ---- */
 
-/* The shutdown may kill the command before it has exited. */
+/* Whether `reboot_command` has failed. Being killed by a signal is no failure, because the shutdown may kill the
+ * command before it exits. */
 static bool has_failed(const struct job_result *result)
 {
     int code = result->exit_code;
@@ -56,7 +62,8 @@ static bool has_failed(const struct job_result *result)
     return result->error != 0 || (result->end == JOB_EXITED && code != 0 && !is_killed);
 }
 
-/* `is_own`: this job has ordered it. */
+/* Waits until the shutdown stops this process. `is_own` is true if this job has ordered the reboot, and false if
+ * another job of the host has. */
 static enum reboot_end await_shutdown(struct attempt *attempt, bool is_own)
 {
     struct run *run = attempt->run;
@@ -77,7 +84,8 @@ static enum reboot_end await_shutdown(struct attempt *attempt, bool is_own)
     return REBOOT_LEFT;
 }
 
-/* `lock` is the response to the last poll. */
+/* Records the order to reboot, runs `reboot_command` unless another job of this host has already ordered a reboot, and
+ * waits for the shutdown. `lock` is the response that gave the permission. */
 static enum reboot_end order(struct attempt *attempt, const json_t *lock, uint64_t sent_ms)
 {
     struct run *run = attempt->run;
@@ -93,7 +101,7 @@ static enum reboot_end order(struct attempt *attempt, const json_t *lock, uint64
         return REBOOT_FAILED;
     }
     run_progress_phase(run, "rebooting");
-    attempt_hear(attempt, 0); /* the syncs may have taken seconds */
+    attempt_hear(attempt, 0); /* catch up on events, since the disk syncs may have taken seconds */
     if (is_own && attempt_left_ms(attempt) > 0 && !run->grant.is_revoked && !run->grant.is_lost) {
         attempt_begin_step(attempt, "the reboot");
         const struct job_result result =
@@ -106,7 +114,7 @@ static enum reboot_end order(struct attempt *attempt, const json_t *lock, uint64
     return await_shutdown(attempt, is_own);
 }
 
-/* ---- step 2 ---- */
+/* ---- step 2: the permission ---- */
 
 static enum reboot_end await_permission(struct attempt *attempt)
 {
@@ -120,7 +128,7 @@ static enum reboot_end await_permission(struct attempt *attempt)
     return end;
 }
 
-/* ---- step 1 ---- */
+/* ---- step 1: `reboot_if` and the stored turn ---- */
 
 enum reboot_end reboot_if_needed(struct attempt *attempt)
 {
@@ -139,7 +147,7 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     if (attempt_is_interrupted(attempt)) {
         return REBOOT_FAILED;
     }
-    bool is_signal = check.exit_code > 128 && check.exit_code < 128 + NSIG; /* as a shell reports it */
+    bool is_signal = check.exit_code > 128 && check.exit_code < 128 + NSIG; /* how a shell reports death by a signal */
     if (check.end != JOB_EXITED || check.exit_code == 126 || check.exit_code == 127 || is_signal) {
         attempt_fail(attempt, "reboot_if %s", attempt_describe_check(&check, end));
         return REBOOT_FAILED;
@@ -148,7 +156,7 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     if (check.exit_code != 0) {
         return REBOOT_DONE;
     }
-    relay_note_success(&run->relay); /* the command's mail can't wait for the boot */
+    relay_note_success(&run->relay); /* the mail with the command's output must be sent before the reboot */
     relay_finish(&run->relay);
     relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
     relay_close(&run->relay);
@@ -159,9 +167,10 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     return store(attempt, turn) ? await_permission(attempt) : REBOOT_FAILED;
 }
 
-/* ---- step 5 ---- */
+/* ---- step 5: the resumed turn ---- */
 
-/* The lock as the service has it now, to be decref'd. NULL: `end` says what follows. */
+/* Reads this turn's lock from the service, and returns it for the caller to decref. If the lock has ended or can't be
+ * read, returns NULL, and `*end` says how the turn ends. */
 static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot_end *end)
 {
     struct run *run = attempt->run;
@@ -190,8 +199,10 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
     return lock;
 }
 
-/* Cluster time stands still while the service is down, perhaps with this host. So the service's wall clock counts too, but only up
- * to the agent's start: a host that was back in time may have waited for the service since. */
+/* Returns how much of `verify_timeout` is left after the reboot. The lock's remaining time shows how much has passed,
+ * but in cluster time, which stands still while the service is down, perhaps together with this host. So the time on
+ * the service's wall clock counts too. It counts only up to the agent's start, because a host that was back in time may
+ * have been waiting for the service since then. */
 static uint64_t time_left_ms(const struct run *run, const json_t *lock, const json_t *notes)
 {
     int64_t timeout_ms = (int64_t)run->options.spec.verify_timeout_ms;
@@ -208,7 +219,8 @@ static enum reboot_end judge_boot(struct attempt *attempt, const json_t *lock, c
     struct run *run = attempt->run;
     uint64_t left_ms = time_left_ms(run, lock, notes);
     uint64_t usable_ms = baton_lock_left_ms(run->grant.lock);
-    usable_ms -= MIN(usable_ms, run->grant.stop_times.reap_ms + JOB_REAP_MS); /* a check must end before the lock */
+    /* `verify` must be gone before the lock ends, so the time for killing it is not usable. */
+    usable_ms -= MIN(usable_ms, run->grant.stop_times.reap_ms + JOB_REAP_MS);
     attempt->until_ms = clock_boot_ms() + MIN(left_ms, usable_ms);
     run->report.duration_ms += run->options.spec.verify_timeout_ms - left_ms;
     if (!attempt->is_extended) {

@@ -1,5 +1,6 @@
-/* The wait for the service's permission to reboot. The service decides whether the host is waiting or rebooting, and knows every reason
- * to wait but the host's inhibitors. Each request also renews the lock. */
+/* Waits for the service's permission to reboot, by polling. The service decides whether the host is waiting or
+ * rebooting. It knows every reason to wait except the host's shutdown inhibitors, which the requests report. Each
+ * request also renews the lock. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -19,19 +20,21 @@ enum answer {
 };
 
 struct reboot_poll {
-    char inhibitor[INHIBITOR_BYTES]; /* "": none */
+    char inhibitor[INHIBITOR_BYTES]; /* the inhibitor that blocks a shutdown; "": none */
     uint64_t sent_ms;
     json_t *response;
     char why[RUN_TEXT_BYTES]; /* the last reason to wait */
 };
 
-/* It must also cover the reboot, since the permission can only shorten it. */
+/* Returns the TTL that each poll requests. It must also cover the reboot itself, because the service can only shorten
+ * the TTL when it gives the permission. */
 static uint64_t waiting_ttl_ms(const struct run *run)
 {
     return MAX(run->options.spec.verify_timeout_ms + run->handover.margin_ms, run->grant.ttl_ms);
 }
 
-/* The boot clock orders the requests, also those of several processes. A cluster of 0.6.0 knows only the phase. */
+/* Sends one poll. Its `sequence` is the time on CLOCK_BOOTTIME, which orders the requests even across processes. A
+ * cluster of version 0.6.0 knows only the field `phase`, so it gets the request again without the others. */
 static enum baton_status send_request(struct attempt *attempt, struct reboot_poll *poll, struct baton_result *result)
 {
     const struct run *run = attempt->run;
@@ -110,7 +113,8 @@ static void give_up(struct attempt *attempt, const char *why)
     }
 }
 
-/* A stop is judged by a request that was sent after it. It leaves the turn to the next agent if a reboot may be under way. */
+/* After a stop signal or a drain, the process polls once more to learn whether a reboot may be under way. If so, it
+ * leaves the turn to the next agent. If not, a stop signal fails the attempt, whereas a drain lets the wait go on. */
 json_t *reboot_await_permission(struct attempt *attempt, uint64_t *sent_ms, enum reboot_end *end)
 {
     struct run *run = attempt->run;

@@ -1,4 +1,4 @@
-/* A run that ends without a lock: its outcome and exit code, and whether anybody should hear of it. */
+/* Concludes a run that ends without a lock: sets its outcome and exit code, and decides whether to print a message. */
 #include <stdio.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 #include "run/run.h"
 #include "shared/system/errors.h"
 
-/* The service speaks of its fields where these are options here. */
+/* The service's messages name fields of the API, which the user of `baton run` knows as options. */
 void run_describe_refusal(const struct run_options *options, const struct baton_result *result, char *text, size_t size)
 {
     bool lacks_length =
@@ -47,12 +47,12 @@ void run_refuse(struct run *run, const struct baton_result *result)
         report->outcome = "invalid";
         report->exit_code = EXIT_USAGE;
         break;
-    case REFUSAL_UNAVAILABLE: /* after grant_ended, asking again with the same key brings nothing else */
+    case REFUSAL_UNAVAILABLE: /* `grant_ended` is final: a retry with the same key gets the same response */
         report->outcome = "unavailable";
         report->exit_code = strcmp(result->code, "grant_ended") == 0 ? EXIT_LOST : EXIT_UNAVAILABLE;
         break;
     }
-    if (result->status != BATON_UNAVAILABLE) { /* the library has said that */
+    if (result->status != BATON_UNAVAILABLE) { /* libbaton has already logged an outage */
         command_complain("schedule %s: %s", run->options.schedule, report->text);
     }
 }
@@ -67,7 +67,7 @@ void run_decline(struct run *run)
     run->has_explained_skip = run->decline.is_error;
 }
 
-/* ---- skips that aren't ordinary ---- */
+/* ---- unusual skips ---- */
 
 void run_check_repeat(struct run *run, const json_t *problem)
 {
@@ -85,7 +85,8 @@ void run_check_repeat(struct run *run, const json_t *problem)
     }
 }
 
-/* A timer that catches up after a reboot starts this for a firing that other hosts have long run. */
+/* Whether some host has run the firing. If so, a missed window needs no warning: a timer that catches up after a reboot
+ * starts `baton run` for firings that other hosts ran long ago. */
 static bool has_run_elsewhere(struct run *run)
 {
     json_t *response;
@@ -120,7 +121,8 @@ void run_miss_window(struct run *run)
     }
 }
 
-/* The holder's newest attempt of the firing, or its newest plain lock. NULL: there is none, or the firing has succeeded. */
+/* Returns this holder's newest run of the firing, or its newest run without an occurrence if the job takes a plain
+ * lock. Returns NULL if there is none, or if that run or a later one has succeeded. */
 static const json_t *find_own_failure(const struct run *run, const json_t *runs)
 {
     const json_t *own = NULL;
@@ -141,7 +143,8 @@ static const json_t *find_own_failure(const struct run *run, const json_t *runs)
     return own;
 }
 
-/* Kubernetes restarts a container that has failed, and takes the last exit code for the Job's result. */
+/* Kubernetes restarts a failed container, and takes the last exit code as the Job's result. If the restarted container
+ * skipped with exit code 0, a failed Job would count as a success. */
 void run_repeat_failure(struct run *run)
 {
     struct run_report *report = &run->report;

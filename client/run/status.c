@@ -1,4 +1,4 @@
-/* The status file: another program learns from it what became of a run. It appears whole or not at all. */
+/* Writes the --status-file, from which another program learns the outcome of a run. The file appears atomically. */
 #include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
@@ -13,9 +13,9 @@
 #include "run/run.h"
 #include "shared/system/errors.h"
 
-/* The status file's place, and the draft beside it that a rename turns into the file. */
+/* The location of the status file, and of the temporary file beside it (the draft) that is renamed to it. */
 struct target {
-    int directory; /* `name` and `draft` are relative to it */
+    int directory; /* the descriptor to which `name` and `draft` are relative */
     char name[PATH_MAX];
     char draft[PATH_MAX + 32];
 };
@@ -26,7 +26,8 @@ static bool complain(const struct run_options *options, const char *why)
     return false;
 }
 
-/* With --user, root writes the file. That user must not be able to send it to one of root's directories. */
+/* Resolves the status file's path for --user. Root writes the file, so that user must not be able to redirect it into
+ * one of root's directories with a symbolic link. */
 static bool find_for_user(struct target *target, const struct run_options *options, const struct user *user)
 {
     struct user_path found;
@@ -41,7 +42,7 @@ static bool find_for_user(struct target *target, const struct run_options *optio
                "a symbolic link that isn't root's leads to a directory where --user may not write: give the real path");
 }
 
-/* Close the target even if this fails. */
+/* The caller must call `target_close` even if this fails. */
 static bool target_open(struct target *target, const struct run_options *options, const struct user *user)
 {
     target->directory = AT_FDCWD;
@@ -61,7 +62,7 @@ static void target_close(const struct target *target)
     }
 }
 
-/* The draft's name can be guessed, so a file or link that has this name is removed, and never opened. */
+/* The draft's name is predictable, so an existing file or link of that name is removed, and never opened. */
 static int create_draft(const struct target *target)
 {
     (void)unlinkat(target->directory, target->draft, 0);
@@ -81,10 +82,11 @@ static bool clear(const struct target *target, const struct run_options *options
     return works || complain(options, strerror(errno));
 }
 
-/* Before the job: it would be too late to hear afterwards that its outcome can't be told. */
+/* Removes an old status file, and checks that a new one can be written. This happens before the job starts, because
+ * afterwards it would be too late to learn that the outcome can't be reported. */
 bool run_status_prepare(const struct run_options *options)
 {
-    char why[256]; /* the caller reports an unknown user */
+    char why[256]; /* ignored, because the caller reports an unknown user */
     struct user *user = options->spec.user != NULL ? user_open(options->spec.user, why, sizeof why) : NULL;
     struct target target;
     bool works = target_open(&target, options, user) && clear(&target, options);

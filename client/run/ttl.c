@@ -11,15 +11,20 @@ static uint64_t at_least_stoppable(const struct run_options *options, uint64_t t
     return ttl_ms > least_ms ? ttl_ms : least_ms;
 }
 
-/* An upgrade must outlast an outage. A dead host keeps its turn for this long anyway if it dies in its reboot. */
+/* A job with `reboot_if` gets a TTL of at least `verify_timeout` plus the margin. Its command is typically a system
+ * upgrade, which should not be stopped because an outage of the service prevents renewals. The long TTL costs little: a
+ * host that dies during its reboot holds its turn for that long anyway. */
 static uint64_t default_with_reboot_ms(const struct spec *spec)
 {
     uint64_t usual_ms = spec->estimate_ms != 0 ? spec->estimate_ms + spec->margin_ms : RUN_TTL_MS;
     return MAX(usual_ms, spec->verify_timeout_ms + spec->margin_ms);
 }
 
-/* A takeover waits for the TTL, so with --attempts a policy's shorter estimate is worth the extra request that it costs to
- * learn that there is none. */
+/* Returns the TTL to request without --ttl, or 0 to let the service compute it from the estimate.
+ *
+ * With several --attempts and no --estimate, the result is 0 rather than RUN_TTL_MS. Another host can take over from a
+ * dead one only when the TTL has passed, and the estimate in the schedule's policy may give a shorter TTL. If the
+ * policy has no estimate, that costs one extra request (see `ttl_adapt`). */
 static uint64_t default_ms(const struct run_options *options)
 {
     if (options->spec.reboot_if != NULL) {

@@ -6,13 +6,14 @@
 #include "run/options.h"
 
 struct ttl {
-    uint64_t ms;    /* 0: the service adds its margin to the estimate */
-    bool may_adapt; /* nobody chose it */
+    uint64_t ms;    /* 0: the service computes the TTL from the estimate and its margin */
+    bool may_adapt; /* the user didn't choose the TTL, so `ttl_adapt` may change it */
 };
 
 struct ttl ttl_choose(const struct run_options *options);
 
-/* Moves it into the policy's bounds after `refusal`. Returns whether it has changed. */
+/* If `refusal` rejects the TTL as missing or outside the policy's bounds, replaces it with an acceptable one. Returns
+ * whether the TTL has changed. */
 bool ttl_adapt(struct ttl *ttl, const struct run_options *options, const struct acquire_reply *refusal);
 
 #endif

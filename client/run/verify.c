@@ -1,4 +1,5 @@
-/* `verify`, and what it shares with the reboot: both come after the command has succeeded, and can still fail the attempt. */
+/* Runs `verify`, and has the helpers that it shares with the reboot. Both steps come after the command has succeeded,
+ * and can still fail the attempt. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +12,7 @@
 
 enum { VERIFY_EVERY_MS = 5000, PHASE_TIMEOUT_MS = 3000 };
 
-/* ---- any step ---- */
+/* ---- helpers for all steps after the command ---- */
 
 void attempt_begin_step(struct attempt *attempt, const char *step)
 {
@@ -72,7 +73,9 @@ enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_
     (void)snprintf(path, sizeof path, "/locks/%s/renew", run->options.schedule);
     json_t *body = json_pack("{s:I, s:I}", "token", (json_int_t)run->report.token, "ttl_ms", (json_int_t)ttl_ms);
     if (json_object_update_new(body, fields) != 0) {
-        abort(); /* the response to a plain renewal would pass for the permission to reboot */
+        /* Memory has run out. The renewal must not be sent without `fields`, because its response would be mistaken for
+         * permission to reboot. */
+        abort();
     }
     struct baton_call call = {.method = "POST",
                               .path = path,
@@ -89,8 +92,9 @@ enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_
 
 /* ---- verify ---- */
 
-/* The phase only informs, so a refusal, as by an older cluster, changes nothing. False: it is to be sent again. An extended lock
- * keeps its deadline, which tells a later process how much time is left. */
+/* Reports the phase `verifying` to the service. Returns false if the service was unavailable, so that the caller tries
+ * again. The phase is only informational, so a refusal, as from an older cluster, is ignored. An extended lock keeps
+ * its deadline, from which a later process learns how much time is left. */
 static bool announce(struct attempt *attempt)
 {
     const struct grant *grant = &attempt->run->grant;

@@ -1,6 +1,9 @@
-/* A firing is named by its instant in UTC. When a time zone's rules are updated, the same local time can therefore get a second
- * name, on a restarted host or on one whose tzdata differs. The ledger shows the first as a run that fits no firing. So does a
- * run by hand, which must not cost the firing: there has to be evidence of other rules too. */
+/* A firing is named by its instant in UTC. When a time zone's rules are updated, the same local time can therefore get
+ * a second name, on a restarted host or on one whose tzdata differs. This file detects that, so that the firing doesn't
+ * run twice.
+ *
+ * In the ledger, the run under the first name matches no firing of this host's timetable. But neither does a manual
+ * run, which must not cause the firing to be skipped. So there also has to be evidence of different rules. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -23,7 +26,9 @@ static bool has_run_at(const json_t *firings, int64_t at_s)
     return false;
 }
 
-/* Whether `other_s` has run as no firing of `timetable`, and all firings from there to `planned_s` have with the same shift. */
+/* Whether the run at `other_s` looks like the firing at `planned_s`, shifted by different zone rules. It must lie
+ * within SHIFT_MOST_S and be no firing of `timetable`, and every firing between the two must have run with the same
+ * shift. */
 static bool is_shifted(const struct timetable *timetable, const json_t *firings, int64_t planned_s, int64_t other_s)
 {
     int64_t shift_s = planned_s - other_s;
@@ -57,7 +62,9 @@ static bool is_other_declarer(const struct run *run, const json_t *timetable, co
     return is_listed && !result_has_string(firing, "holder", baton_holder(run->client));
 }
 
-/* Whether other rules explain the run `other`. If the service did not plan it, its shift must be one that rules make. */
+/* Whether there is evidence that different zone rules, rather than an edit of the timetable, explain the run `other`.
+ * If the service did not plan that run, its shift must also be typical of a rule change: whole quarter hours, or under
+ * a minute. */
 static bool has_other_rules(struct run *run, const struct zone *zone, const json_t *other, int64_t other_s)
 {
     uint64_t age_ms;
@@ -77,7 +84,8 @@ static bool has_other_rules(struct run *run, const struct zone *zone, const json
     return is_explained && !was_edited;
 }
 
-/* False: its firings do not move with a zone's rules. */
+/* Parses the declared timetable and loads its zone. Returns false if that fails, or if a change of zone rules can't
+ * move the timetable's firings. */
 static bool load_timetable(const struct baton_timetable *declaration, struct timetable *timetable, struct zone *zone)
 {
     char name[ZONE_NAME_BYTES];
