@@ -9,14 +9,15 @@
 #include "run/firing/step.h"
 
 enum {
-    /* After a failed attempt, other hosts go first. */
-    YIELD_MS = 1000, /* always: for those in the queue, and those that are just arriving */
-    YIELD_FIRST_MS =
-        15000, /* for a known host: its clock may be behind, or it backs off, or a dead standby precedes it */
-    YIELD_AGAIN_MS = 2000, /* a host that has missed its first chance is probably down */
+    /* After a failed attempt, this host yields: it waits so that other hosts can make the next attempt. */
+    YIELD_MS = 1000, /* the pause after any failure, for hosts that are queued or about to ask */
+    /* How long to wait for a known host that has not tried the firing. That host's clock may be behind, it may be
+     * backing off, or a dead standby may be ahead of it in the queue. */
+    YIELD_FIRST_MS = 15000,
+    YIELD_AGAIN_MS = 2000, /* the same after later failures: a host that missed its first chance is probably down */
     PEER_CHECK_MS = 500,
-    CHECK_FRESH_MS = 2000, /* a start that takes longer counts as a wait */
-    RESERVED_MS = 50,      /* until the next look at a slot that is reserved */
+    CHECK_FRESH_MS = 2000, /* checks that passed longer ago are repeated under the grant */
+    RESERVED_MS = 50,      /* how often a reserved slot is checked again */
 };
 
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms)
@@ -56,7 +57,7 @@ static void begin_anew(const struct step *step)
     step->firing->decline = (struct decline){0};
 }
 
-/* ---- conditions ---- */
+/* ---- checks ---- */
 
 static void handle_check(const struct step *step, const struct firing_response *response)
 {
@@ -78,7 +79,8 @@ static void handle_check(const struct step *step, const struct firing_response *
 
 /* ---- attempts ---- */
 
-/* Each delay leaves enough of the window for a host that turns out to be alone. */
+/* After this host's attempt has failed, sets the delays during which other hosts go first. Each delay leaves enough of
+ * the window for further attempts, in case this host turns out to be the only one. */
 static void handle_failure(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -86,7 +88,7 @@ static void handle_failure(const struct step *step, const struct firing_response
     step_reset_standby(step);
     firing->backoffs = firing->unused_grants = 0;
     firing->is_settled = response->attempts_left == 0 || !rules->stands_by;
-    if (rules->is_participant) { /* the service enforces the retry delay */
+    if (rules->is_participant) { /* no other host runs this turn, and the service enforces the retry delay */
         return;
     }
     uint64_t delay_ms = response->event == FIRING_FAILED ? MIN(rules->retry_delay_ms, step->left_ms) : 0;
@@ -99,14 +101,15 @@ static void handle_failure(const struct step *step, const struct firing_response
     firing->has_yielded = true;
 }
 
-/* Rarely while the wait has long to go, as during a retry delay. */
+/* While this host yields, schedules when it next looks for hosts that have not tried the firing. It looks less often
+ * while much of the wait is left, as during a retry delay. */
 static void plan_peer_check(const struct step *step)
 {
     uint64_t left_ms = step_time_until(step, step->firing->yield_until_ms);
     step_ask_after(step, MIN(MAX(PEER_CHECK_MS, left_ms / 32), left_ms));
 }
 
-/* ---- the states: each function returns the next one ---- */
+/* ---- state transitions, each returning the next state ---- */
 
 static bool is_over(const struct step *step)
 {
@@ -136,7 +139,9 @@ static enum firing_state begin_request(struct step *step)
     return step->decision.ms > 0 ? FIRING_QUEUED : FIRING_ASKING;
 }
 
-/* Each decline reports a new stage, because the other hosts may be waiting for it. */
+/* Waits for a slot of the job's `limit`, and moves to CHECKING whenever it is time to record a decline. A job with a
+ * stage command then runs its checks, so that each decline reports a fresh stage. Other hosts may be waiting for that
+ * report. */
 static enum firing_state await_slot(struct step *step)
 {
     bool is_reserved = step->host->slot == SLOT_RESERVED;
@@ -162,7 +167,8 @@ bool firing_is_due(const struct firing *firing, const struct firing_host *host)
     return firing->state == FIRING_WAITING && !is_held(firing, host) && firing->ask_ms <= host->now.boot_ms;
 }
 
-/* A decline needs no slot. Nor does the first check, since a firing that is skipped has no reason to wait. */
+/* Chooses the next step of a WAITING firing. A request that only records a decline needs no slot of the job's `limit`.
+ * Neither does the first check, because a firing that the check skips has no reason to wait for a slot. */
 static enum firing_state begin_step(struct step *step)
 {
     const struct firing *firing = step->firing;
@@ -181,7 +187,8 @@ static enum firing_state begin_step(struct step *step)
     return needs_check ? FIRING_CHECKING : begin_request(step);
 }
 
-/* A queued request reserves no slot, so it gives up its place when the limit fills up, and its `wait` begins anew. */
+/* Handles FIRING_NOTHING. A queued request reserves no slot of the job's `limit`. If the limit fills up, the request is
+ * therefore withdrawn from the queue, and the job's `wait` starts again. */
 static enum firing_state handle_time(struct step *step)
 {
     struct firing *firing = step->firing;
@@ -203,7 +210,8 @@ static enum firing_state handle_edit(const struct step *step)
     return withdraw(firing->state);
 }
 
-/* A queued request is not told when its obstacle changes, as to a retry delay. */
+/* Handles FIRING_ASK_AGAIN. A queued request is withdrawn and sent again, because the service leaves it in the queue
+ * without a response when its obstacle changes, for example to a retry delay. */
 static enum firing_state handle_ask_again(const struct step *step)
 {
     struct firing *firing = step->firing;
@@ -215,15 +223,17 @@ static enum firing_state handle_ask_again(const struct step *step)
     return FIRING_WITHDRAWING;
 }
 
-/* After an edit, a grant is for the old request. Other reasons for a withdrawal are judged anew. */
+/* Decides whether to use a grant or to return it. If the request was withdrawn because the job was edited, the grant is
+ * for the old settings and is returned. Any other reason for a withdrawal is checked again, since it may be gone. After
+ * returning a grant, the firing backs off, so that the firing or host that should run instead has time to take the
+ * lock. */
 static enum firing_state handle_grant(const struct step *step)
 {
     struct firing *firing = step->firing;
     bool is_edited = firing->state == FIRING_WITHDRAWING && firing->heard_ms == 0;
     firing->last_attempt_until_ms = 0;
     if (is_edited || is_over(step) || step->host->is_behind || step->host->slot == SLOT_BUSY) {
-        step_back_off(step, firing->unused_grants++,
-                      WAIT_FOREVER); /* whoever is to have the lock instead needs a moment */
+        step_back_off(step, firing->unused_grants++, WAIT_FOREVER);
         return FIRING_RETURNING;
     }
     firing->heard_ms = step->now->boot_ms;
@@ -282,10 +292,13 @@ static void record_result(struct step *step, const struct firing_response *respo
     }
 }
 
-/* The result of a withdrawn step may be the work of its withdrawal.
+/* Handles the result of a step. If the step was withdrawn, the result is ignored, because the withdrawal itself may
+ * have caused it.
  *
- * The service takes some requests for new reports of the stage. So a request repeats a stage only if the service is known to have
- * taken it. Otherwise it has none, and the service asks for one when it needs it. */
+ * This also decides whether the next request still carries the stage number. The service could mistake an old number
+ * for a fresh result of the stage command. So the number is kept only if the checks have just produced it, or if the
+ * service is known to have stored it already. Otherwise the request has no stage, and the service asks for a new one
+ * when it needs it. */
 static enum firing_state handle_result(struct step *step, const struct firing_response *response)
 {
     bool keeps_stage = response->event == FIRING_REFUSED ? refusal_has_taken_stage(response->result)

@@ -1,5 +1,6 @@
-/* firing: one firing as one host sees it, as a state machine. `baton run` and `baton agent` both do what its state says, and
- * report the result as an event. Pure: no clock, no I/O, and no randomness but a hash of `seed`.
+/* firing: the state machine of one firing on one host. `baton run` and `baton agent` both perform the step that the
+ * state calls for, and report its result to `firing_decide` as an event. Pure: it reads no clock, does no I/O, and
+ * derives its random delays from a hash of `seed`.
  *
  *   From         Event                                                      To
  *   WAITING      NOTHING, and the firing is over                            DONE
@@ -15,7 +16,7 @@
  *   STARTING     CONFIRMED in `baton run`                                   RUNNING; RETURNING if the firing is over
  *                STARTED in the agent                                       RUNNING
  *                GRANT_LOST, GRANT_LAPSED, FAILED_EARLIER                   back
- *                DECLINED by checks that were repeated under the grant      back
+ *                DECLINED by checks that were repeated under the grant      back; in `baton run`, from RUNNING
  *   RUNNING      ENDED in the agent                                         ENDING
  *   STARTING,    FAILED, HANDED_BACK, CANNOT_START, FINISHED                back
  *   RUNNING or
@@ -29,12 +30,18 @@
  *                any other result, which is ignored                         back
  *   any step     ABORTED, ERROR                                             back
  *
- * A firing begins in WAITING. *Back* is to WAITING, or to DONE if the firing is *over*: a response has settled it, it is
- * cancelled, or its window has closed. A grant is *unwanted* if the firing is over or behind another, its limit is full, or its
- * job was edited after the request. wait_table.h says for how long a refusal leaves the firing unsettled.
+ * A firing begins in WAITING. "back" means to WAITING, or to DONE if the firing is *over*: a result has settled it, it
+ * is cancelled, or its window has closed. A grant is *unwanted* if the firing is over, an older firing goes first, the
+ * job's `limit` is full, or the job was edited after the request. wait_table.h defines how long a host keeps asking
+ * after a refusal.
  *
- * The agent's `baton run` has a firing of its own, which goes from WAITING to STARTING with GRANTED. It does the yielding, and
- * the agent sees that as ENDING. */
+ * The *checks* are `skip_if`, `only_if` and the stage command. A host *declines* the firing if the checks or its
+ * `limit` keep it from running. Its next request then only records the reason in the *ledger*, which is the service's
+ * record of each firing. A *standby* is a host that keeps asking while another host runs the firing, so that it can
+ * make the next attempt. A *participant* is a host of a rolling job.
+ *
+ * A `baton run` that the agent starts has its own `struct firing`, which goes from WAITING straight to STARTING with
+ * the event GRANTED. After a failure, that process does the YIELDING, while the agent's firing is in ENDING. */
 #ifndef BATON_RUN_FIRING_FIRING_H
 #define BATON_RUN_FIRING_FIRING_H
 
@@ -46,20 +53,24 @@
 #include "baton.h"
 
 enum {
-    FIRING_NAME_BYTES = 160,        /* more than the service accepts, so that it reports a name that is too long */
-    FIRING_ON_TIME_MS = 60000,      /* a firing is on time for this long, plus its jitter and wait */
-    FIRING_LAST_ATTEMPT_MS = 10000, /* to stand by for another host's last attempt: twice a provisional grant's life */
-    FIRING_RECHECK_MS = 30000,      /* after a decline */
-    FIRING_WAIT_MOST_MS = 3600000,  /* of one request */
-    FIRING_TRIGGER_WAIT_MS = 3600000, /* the `wait` of an agent's trigger */
+    /* The buffer size for a firing's name. It exceeds the service's limit, so that the service rejects an overlong
+     * name, which would otherwise be cut to a valid one. */
+    FIRING_NAME_BYTES = 160,
+    FIRING_ON_TIME_MS = 60000, /* a firing is on time for this long, plus its `jitter` and `wait` */
+    /* How long a host stands by during another host's last attempt. This is twice the lifetime of a provisional
+     * grant. */
+    FIRING_LAST_ATTEMPT_MS = 10000,
+    FIRING_RECHECK_MS = 30000,        /* the time from a decline until the next check */
+    FIRING_WAIT_MOST_MS = 3600000,    /* the longest time for which one request waits in the queue */
+    FIRING_TRIGGER_WAIT_MS = 3600000, /* the `wait` that an agent uses for a triggered firing */
 };
 
 enum firing_state {
-    FIRING_WAITING,  /* nothing is under way */
-    FIRING_YIELDING, /* only in `baton run`: after a failure, the host looks for another that has not tried the firing */
-    FIRING_CHECKING,    /* the checks run. If the host declines, the next request only records the reason */
-    FIRING_ASKING,      /* a request that the service answers at once */
-    FIRING_QUEUED,      /* a request that may wait in the service's queue */
+    FIRING_WAITING,     /* no step is in progress */
+    FIRING_YIELDING,    /* only in `baton run`: after a failure, it looks for hosts that have not tried the firing */
+    FIRING_CHECKING,    /* the checks are running; if they decline, the next request only records the reason */
+    FIRING_ASKING,      /* a request is in flight, and will not wait in the service's queue */
+    FIRING_QUEUED,      /* a request is in flight, and may wait in the service's queue */
     FIRING_STARTING,    /* the grant is being confirmed */
     FIRING_RUNNING,     /* the command runs */
     FIRING_ENDING,      /* only in the agent: the command has ended, and its `baton run` has not */
@@ -69,29 +80,30 @@ enum firing_state {
 };
 
 enum firing_event {
-    /* In any state. */
-    FIRING_NOTHING,   /* time has passed, or the host has changed */
-    FIRING_EDITED,    /* the job's request or checks have changed, so it begins anew */
-    FIRING_ASK_AGAIN, /* what blocked it may be gone */
-    /* From the present step. */
-    FIRING_ABORTED,      /* it has ended without news, and may be repeated at once */
+    /* Events that can occur in any state. */
+    FIRING_NOTHING,   /* time has passed, or `struct firing_host` has changed */
+    FIRING_EDITED,    /* the job's request or checks have changed, so the firing starts over */
+    FIRING_ASK_AGAIN, /* the firing's obstacle may be gone */
+    /* Results of the current step. The names in backticks are fields of `struct firing_response`. */
+    FIRING_ABORTED,      /* the step ended without a result, and may be repeated at once */
     FIRING_PEER_UNTRIED, /* another host may still try the firing */
-    FIRING_NO_PEER,      /* none is left */
-    FIRING_CHECK_PASSED, /* `decline`, for its stage */
-    FIRING_DECLINED,     /* `decline`; any grant was given back */
-    FIRING_REFUSED,      /* `result` and `problem`; also for BATON_UNAVAILABLE */
-    FIRING_TOO_EARLY,    /* only in the agent: by the cluster's clock it is due in `early_ms` */
+    FIRING_NO_PEER,      /* no other host is left to try the firing */
+    FIRING_CHECK_PASSED, /* the checks have passed; `decline` has the stage */
+    FIRING_DECLINED,     /* the checks have declined, as `decline` explains; any grant was given back */
+    FIRING_REFUSED,      /* the request was refused or the service is unavailable; see `result` and `problem` */
+    FIRING_TOO_EARLY,    /* only in the agent: by the cluster's clock, the firing is due in `early_ms` */
     FIRING_GRANTED,
-    FIRING_GRANT_LOST,     /* it ended before its confirmation */
-    FIRING_GRANT_LAPSED,   /* the same, because the confirmation came too late */
-    FIRING_CONFIRMED,      /* `baton run` may start the command */
-    FIRING_STARTED,        /* the agent's `baton run` has started it */
-    FIRING_ENDED,          /* … and it has ended */
-    FIRING_FAILED,         /* this host's attempt; `attempts_left` remain */
-    FIRING_FAILED_EARLIER, /* the same in an earlier process, so the grant was given back */
-    FIRING_HANDED_BACK,    /* the lock was given back, and this host may ask again */
-    FIRING_ERROR,          /* on this host, such as a process that was killed or could not be started */
-    FIRING_CANNOT_START, /* only in the agent: the job's program, directory or user is missing, so no attempt was used */
+    FIRING_GRANT_LOST,   /* the grant ended before it was confirmed */
+    FIRING_GRANT_LAPSED, /* the grant ended because its confirmation came too late */
+    FIRING_CONFIRMED,    /* the grant is confirmed, so `baton run` may start the command */
+    FIRING_STARTED,      /* the agent's `baton run` has started the command, or resumes a stored turn */
+    FIRING_ENDED,        /* the command of the agent's `baton run` has ended */
+    FIRING_FAILED,       /* this host's attempt has failed; `attempts_left` attempts remain */
+    /* An earlier process on this host failed and let no other host go first; the grant was given back. */
+    FIRING_FAILED_EARLIER,
+    FIRING_HANDED_BACK,  /* the lock was given back, and this host may ask again */
+    FIRING_ERROR,        /* a local error, such as a process that was killed or could not be started */
+    FIRING_CANNOT_START, /* only in the agent: the program, directory or user is missing; no attempt was used */
     FIRING_FINISHED,     /* this host has nothing more to do */
 };
 
@@ -102,132 +114,146 @@ struct stage {
     uint64_t number;
 };
 
-/* The verdict of the checks: why this host does not ask for the lock, and its stage. An error without a reason is the stage command's. */
+/* The verdict of the checks: the reason, if any, why this host declines to run the firing, and the host's stage. If
+ * `is_error` is set and `reason` is DECLINE_NONE, only the stage command has failed. */
 struct decline {
     enum decline_reason reason;
-    char message[160];  /* UTF-8; for the ledger, so without the command or its output */
-    bool is_error;      /* the check itself is at fault: it hung, or could not start */
+    char message[160];  /* UTF-8; goes into the ledger, so it never quotes the command or its output */
+    bool is_error;      /* the check itself is broken, for example because it hung or could not start */
     bool is_of_stage;   /* the message is about the stage command */
-    struct stage stage; /* what the stage command has printed */
+    struct stage stage; /* the number that the stage command has printed */
 };
 
-/* What the job allows. */
+/* The settings of the job, and the kind of client, that determine how the firing is handled. */
 struct firing_rules {
     bool has_timetable;
-    bool has_window;      /* an explicit one, for which a blocked firing waits */
-    bool stands_by;       /* for another host's attempt, and during an outage */
-    bool has_own_key;     /* the caller chose the idempotency key, so there is no other */
-    bool is_agent;        /* unlike `baton run`, the agent polls at first as a standby, and retries errors */
-    bool is_participant;  /* of a rolling job: no other host runs this schedule */
-    bool has_constraints; /* a rolling job, a group or parents: it waits for these even without a window */
-    bool has_checks;      /* only_if, skip_if or a stage command */
-    bool has_stage;       /* a number or a command: the later stages wait until it has run or skipped */
-    bool reports_stage;   /* it has a stage command */
-    bool skips_overlap;   /* `overlap: skip`, unless the firing is a trigger */
+    bool has_window;      /* the job has an explicit `window`, during which a blocked firing waits */
+    bool stands_by;       /* the host keeps asking during another host's attempt, and during an outage */
+    bool has_own_key;     /* the caller chose the idempotency key (--key) */
+    bool is_agent;        /* unlike `baton run`, an agent polls before it queues as a standby, and retries errors */
+    bool is_participant;  /* the schedule is this host's part of a rolling job, so no other host runs it */
+    bool has_constraints; /* the job is rolling, or has a group or parents; it waits for these even without a window */
+    bool has_checks;      /* the job has `only_if`, `skip_if` or a stage command */
+    bool has_stage;       /* the job has a stage number or command; later stages wait until this host runs or skips */
+    bool reports_stage;   /* the job has a stage command */
+    bool skips_overlap;   /* the job has `overlap: skip` and no stage, and the firing is not a trigger */
     uint64_t attempts;
     uint64_t retry_delay_ms;
     uint64_t wait_ms;
     uint64_t jitter_ms;
-    uint64_t pause_wait_ms; /* after its instant: until then the service keeps a paused turn open */
+    uint64_t pause_wait_ms; /* for how long after the planned instant a participant keeps asking during a pause */
 };
 
 struct firing {
-    /* The caller's. */
-    char name[FIRING_NAME_BYTES]; /* the occurrence; "": none, or the service has yet to name it */
+    /* Fields that the caller sets. */
+    char name[FIRING_NAME_BYTES]; /* the occurrence; "" if there is none, or the service has yet to name it */
     struct firing_rules rules;
-    uint64_t seed;      /* differs between hosts */
-    int64_t planned_ms; /* wall clock. For a name that is no instant: when this host learned of it */
-    int64_t due_ms;     /* from when on this host is there for it: `planned_ms`, or a later start of `baton run` */
-    int64_t early_ms;   /* this host's clock shows `planned_ms` plus that at the planned instant */
+    uint64_t seed;      /* for random delays; differs between hosts */
+    int64_t planned_ms; /* wall-clock time; if `name` is not an instant, when this host learned of the firing */
+    int64_t due_ms;     /* `planned_ms`, or the time at which `baton run` started if that is later */
+    int64_t early_ms;   /* how far this host's wall clock is ahead of the cluster's */
     int64_t window_end_ms;
-    int64_t last_start_ms; /* nothing starts from then on. INT64_MAX, in both: there is no window */
+    /* Nothing may start from this wall-clock time on. Without a window, this and `window_end_ms` are INT64_MAX. */
+    int64_t last_start_ms;
 
-    /* firing_decide's, but an agent that starts also takes them from the service's record. */
-    bool is_attempted; /* by any host */
-    bool awaits_turn;  /* the last obstacle, other than a drain, was a constraint or a limit */
+    /* Fields that `firing_decide` maintains. An agent that has just started also initializes them from the firing's
+     * record in the ledger. */
+    bool is_attempted; /* some host has made an attempt at this firing */
+    bool awaits_turn;  /* the last obstacle, not counting drains, was a constraint or the job's `limit` */
 
-    /* firing_decide's, which alone writes them after its first call. Zero is a valid start. Times are on CLOCK_BOOTTIME. */
+    /* Fields that belong to `firing_decide`: after its first call, the caller must not write them. They may all start
+     * as zero. Times are on CLOCK_BOOTTIME. */
     enum firing_state state;
-    uint64_t ask_ms;         /* it is WAITING until then */
-    bool is_rerun;           /* a trigger with rerun_of */
-    bool is_blocked;         /* by something other than its own attempts: see refusal_is_blocked, or by an outage */
-    bool is_settled;         /* a response has ended it, rather than the window or a cancellation */
-    bool has_yielded;        /* to other hosts, after a failure */
-    bool queues;             /* the next request is QUEUED */
-    struct decline decline;  /* that the next request records */
-    bool declines_plainly;   /* the service has rejected `stage_failed`, as nodes up to 0.6.0 do */
+    uint64_t ask_ms; /* the firing stays WAITING until this time */
+    bool is_rerun;   /* the request accepts a rerun, which is a trigger with `rerun_of` */
+    bool is_blocked; /* an outage, a decline or another obstacle (see `refusal_is_blocked`) has kept it from starting */
+    bool is_settled; /* a result has ended the firing, rather than its window or a cancellation */
+    bool has_yielded;        /* this host has let other hosts go first after a failure */
+    bool queues;             /* the next request may wait in the service's queue */
+    struct decline decline;  /* the decline that the next request records */
+    bool declines_plainly;   /* a node up to 0.6.0 has rejected `stage_failed`, so send `declined` instead */
     bool is_checked;         /* the checks have passed for the next attempt */
-    uint64_t fresh_until_ms; /* from then on they are repeated under the grant */
-    struct stage stage;      /* that the next request reports */
+    uint64_t fresh_until_ms; /* from this time on, the checks must be repeated under the grant */
+    struct stage stage;      /* the stage that the next request reports */
     uint64_t declined_ms;
-    uint64_t busy_until_ms; /* when DECLINE_BUSY is recorded again; 0: it awaits no slot */
-    uint64_t heard_ms;      /* from the service; 0: it has not asked since its start or its last edit */
+    uint64_t busy_until_ms; /* when to record DECLINE_BUSY again; 0: the firing is not waiting for a slot */
+    /* The time of the service's last response, or of the first request if there was no response yet. It is 0 until the
+     * first request, and again after an edit of the job. */
+    uint64_t heard_ms;
     uint64_t wait_until_ms;
     uint64_t standby_until_ms;
     uint64_t poll_until_ms;
     uint64_t yield_until_ms;
     uint64_t last_attempt_token;
     uint64_t last_attempt_until_ms;
-    unsigned backoffs;      /* since the last attempt; delays grow with them */
-    unsigned unused_grants; /* in a row */
-    unsigned stage_reports; /* that the service has asked for */
+    unsigned backoffs;      /* backoffs since the last attempt; the delay grows with this count */
+    unsigned unused_grants; /* consecutive grants under which nothing started */
+    unsigned stage_reports; /* how often the service has asked for a new stage */
 };
 
 struct firing_response {
     enum firing_event event;
-    const struct baton_result *result; /* with its facts */
-    const json_t *problem;             /* may be NULL */
+    const struct baton_result *result; /* with its `facts` filled in */
+    const json_t *problem;             /* the body of the refusal; may be NULL */
     uint64_t attempts_left;
     const struct decline *decline;
     uint64_t early_ms;
 };
 
-/* What the job's `limit` allows. */
+/* Whether the job's `limit` on this host has a slot for the firing. */
 enum firing_slot {
     SLOT_FREE,
-    SLOT_RESERVED, /* by other firings, which may not use it after all */
+    SLOT_RESERVED, /* the free slots are reserved for other firings, which may not use them after all */
     SLOT_BUSY,
 };
 
-/* The host at the time of an event. With only `now` set, nothing on it is in the firing's way. */
+/* The state of the host at the time of an event. If only `now` is set, nothing on the host blocks the firing. */
 struct firing_host {
     struct moment now;
     bool is_cancelled; /* nothing more may start */
-    bool is_held;      /* no step may begin for now */
-    bool is_behind; /* an older firing goes first. This one asks until it is refused, so that the ledger has a reason */
+    bool is_held;      /* the firing must stay WAITING for now */
+    /* An older firing of the job goes first. This firing then asks only until it is refused, so that the ledger records
+     * why it did not start. */
+    bool is_behind;
     enum firing_slot slot;
 };
 
 struct firing_decision {
-    uint64_t ms;        /* after FIRING_NOTHING: how long it stays WAITING, or may stay QUEUED */
-    bool lacks_slot;    /* CHECKING: the result is DECLINE_BUSY, and no check is to run */
-    bool needs_new_key; /* the idempotency key belongs to a grant that has ended */
-    bool is_silent;     /* the response is no news: it is not logged, and is not the reason for a skip */
+    uint64_t ms;        /* after FIRING_NOTHING: how long the firing stays WAITING, or may stay QUEUED */
+    bool lacks_slot;    /* in CHECKING: the caller runs no check, and reports DECLINE_BUSY as the result */
+    bool needs_new_key; /* the idempotency key belongs to a grant that has ended, so the caller must replace it */
+    bool is_silent;     /* the caller neither logs the response nor reports it as the reason for a skip */
 };
 
 /* Moves the firing to its next state. */
 struct firing_decision firing_decide(struct firing *firing, const struct firing_response *response,
                                      const struct firing_host *host);
 
-/* Whether it has lacked a slot since its last check or request. */
+/* Whether the firing is waiting for a slot of its `limit`: its last check ended in DECLINE_BUSY, and it has not asked
+ * for the lock since. */
 bool firing_awaits_slot(const struct firing *firing);
 
-/* Whether it is WAITING, and neither a pause nor the host holds it there. The slot is not considered. */
+/* Whether the firing is WAITING and may begin its next step: `ask_ms` has come, and `host` does not hold it back. The
+ * slot of its `limit` is not considered. */
 bool firing_is_due(const struct firing *firing, const struct firing_host *host);
 
-/* Whether `result` refuses it for an earlier run, and the job asks to skip such a firing. */
+/* Whether the firing is to be skipped under `overlap: skip`, because `result` says that an earlier run holds the
+ * lock. */
 bool firing_skips_overlap(const struct firing *firing, const struct baton_result *result);
 
-/* Sets the decline, flags and stage of its next request, which then borrows from `firing`. `constraints` are the request's. */
+/* Sets the decline, flags and stage of the firing's next request. `request` then points into `firing`. `constraints`
+ * must be those that are sent with `request`. */
 void firing_amend_request(const struct firing *firing, struct baton_request *request,
                           struct baton_constraints *constraints);
 
-/* As the ledger has it; NULL for DECLINE_NONE. */
+/* Returns the reason's name in the ledger, or NULL for DECLINE_NONE. */
 const char *decline_reason_name(enum decline_reason reason);
 
-/* Until its last start; 0: nothing may start any more. */
+/* Returns the time left until `last_start_ms`. 0 means that nothing may start any more. */
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms);
-/* The time for its checks. Only those before a wait end with the window, since a later time-out would hide why the firing waited. */
+/* Returns how much time the firing's checks may take. That is the rest of the window, unless the firing has been
+ * blocked or the checks run under a grant. Then it is WAIT_FOREVER, because a time-out at the end of the window would
+ * hide the reason why the firing had to wait. */
 uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms);
 
 /* For how long after its planned instant a firing is on time. */

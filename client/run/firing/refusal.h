@@ -8,43 +8,48 @@
 
 enum refusal_kind {
     REFUSAL_SKIP,        /* the job runs elsewhere, has run, or must not run now */
-    REFUSAL_DENIED,      /* the API token */
-    REFUSAL_INVALID,     /* the request, or the endpoints */
+    REFUSAL_DENIED,      /* the API token was refused */
+    REFUSAL_INVALID,     /* the request is invalid, or the endpoints are */
     REFUSAL_UNAVAILABLE, /* another request may succeed */
 };
 
 enum refusal_kind refusal_kind_of(const struct baton_result *result);
 
-/* REFUSAL_DENIED or REFUSAL_INVALID. */
+/* Whether the kind is REFUSAL_DENIED or REFUSAL_INVALID. */
 bool refusal_is_rejection(const struct baton_result *result);
 
-/* An outage, or a token that is refused or can't be read, as during its rotation. A result is kept until that has passed. */
+/* Whether the error may be temporary: an outage, or an API token that is refused or can't be read, as during its
+ * rotation. After such an error, callers keep a job's result so that it can be reported later. */
 bool refusal_may_pass(const struct baton_result *result);
 
-/* Whether an attempt of this very firing, or the delay after one, is the cause. */
+/* Whether the cause is a running attempt of the same firing, or the retry delay after one. */
 bool refusal_is_own_firing(const struct baton_result *result);
 
-/* Whether something else keeps the firing from starting for now: another run, a full group, a cool-down or a freeze. */
+/* Whether something other than the firing's own attempts keeps it from starting for now: another run, a full group, a
+ * cool-down or anything with the code `frozen`. */
 bool refusal_is_blocked(const struct baton_result *result);
 
-/* Whether a constraint is the cause: the slots or pause of the job or its group, a halt, or a parent. */
+/* Whether the cause is a constraint, such as the slots or the turn pause of the job or its group, a stage, a halt, or a
+ * parent. */
 bool refusal_is_constraint(const struct baton_result *result);
 
 bool refusal_is_parent(const struct baton_result *result);
 
-/* A freeze, a drain, a halt or a parent. The service lets no request wait for these. */
+/* Whether the code is `frozen`, as for a pause, a drain, a halt or a parent. The service lets no request wait in its
+ * queue for these. */
 bool refusal_is_frozen(const struct baton_result *result);
 
-/* A pause or a drain, rather than a constraint that has the same code. */
+/* Whether the cause is a pause or a drain, rather than a constraint that also has the code `frozen`. */
 bool refusal_is_freeze(const struct baton_result *result);
 
-/* Whether this host is rebooting. */
+/* Whether the cause is that this host is rebooting. */
 bool refusal_is_own_reboot(const struct baton_result *result);
 
-/* Whether the service asks for a new output of the stage command. */
+/* Whether the service asks the host to run its stage command again and report the result. */
 bool refusal_wants_stage(const struct baton_result *result);
 
-/* Whether the service has stored the request's stage. A freeze or a drain refuses it before that. */
+/* Whether the refusal shows that the service has stored the request's stage. During a pause or drain, the service
+ * refuses the request before it stores the stage. */
 bool refusal_has_taken_stage(const struct baton_result *result);
 
 #endif

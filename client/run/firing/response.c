@@ -10,16 +10,21 @@
 #include "run/firing/times.h"
 
 enum {
-    POLLING_MS = 10000, /* most jobs end sooner, and their standbys then need no connection of their own */
+    /* How long an agent's standby polls before it queues. Most jobs end sooner, and their standbys then need no
+     * connection of their own. */
+    POLLING_MS = 10000,
     POLL_DELAY_MS = 1000,
     POLL_DELAY_LEAST_MS = 100,
-    PROMPT_REPORTS = 8, /* later ones are delayed, since a stage that keeps changing makes all hosts report again */
+    /* The number of stage reports that are sent without a delay. Later ones back off, because a stage that keeps
+     * changing makes all hosts report again. */
+    PROMPT_REPORTS = 8,
 };
 
 /* ---- refusals ---- */
 
-/* Several times within a short window, and when the other host's lock or the retry delay ends. Polls for a last attempt become
- * rarer. */
+/* Schedules the next poll of a standby that waits for another host's attempt. The standby polls several times even in a
+ * short window, and at the latest when the other host's lock or the retry delay ends. During a last attempt, the
+ * interval grows. */
 static void plan_attempt_poll(const struct step *step, const struct baton_result *result)
 {
     struct firing *firing = step->firing;
@@ -34,7 +39,8 @@ static void plan_attempt_poll(const struct step *step, const struct baton_result
     step_ask_after(step, MIN(delay_ms, step_time_until(step, firing->standby_until_ms)));
 }
 
-/* The delay grows with the wait, and is up to a quarter shorter so that hosts drift apart. */
+/* Schedules the next poll of a firing that waits for its turn. The delay grows with the time already waited, and is
+ * shortened at random by up to a quarter so that the hosts don't poll in step. */
 static void plan_turn_poll(const struct step *step)
 {
     struct firing *firing = step->firing;
@@ -44,7 +50,8 @@ static void plan_turn_poll(const struct step *step)
     step_ask_after(step, MIN(delay_ms, step_time_until(step, firing->standby_until_ms)));
 }
 
-/* An agent's polls share a batch, while each queued request needs a connection. */
+/* Whether the standby polls instead of waiting in the service's queue. An agent does so for short waits, because its
+ * polls share one batch, whereas each queued request needs its own connection. */
 static bool polls_for_attempt(const struct step *step)
 {
     const struct firing *firing = step->firing;
@@ -64,7 +71,8 @@ static void plan_next_request(const struct step *step, const struct firing_respo
         plan_attempt_poll(step, response->result);
         return;
     }
-    /* The service has a queue for this obstacle. A request that has just come back from it backs off, so that it cannot spin. */
+    /* The service can queue a request for this obstacle. If the refused request was already a queued one, the next one
+     * backs off, to avoid a busy loop. */
     if (!refusal_is_frozen(response->result)) {
         firing->queues = true;
         if (was_queued) {
@@ -80,7 +88,8 @@ static void plan_next_request(const struct step *step, const struct firing_respo
     step_back_off(step, firing->backoffs++, firing->standby_until_ms);
 }
 
-/* The last request is a skip, or the later stages would wait for this host once the pause or drain has ended. */
+/* Gives up the turn of a host with a stage because of a pause or drain. The host sends one last request, which records
+ * a skip. Otherwise the later stages would wait for this host once the pause or drain has ended. */
 static void give_up_turn(const struct step *step)
 {
     struct firing *firing = step->firing;
@@ -109,7 +118,7 @@ static void handle_outage(struct step *step, const struct baton_result *result)
     struct firing *firing = step->firing;
     uint64_t until_ms = standby_outage_until_ms(step, result);
     uint64_t left_ms = step_time_until(step, until_ms);
-    /* Another host has the firing, so the last refusal stands. */
+    /* While another host has the last attempt, the outage is not reported, and the last refusal remains the reason. */
     step->decision.is_silent = standby_awaits_last_attempt(firing);
     firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
     firing->is_settled = left_ms == 0;
@@ -119,14 +128,15 @@ static void handle_outage(struct step *step, const struct baton_result *result)
     firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, left_ms));
 }
 
-/* Whether a decline that did not reach the service is left unrecorded. */
+/* Whether the host gives up recording its decline, after the request with that decline has met an outage. */
 static bool drops_decline(const struct step *step)
 {
     const struct firing *firing = step->firing;
     if (firing->decline.reason == DECLINE_NONE) {
         return false;
     }
-    /* No check follows a skip, and the later stages wait for it. */
+    /* A host with a stage keeps sending its skip. No later check would repeat it, and the later stages wait until it is
+     * recorded. */
     if (firing->decline.reason == DECLINE_SKIP && step->rules->has_stage && step_is_persistent(step)) {
         return false;
     }
@@ -136,7 +146,8 @@ static bool drops_decline(const struct step *step)
 
 /* ---- declines and stages ---- */
 
-/* A firing that waits for its turn is checked again even within a short window. */
+/* Returns the time from a decline to the next check. If the firing waits for its turn, that time shrinks in a short
+ * window, so that another check still happens. */
 static uint64_t recheck_ms(const struct step *step, const struct firing_response *response)
 {
     if (!standby_awaits_turn(step, response)) {
@@ -154,7 +165,8 @@ static void handle_decline_response(const struct step *step, const struct firing
         /* The firing asks as soon as its `limit` has a slot. Until then it only repeats the decline. */
         firing->busy_until_ms = firing->declined_ms + delay_ms;
     } else {
-        /* Another check needs a window that it still fits into. */
+        /* The host repeats its checks only if the job has a timetable, and the firing may still start after the
+         * delay. */
         goes_on = goes_on && step->rules->has_timetable && step->left_ms > delay_ms;
         firing->ask_ms = firing->declined_ms + delay_ms;
     }
@@ -183,7 +195,7 @@ bool response_reports_stage_failure(const struct firing *firing)
 
 /* ---- all responses ---- */
 
-/* Whether the request's idempotency key belongs to a grant that has ended, and the host may draw another. */
+/* Whether the host asks again with a new idempotency key, because the old key belongs to a grant that has ended. */
 static bool replaces_key(const struct step *step, const struct firing_response *response)
 {
     if (strcmp(response->result->code, "grant_ended") != 0) {
@@ -192,11 +204,12 @@ static bool replaces_key(const struct step *step, const struct firing_response *
     if (step->rules->stands_by) {
         return true;
     }
-    /* A caller that chose the key wants to know what became of its grant. */
+    /* A caller that chose the key wants to know what became of its grant, so it gets the refusal. */
     if (step->rules->has_own_key) {
         return false;
     }
-    /* So does any other caller, if the grant ended in another way than by expiry. */
+    /* A caller without its own key also gets the refusal, unless the grant merely expired or the host is persistent
+     * (`step_is_persistent`). */
     bool has_expired = result_has_string(json_object_get(response->problem, "run"), "outcome", "expired");
     return has_expired || step_is_persistent(step);
 }
@@ -213,7 +226,7 @@ void response_handle(struct step *step, const struct firing_response *response)
     firing->heard_ms = step->now->boot_ms;
     standby_note_progress(step, response);
     if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
-        /* The trigger is a rerun, and the next request says that this host can run one. */
+        /* The trigger is a rerun, so the host asks again with the flag that accepts one. */
         firing->is_rerun = step->decision.is_silent = true;
     } else if (response_reports_stage_failure(firing) && strcmp(result->code, "invalid_field") == 0) {
         /* Nodes up to 0.6.0 do not know `stage_failed`. */
@@ -225,7 +238,7 @@ void response_handle(struct step *step, const struct firing_response *response)
     } else if (replaces_key(step, response) && step_retry_grant(step)) {
         step->decision.needs_new_key = true;
     } else if (step->rules->is_agent && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
-        /* An agent outlasts an error of the service, such as a full disk. */
+        /* An agent keeps asking after an error in the service, such as a full disk. */
         step_back_off(step, firing->backoffs++, WAIT_FOREVER);
     } else {
         handle_refusal(step, response);

@@ -1,11 +1,11 @@
-/* response: what a firing does after a response other than a grant: whether it is settled, and when and how it asks again.
- * standby.h says for how long. Private to run/firing. */
+/* response: decides what follows a response other than a grant: whether the firing is settled, and otherwise when and
+ * how the host asks again. standby.h determines for how long it keeps asking. Private to run/firing. */
 #ifndef BATON_RUN_FIRING_RESPONSE_H
 #define BATON_RUN_FIRING_RESPONSE_H
 
 #include "run/firing/step.h"
 
-/* For the event FIRING_REFUSED. */
+/* Handles the event FIRING_REFUSED. */
 void response_handle(struct step *step, const struct firing_response *response);
 
 /* Whether the firing's next request has the decline `stage_failed`. */

@@ -8,11 +8,11 @@
 #include "run/firing/refusal.h"
 #include "shared/time/datetime.h"
 
-enum { EXPIRY_LAG_MS = 1500 }; /* by which the service may end a lock late */
+enum { EXPIRY_LAG_MS = 1500 }; /* how long after its deadline the service may take to expire a lock */
 
-/* ---- which obstacle ---- */
+/* ---- classification of obstacles ---- */
 
-/* Only an agent tells a drain from a pause. */
+/* Only an agent distinguishes a drain from a pause. `baton run` treats both as a pause. */
 static bool is_agent_drained(const struct step *step, const struct firing_response *response)
 {
     return step->rules->is_agent && json_is_true(json_object_get(response->problem, "drained"));
@@ -23,8 +23,9 @@ static bool is_agent_retry(const struct step *step)
     return step->rules->is_agent && step->rules->attempts > 1 && step->firing->is_attempted;
 }
 
-/* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began, but a host that was
- * waiting until the end of the window must have been in the round before. */
+/* Whether the pause or drain began after the firing came due. A service of version 0.5.0 does not report when a pause
+ * or drain began. But if this host was already waiting until the end of the window, it must have joined the round
+ * before the pause or drain. */
 static bool interrupts_round(const struct step *step, const struct firing_response *response)
 {
     int64_t began_s = 0;
@@ -44,10 +45,11 @@ static enum wait_obstacle obstacle_of_drain(const struct step *step, const struc
     return is_agent_retry(step) ? WAIT_FOR_DRAIN_IN_RETRY : WAIT_FOR_DRAIN;
 }
 
-/* The service gives all of these the code `frozen`. */
+/* Classifies a refusal with the code `frozen`, which the service uses for a reboot, a halt, a parent, a drain and a
+ * pause. */
 static enum wait_obstacle obstacle_of_frozen(const struct step *step, const struct firing_response *response)
 {
-    /* A `baton run` would not survive the reboot, so for it that is one more halt. */
+    /* Only an agent waits for its host's reboot. A `baton run` would not survive it, and treats it as a halt. */
     if (step->rules->is_agent && refusal_is_own_reboot(response->result)) {
         return WAIT_FOR_REBOOT;
     }
@@ -60,14 +62,15 @@ static enum wait_obstacle obstacle_of_frozen(const struct step *step, const stru
     return interrupts_round(step, response) ? WAIT_FOR_PAUSE_IN_ROUND : WAIT_FOR_PAUSE;
 }
 
-/* A service of 0.3.0 does not say how many attempts are left. */
+/* Whether another host is running the last allowed attempt. This is never true with a service of version 0.3.0, which
+ * does not report how many attempts are left. */
 static bool is_last_attempt(const struct baton_result *result)
 {
     bool is_running = (result->facts & BATON_RETRY_DELAY) == 0;
     return is_running && (result->facts & BATON_ATTEMPTS_KNOWN) != 0 && result->attempts_left == 0;
 }
 
-/* A firing that has failed is owed its further attempts. */
+/* A firing that already had an attempt is not skipped for an overlap, so that it gets its remaining attempts. */
 bool firing_skips_overlap(const struct firing *firing, const struct baton_result *result)
 {
     return firing->rules.skips_overlap && !firing->is_attempted && strcmp(result->code, "lock_held") == 0 &&
@@ -95,7 +98,8 @@ static enum wait_obstacle obstacle_of(const struct step *step, const struct firi
     return firing_skips_overlap(step->firing, result) ? WAIT_FOR_OVERLAP : WAIT_FOR_EARLIER_RUN;
 }
 
-/* A refusal for a drain does not change the record. */
+/* A refusal for a drain does not change the firing's record in the service, so it leaves `awaits_turn` unchanged
+ * too. */
 void standby_note_progress(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -108,9 +112,10 @@ void standby_note_progress(const struct step *step, const struct firing_response
     }
 }
 
-/* ---- until when ---- */
+/* ---- the end of a wait after a refusal ---- */
 
-/* For the limits that count from the planned instant. */
+/* Returns when the wait for `obstacle` ends, if its limit counts from the planned instant. Otherwise, or if that time
+ * has passed, returns 0. */
 static uint64_t limit_until_ms(const struct step *step, enum wait_obstacle obstacle)
 {
     uint64_t limit_ms = wait_table_limit_ms(step->rules, obstacle);
@@ -120,7 +125,8 @@ static uint64_t limit_until_ms(const struct step *step, enum wait_obstacle obsta
     return step_after_planned(step, limit_ms);
 }
 
-/* 0: the obstacle is no turn, or the host has waited long enough. */
+/* Returns until when the host waits for its turn. Returns 0 if waiting for `obstacle` is not a wait for a turn, or if
+ * the host has waited long enough. */
 static uint64_t turn_until_ms(const struct step *step, enum wait_obstacle obstacle)
 {
     if (wait_table_find(step->rules, obstacle) != WAIT_TURN && obstacle != WAIT_FOR_REBOOT) {
@@ -130,7 +136,8 @@ static uint64_t turn_until_ms(const struct step *step, enum wait_obstacle obstac
     return has_own_limit ? limit_until_ms(step, obstacle) : step->firing->wait_until_ms;
 }
 
-/* The wait begins anew for each holder. */
+/* Returns until when the host stands by during another host's last attempt. The wait starts again for each new
+ * grant. */
 static uint64_t last_attempt_until_ms(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -156,7 +163,8 @@ static uint64_t obstacle_until_ms(const struct step *step, const struct firing_r
     }
 }
 
-/* A lock or slot that another firing holds may come free soon, so the holder has rows of its own. */
+/* If another firing holds the lock or slot, it may soon be free, so two more rows of the table apply. Returns until
+ * when the host waits according to these rows, or 0. */
 static uint64_t holder_until_ms(const struct step *step, const struct firing_response *response)
 {
     const json_t *holder = json_array_get(json_object_get(response->problem, "holders"), 0);
@@ -181,7 +189,8 @@ uint64_t standby_until_ms(const struct step *step, const struct firing_response 
     if (obstacle == WAIT_FOR_NOTHING) {
         return 0;
     }
-    /* Enough other hosts stand by for the next attempt, and each one costs the service a connection. */
+    /* The host gives up if enough other hosts stand by for the next attempt, since each standby costs the service a
+     * connection. */
     if ((result->facts & BATON_ENOUGH_STANDBYS) != 0) {
         return 0;
     }
@@ -189,7 +198,8 @@ uint64_t standby_until_ms(const struct step *step, const struct firing_response 
     if (turn_ms != 0) {
         return turn_ms;
     }
-    /* A plain lock's only request has already waited in the service's queue, or met an obstacle that has no queue. */
+    /* A plain lock gives up if its request has already waited in the service's queue, or if the service has no queue
+     * for the obstacle. */
     if (step_is_plain_lock(step) && (step->firing->queues || refusal_is_frozen(result))) {
         return 0;
     }
@@ -213,24 +223,25 @@ bool standby_awaits_last_attempt(const struct firing *firing)
 static uint64_t service_until_ms(const struct step *step, const struct baton_result *result)
 {
     const struct firing *firing = step->firing;
-    /* A service that is too old for the request may stay so for long, and only a standby waits for its upgrade. */
+    /* A service that is too old for the request may not be upgraded for a long time, so only a standby waits for
+     * that. */
     bool persists = acquire_awaits_upgrade(NULL, result) ? step->rules->stands_by : step_is_persistent(step);
     if (!persists) {
-        /* A plain lock's only request has already used up its `wait`. */
+        /* A plain lock does not ask again, because its request has already used up its `wait`. */
         return step_is_plain_lock(step) ? 0 : firing->wait_until_ms;
     }
-    /* An outage is no reason to wait longer for an attempt that another host has. */
+    /* An outage does not extend the wait during another host's last attempt. */
     if (standby_awaits_last_attempt(firing)) {
         return firing->standby_until_ms;
     }
-    /* Without a timetable no window would end the wait. */
+    /* Without a timetable there is no window to end the wait, so it ends a fixed time after the last response. */
     if (!step->rules->has_timetable) {
         return firing->heard_ms + FIRING_WAIT_MOST_MS;
     }
     return limit_until_ms(step, WAIT_FOR_SERVICE);
 }
 
-/* A firing that was waiting for its turn goes on waiting. */
+/* An outage does not shorten the wait of a firing that was already waiting for its turn. */
 uint64_t standby_outage_until_ms(const struct step *step, const struct baton_result *result)
 {
     uint64_t until_ms = service_until_ms(step, result);
@@ -254,19 +265,19 @@ static enum wait_obstacle obstacle_of_decline(const struct step *step)
 bool standby_outlasts_decline(const struct step *step, const struct firing_response *response)
 {
     const struct baton_result *result = response->result;
-    /* The firing has succeeded or failed elsewhere, or its window has closed. */
+    /* The host stops if the firing has succeeded or finally failed elsewhere, or its window has closed. */
     if (refusal_kind_of(result) == REFUSAL_SKIP && obstacle_of(step, response) == WAIT_FOR_NOTHING) {
         return false;
     }
-    /* A `baton run` reports a rejected request with its exit code. */
+    /* `baton run` stops after a rejected request, and reports it with its exit code. */
     if (!step->rules->is_agent && refusal_is_rejection(result)) {
         return false;
     }
-    /* The firing is skipped whatever the checks say, once the job's `wait` is over. */
+    /* With `overlap: skip`, the firing is skipped once the job's `wait` is over, whatever the checks say. */
     if (firing_skips_overlap(step->firing, result) && standby_until_ms(step, response) <= step->now->boot_ms) {
         return false;
     }
-    /* A condition may come to hold while the firing has to wait anyway, as for a parent. */
+    /* The condition may become true while the firing has to wait anyway, for example for a parent. */
     if (step->firing->decline.reason == DECLINE_CONDITION && standby_awaits_turn(step, response)) {
         return true;
     }

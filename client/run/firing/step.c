@@ -7,7 +7,7 @@
 enum {
     BACKOFF_FIRST_MS = 250, /* doubled with each backoff */
     BACKOFF_DOUBLINGS = 5,
-    UNUSED_GRANTS_MAX = 3, /* in a row, unless the host is persistent */
+    UNUSED_GRANTS_MAX = 3, /* the most consecutive unused grants, unless the host is persistent */
 };
 
 uint64_t step_time_until(const struct step *step, uint64_t until_ms)
@@ -26,7 +26,8 @@ void step_ask_after(const struct step *step, uint64_t delay_ms)
     step->firing->ask_ms = step->now->boot_ms + delay_ms;
 }
 
-/* Half to one and a half times the delay, so that hosts drift apart. That is shorter than a failed host waits for this one. */
+/* The actual delay is 0.5 to 1.5 times the nominal one, so that hosts don't retry in step. A host whose attempt has
+ * failed waits YIELD_FIRST_MS (firing.c) for other hosts to ask, and even the longest backoff is shorter than that. */
 void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
 {
     uint64_t delay_ms = (uint64_t)BACKOFF_FIRST_MS << MIN(doublings, BACKOFF_DOUBLINGS);

@@ -1,4 +1,5 @@
-/* step: one call of firing_decide, and the helpers that its files share. Private to run/firing. Times are on CLOCK_BOOTTIME. */
+/* step: the context of one call of `firing_decide`, and the helpers that the files of the state machine share. Private
+ * to run/firing. Times are on CLOCK_BOOTTIME. */
 #ifndef BATON_RUN_FIRING_STEP_H
 #define BATON_RUN_FIRING_STEP_H
 
@@ -10,14 +11,14 @@ struct step {
     const struct firing_rules *rules;
     const struct firing_host *host;
     const struct moment *now;
-    uint64_t left_ms; /* until the last start */
+    uint64_t left_ms; /* the time left until the firing's `last_start_ms` */
     struct firing_decision decision;
 };
 
-/* The time until `until_ms`, or until the last start if that is earlier. */
+/* Returns the time left until `until_ms`, or until the firing's `last_start_ms` if that is earlier. */
 uint64_t step_time_until(const struct step *step, uint64_t until_ms);
 
-/* The moment `ms` after the planned instant; 0: it has passed. */
+/* Returns the time that is `ms` after the planned instant, or 0 if that time has passed. */
 uint64_t step_after_planned(const struct step *step, uint64_t ms);
 
 void step_ask_after(const struct step *step, uint64_t delay_ms);
@@ -25,16 +26,17 @@ void step_ask_after(const struct step *step, uint64_t delay_ms);
 /* Postpones the next request by a random delay that grows with `doublings`, and ends by `until_ms`. */
 void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms);
 
-/* Forgets the last refusal and the last check. */
+/* Resets the wait that the last refusal has started, and marks the checks as due again. */
 void step_reset_standby(const struct step *step);
 
-/* A grant ended before a job could start under it. False: no further one is requested. */
+/* Counts a grant that ended before a job could start under it. Returns whether the host requests another one. */
 bool step_retry_grant(struct step *step);
 
-/* Without a timetable and attempts there is one request, which waits for `wait_ms`. */
+/* Whether the job is a plain lock, with no timetable and no standby. Its request waits in the service's queue for up to
+ * `wait_ms`. */
 bool step_is_plain_lock(const struct step *step);
 
-/* Whether the host asks again after an outage or a lost grant. */
+/* Whether the host is persistent, which means that it asks again after an outage or a lost grant. */
 bool step_is_persistent(const struct step *step);
 
 #endif

@@ -10,7 +10,8 @@ uint64_t firing_times_mix(uint64_t number)
     return number ^ number >> 31;
 }
 
-/* FNV-1a, then mixed: the names of hosts and of firings often differ in one character. */
+/* The hash is FNV-1a. It is mixed again, because the names of hosts and of firings often differ in only one
+ * character. */
 uint64_t firing_times_draw_ms(const char *holder, const char *schedule, const char *occurrence, uint64_t most_ms)
 {
     uint64_t hash = 0xcbf29ce484222325u;

@@ -4,16 +4,17 @@
 
 #include <stdint.h>
 
-enum { FIRING_SPREAD_MS = 500 }; /* the longest delay of a request without jitter */
+enum { FIRING_SPREAD_MS = 500 }; /* the longest random delay before a request, if the job has no jitter */
 
 /* A hash of `number`. */
 uint64_t firing_times_mix(uint64_t number);
 
-/* 0 to `most_ms`: the same for the same holder and firing, and unrelated for any other. */
+/* Returns a pseudo-random delay from 0 to `most_ms`. It is always the same for the same holder and firing, and
+ * unrelated to that of any other. */
 uint64_t firing_times_draw_ms(const char *holder, const char *schedule, const char *occurrence, uint64_t most_ms);
 
-/* From when on a command that takes `needs_ms` may not start. To the second, so that a window of exactly that length allows a start on
- * time. */
+/* Returns the time from which a command that takes `needs_ms` may not start any more. It includes 999 ms of grace, so
+ * that a window of exactly `needs_ms` still allows a start within the planned second. */
 int64_t firing_times_last_start_ms(int64_t window_end_ms, uint64_t needs_ms);
 
 #endif

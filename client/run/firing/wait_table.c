@@ -1,6 +1,7 @@
-/* The service predicts some of these cells, to tell when a firing is lost (core/ledger/last_request.c) and when a pause or drain has
- * ended a host's turn (core/ledger/skips.c). It must be right about older agents too, so a host may never give up sooner than a
- * released version does. */
+/* The service relies on some cells of this table to determine when no host will ask for a firing any more
+ * (core/ledger/last_request.c), and when a pause or drain has ended a host's turn (core/ledger/skips.c). Its
+ * predictions must hold for older agents too, so a change here must never make a host give up sooner than a released
+ * version does. */
 #include "run/firing/wait_table.h"
 
 #include <sys/param.h>
@@ -25,44 +26,50 @@ static const struct row table[WAIT_OBSTACLES] = {
     /* The last attempt passes to another host only if its holder never starts it. */
     [WAIT_FOR_LAST_ATTEMPT]      = {WAIT_BRIEFLY,     WAIT_BRIEFLY, WAIT_BRIEFLY, WAIT_BRIEFLY},
 
-    /* No other host makes up for a participant, so it waits for its own run of the last round. */
+    /* No other host can run a participant's turn, so the participant waits for its own run of the previous round to
+     * end. */
     [WAIT_FOR_EARLIER_RUN]       = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
-    /* The holder may be dead, and its lock must not cost this firing too. */
+    /* The holder may be dead, and the lock that it left must not make this firing miss too. */
     [WAIT_FOR_EARLIER_FIRING]    = {WAIT_ON_TIME,     WAIT_WINDOW,  WAIT_ON_TIME, WAIT_TURN},
-    /* The grant's response may have been lost, so that nothing runs under it. This is a minimum, also with `overlap: skip`. */
+    /* The grant's response may have been lost, in which case nothing runs under the grant. This wait is a minimum, and
+     * also applies with `overlap: skip`. */
     [WAIT_FOR_UNCONFIRMED_GRANT] = {WAIT_LAPSE,       WAIT_LAPSE,   WAIT_LAPSE,   WAIT_LAPSE},
     /* The job asks to drop such a firing, and the service has recorded it as skipped. */
     [WAIT_FOR_OVERLAP]           = {WAIT_NO,          WAIT_NO,      WAIT_NO,      WAIT_NO},
-    /* The policy is there to thin out starts. */
+    /* The purpose of a policy's minimum hold time is to make starts less frequent. */
     [WAIT_FOR_MIN_HOLD]          = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_NO},
-    /* The later stages wait for this host. */
+    /* A host with a stage must not give up its turn, because the later stages wait for it. */
     [WAIT_FOR_MIN_HOLD_IN_STAGE] = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
 
-    /* Taking turns is what these keys ask for. A plain job meets these obstacles only through a policy or another host's file. */
+    /* A job with constraints is meant to wait for its turn. A plain job meets these obstacles only through a policy or
+     * another host's configuration. */
     [WAIT_FOR_SLOT]              = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
     [WAIT_FOR_PARENT]            = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
     [WAIT_FOR_LIMIT]             = {WAIT_WINDOW,      WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
 
-    /* A pause is meant to skip firings. A participant still asks for as long as its own settings could have delayed it. */
+    /* A pause is meant to skip firings. A participant still asks for as long as its own `jitter`, `wait` and checks
+     * could have delayed its start. */
     [WAIT_FOR_PAUSE]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_DELAYS},
     /* A round that has begun should not end with only some of its hosts done. */
     [WAIT_FOR_PAUSE_IN_ROUND]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
-    /* A short drain must not cost a participant its turn. After a long one, a start would be a surprise. */
+    /* A short drain must not cost a participant its turn. After a long drain, a late start would surprise the
+     * operator. */
     [WAIT_FOR_DRAIN]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_HOUR},
-    /* A refusal for a drain leaves the firing's record as it was, so the service still counts on this host. */
+    /* A refusal for a drain leaves the firing's record unchanged, so the service still expects this host to ask. */
     [WAIT_FOR_DRAIN_IN_TURN]     = {WAIT_TURN,        WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
-    /* The service counts on hosts to keep asking for each retry of a job with constraints. */
+    /* The service expects the hosts of a job with constraints to keep asking for each retry. */
     [WAIT_FOR_DRAIN_IN_RETRY]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_HOUR},
-    /* A planned reboot must not cost the host's other jobs a firing. */
+    /* A planned reboot must not make the host's other jobs miss a firing. */
     [WAIT_FOR_REBOOT]            = {WAIT_HOUR_DELAYS, WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
 
-    /* The condition may come to hold. Without a window, the firing is left to the other hosts, if there can be any. */
+    /* The condition may become true later. Without a window, the host leaves the firing to the other hosts, unless the
+     * job is rolling and no other host could run it. */
     [WAIT_FOR_ONLY_IF]           = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_WINDOW},
-    /* As for a drain before a retry. */
+    /* As with a drain, the service expects the hosts of a job with constraints to keep asking for each retry. */
     [WAIT_FOR_ONLY_IF_IN_RETRY]  = {WAIT_NO,          WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
     /* The check has found that there is nothing to do. */
     [WAIT_FOR_SKIP_IF]           = {WAIT_NO,          WAIT_NO,      WAIT_NO,      WAIT_NO},
-    /* An operator may repair the host. Otherwise as for only_if. */
+    /* An operator may repair the host in time. The limits are the same as for `only_if`. */
     [WAIT_FOR_PROGRAM]           = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_WINDOW},
 };
 /* clang-format on */
@@ -81,8 +88,9 @@ static enum wait_limit row_find_longest(const struct row *row, const struct firi
     return limit;
 }
 
-/* Cron starts a `baton run` on every host, and those that are refused should exit. So it stands by only if it is told to, and
- * otherwise waits only where no other host could take its place. */
+/* Whether the table's `limit` also applies to a `baton run` that is not a standby. Cron starts `baton run` on every
+ * host, and those that are refused should exit. So it stands by only on request, and otherwise waits only where no
+ * other host could take its place. */
 static bool waits_without_standby(const struct firing_rules *rules, enum wait_obstacle obstacle, enum wait_limit limit)
 {
     if (obstacle == WAIT_FOR_SERVICE) {
@@ -99,14 +107,15 @@ enum wait_limit wait_table_find(const struct firing_rules *rules, enum wait_obst
 
 static uint64_t turn_limit_ms(const struct firing_rules *rules, enum wait_obstacle obstacle)
 {
-    /* If --wait is the only limit that `baton run` was given, that is what its user wants. */
+    /* If --wait is the only limit that `baton run` was given, it waits for just that long. */
     if (rules->wait_ms > 0 && !rules->has_window && !rules->stands_by) {
         return 0;
     }
     if (rules->has_timetable) {
         return WAIT_FOREVER;
     }
-    /* Without a timetable there is no window. A participant still waits for a slot, or most hosts would never run the job. */
+    /* Without a timetable there is no window. A participant still waits for a slot, or most hosts would never run the
+     * job. */
     bool awaits_slot = rules->is_participant && rules->wait_ms == 0 && obstacle == WAIT_FOR_SLOT;
     return awaits_slot ? HOUR_MS : 0;
 }
