@@ -10,13 +10,14 @@
 
 enum { NAMES_TRIED = 100, DISSOLVE_ROUNDS = 100 };
 
-/* Where cgroup v2 is mounted, and which part of it. */
+/* A mount of cgroup v2: `root` is the part of the hierarchy that is mounted, and `point` is the mount point. */
 struct mount {
     char root[PATH_MAX];
     char point[PATH_MAX];
 };
 
-/* A line: "ID PARENT MAJOR:MINOR ROOT MOUNT_POINT … - cgroup2 …". */
+/* Finds the first cgroup v2 mount. Its line in mountinfo reads "ID PARENT MAJOR:MINOR ROOT MOUNT_POINT … - cgroup2
+ * …". */
 static bool find_mount(struct mount *mount)
 {
     char line[2 * PATH_MAX];
@@ -32,7 +33,7 @@ static bool find_mount(struct mount *mount)
     return found;
 }
 
-/* Our own group: the line "0::PATH". */
+/* Finds the cgroup of this process, which is the line "0::PATH" in /proc/self/cgroup. */
 static bool find_own(char own[PATH_MAX])
 {
     char line[2 * PATH_MAX];
@@ -79,7 +80,7 @@ void cgroup_open(struct cgroup *cgroup)
     }
     cgroup->join = open_in(cgroup, "cgroup.procs");
     cgroup->kill = open_in(cgroup, "cgroup.kill");
-    if (cgroup->join < 0 || cgroup->kill < 0) { /* a kernel before 5.14 */
+    if (cgroup->join < 0 || cgroup->kill < 0) { /* cgroup.kill is missing before Linux 5.14 */
         cgroup_close(cgroup);
     }
 }
@@ -128,14 +129,16 @@ void cgroup_dissolve(const struct cgroup *cgroup)
     if (directory < 0) {
         return;
     }
-    for (int i = 0; i < DISSOLVE_ROUNDS && !cgroup_remove(cgroup); i++) { /* they may fork meanwhile */
+    for (int i = 0; i < DISSOLVE_ROUNDS && !cgroup_remove(cgroup); i++) { /* the processes may fork meanwhile */
         move_to_parent(directory);
-        (void)poll(NULL, 0, 1); /* a process that is exiting can't be moved */
+        (void)poll(NULL, 0, 1); /* wait 1 ms, since a process that is exiting can't be moved */
     }
     (void)close(directory);
 }
 
-/* If the caller is a kept process of another job, that job's group could not be removed while ours was inside it. */
+/* Removes the enclosing cgroups that belong to other baton jobs and are empty. Such a group remains if this process was
+ * left running by another job (`keeps_children`): that job could not remove its group while this job's group was inside
+ * it. */
 static void remove_empty_parents(struct cgroup *cgroup)
 {
     for (char *end; (end = strrchr(cgroup->path, '/')) != NULL;) {

@@ -1,6 +1,7 @@
-/* The outer guard forks the inner one, which forks the command. Then both settle: a session, standard streams and a working
- * directory of their own, no descriptor that isn't theirs. From there each sleeps until a child ends, the caller says or
- * dies, or the next instant on its list has come, and looks at everything again. */
+/* The outer guard forks the inner guard, which forks the command. After forking its child, each guard detaches from the
+ * caller: it starts a new session, changes to /, redirects its standard streams to /dev/null, and closes the
+ * descriptors that it doesn't need. It then loops: it sleeps until a child exits, the caller wakes it or dies, or its
+ * timer fires, and checks the job's whole state again. */
 #include "run/job/guard.h"
 
 #include <errno.h>
@@ -18,10 +19,10 @@
 #include "run/job/process.h"
 
 enum {
-    KILL_DELAY_MS = 2,    /* between rounds of killing; doubled each time */
-    KILL_DELAY_STEPS = 6, /* so often */
-    FOREIGN_ROUNDS = 3,   /* when only other users' processes are left: give up after so many */
-    GIVE_UP_MS = 5000,    /* after the deadline, or the first round when that is later */
+    KILL_DELAY_MS = 2,    /* the first delay between rounds of killing; it doubles with each round */
+    KILL_DELAY_STEPS = 6, /* how many times that delay doubles */
+    FOREIGN_ROUNDS = 3,   /* give up after this many rounds if only processes that the guard may not kill are left */
+    GIVE_UP_MS = 5000,    /* give up killing this long after the deadline, or after the first round if that is later */
 };
 
 struct guard {
@@ -33,8 +34,8 @@ struct guard {
     pid_t outer;
     bool caller_died;
     bool inner_died;
-    uint64_t alarmed_ns; /* outer: since when the inner one should be ending it */
-    uint64_t stopped_ns; /* inner: when the stop signal went out */
+    uint64_t alarmed_ns; /* outer guard: when it noticed a stop request or the caller's death; 0: not yet */
+    uint64_t stopped_ns; /* inner guard: when it sent the stop signal; 0: not yet */
     struct guard_ending ending;
 };
 
@@ -64,7 +65,8 @@ void guard_give_reason(struct guard_shared *shared, enum job_end reason)
         return;
     }
     if (is_exiting) {
-        atomic_store(&shared->had_exited, true); /* first: another process may act on the reason at once */
+        /* Store this before `reason`, because another process may act on `reason` at once. */
+        atomic_store(&shared->had_exited, true);
     }
     (void)atomic_compare_exchange_strong(&shared->reason, &none, (int)reason);
 }
@@ -90,15 +92,16 @@ uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shar
     return later(guard_now_ns(), (uint64_t)KILL_DELAY_MS << (round < KILL_DELAY_STEPS ? round : KILL_DELAY_STEPS));
 }
 
-/* ---- what both do ---- */
+/* ---- code for both guards ---- */
 
-/* Before there is anything to guard: without its eyes a guard must not let the command start. */
+/* Creates the guard's signalfd and timer. Call it before forking the child: a guard that lacks them could not supervise
+ * the command, and must not let it start. */
 static bool guard_open(struct guard *guard)
 {
     sigset_t cues;
     (void)sigemptyset(&cues);
     (void)sigaddset(&cues, SIGCHLD);
-    (void)sigaddset(&cues, SIGHUP); /* the outer guard died */
+    (void)sigaddset(&cues, SIGHUP); /* the inner guard gets this signal when the outer guard dies */
     guard->signals = signalfd(-1, &cues, SFD_CLOEXEC | SFD_NONBLOCK);
     guard->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
     return guard->signals >= 0 && guard->timer >= 0;
@@ -119,19 +122,20 @@ static void guard_settle(const struct guard *guard)
     process_rename("baton-guard");
 }
 
-/* Relative, because libfaketime shifts absolute timers on every clock. It is set again if the process was held up in between. */
+/* The timer is set to a relative time, because libfaketime shifts absolute timers on every clock. If over 1 ms passes
+ * between reading the clock and setting the timer, the timer would be late, so it is set again. */
 void guard_set_timer(int timer, uint64_t at_ns)
 {
     uint64_t now_ns;
     do {
         now_ns = guard_now_ns();
-        uint64_t left_ns = at_ns > now_ns ? at_ns - now_ns : 1; /* 0 would switch it off */
+        uint64_t left_ns = at_ns > now_ns ? at_ns - now_ns : 1; /* 0 would disarm the timer */
         struct itimerspec next = {.it_value = {(time_t)(left_ns / 1000000000u), (long)(left_ns % 1000000000u)}};
         (void)timerfd_settime(timer, 0, &next, NULL);
     } while (guard_now_ns() - now_ns > 1000000);
 }
 
-/* Sleeps until there is something to look at, at the latest until `until_ns`. */
+/* Sleeps until a signal arrives, the caller wakes this guard or dies, or the time `until_ns` is reached. */
 static void guard_wait(struct guard *guard, uint64_t until_ns)
 {
     guard_set_timer(guard->timer, MIN(until_ns, (uint64_t)INT64_MAX));
@@ -152,7 +156,8 @@ static void guard_wait(struct guard *guard, uint64_t until_ns)
     }
 }
 
-/* Both processes store the child's pid, since either may be frozen or killed before it runs again. */
+/* Forks, and stores the child's pid in `*child`. Both processes store it, since either may be frozen or killed before
+ * it runs again. */
 static pid_t guard_fork(_Atomic int *child)
 {
     pid_t pid = fork();
@@ -162,8 +167,9 @@ static pid_t guard_fork(_Atomic int *child)
     return pid;
 }
 
-/* False: no child is left, so nothing is, since whatever is orphaned becomes ours. The command's status is stored before
- * the command is reaped, so that it is not lost with this guard. */
+/* Reaps all children that have exited, and returns whether any child is left. If none is, the job has no process left,
+ * because the guard is a subreaper and adopts every orphan. The command's status is stored before the command is
+ * reaped, so that the status is not lost if this guard is killed in between. */
 static bool guard_reap(struct guard *guard)
 {
     struct guard_shared *shared = guard->shared;
@@ -192,7 +198,8 @@ static _Noreturn void guard_end(struct guard *guard)
     _exit(0);
 }
 
-/* Returns when to look again. */
+/* Does one round of killing this guard's descendants, and returns when to wake up next. Exits the guard if it has given
+ * up on some of them. */
 static uint64_t guard_kill(struct guard *guard)
 {
     uint64_t next =
@@ -200,7 +207,7 @@ static uint64_t guard_kill(struct guard *guard)
     if (atomic_load(&guard->shared->survivors) > 0) {
         guard_end(guard);
     }
-    return next != 0 ? next : later(guard_now_ns(), KILL_DELAY_MS); /* what is dead is to be reaped */
+    return next != 0 ? next : later(guard_now_ns(), KILL_DELAY_MS); /* all are dead: wake up soon to reap them */
 }
 
 /* ---- the inner guard ---- */
@@ -211,7 +218,8 @@ static bool inner_may_keep(const struct guard_shared *shared)
            WIFEXITED(atomic_load(&shared->status));
 }
 
-/* Why to stop it now; GUARD_NO_REASON: not yet, ask again at *wake. */
+/* Returns the reason (enum job_end) to stop the job now. If there is none yet, returns GUARD_NO_REASON, and `*wake` is
+ * the time at which to check again. */
 static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
 {
     const struct job_options *options = &guard->setup->options;
@@ -236,7 +244,7 @@ static void inner_pass_signals(struct guard_shared *shared)
     uint64_t signals = atomic_exchange(&shared->signals, 0);
     for (int number = 1; signals != 0 && number <= 64; number++) {
         if ((signals >> (number - 1) & 1) != 0 && atomic_load(&shared->ended_ns) == 0) {
-            (void)kill(atomic_load(&shared->command), number); /* not reaped yet, so the number is its own */
+            (void)kill(atomic_load(&shared->command), number); /* not reaped yet, so its pid was not reused */
         }
     }
 }
@@ -257,7 +265,9 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
         if (reason == GUARD_NO_REASON) {
             return wake;
         }
-        unsigned count = tree_count(tree, getpid()); /* first, since the command may exit while this reads /proc */
+        /* Scan /proc before storing the reason. If the command exits by itself during the scan, `guard_give_reason`
+         * then notices that, and the job's result is the command's own exit status. */
+        unsigned count = tree_count(tree, getpid());
         guard_give_reason(shared, (enum job_end)reason);
         if (atomic_load(&shared->ended_ns) != 0) {
             atomic_store(&shared->left_behind, count);
@@ -274,7 +284,8 @@ static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
 {
     struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->inner_socket, .outer = outer};
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
-    (void)prctl(PR_SET_PDEATHSIG, SIGHUP); /* a cue to look; getppid() tells */
+    /* If the outer guard dies, SIGHUP merely wakes this guard. `inner_reason` detects the death with getppid(). */
+    (void)prctl(PR_SET_PDEATHSIG, SIGHUP);
     atomic_store(&setup->shared->started_ns, guard_now_ns());
     pid_t self = getpid();
     uint64_t wake;
@@ -300,7 +311,8 @@ static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
 
 /* ---- the outer guard ---- */
 
-/* By when the inner guard must have ended it, if it can. */
+/* Returns the time at which the outer guard kills the job itself, because the inner guard should have ended it by then.
+ * Returns 0, which means at once, if the inner guard is dead. */
 static uint64_t outer_limit(struct guard *guard, uint64_t now)
 {
     const struct job_options *options = &guard->setup->options;
@@ -335,11 +347,11 @@ static uint64_t outer_step(struct guard *guard, uint64_t now)
 void guard_run(struct guard_setup *setup)
 {
     struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->outer_socket};
-    (void)signal(SIGCHLD, SIG_DFL); /* ignored, it would hide how children ended */
+    (void)signal(SIGCHLD, SIG_DFL); /* if SIGCHLD were ignored, the children's exit statuses would be lost */
     (void)close(setup->caller_ends[0]);
     (void)close(setup->caller_ends[1]);
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
-    atomic_store(&setup->shared->started_ns, guard_now_ns()); /* until the inner one knows better */
+    atomic_store(&setup->shared->started_ns, guard_now_ns()); /* a first value, which the inner guard overwrites */
     pid_t self = getpid();
     pid_t inner = guard_open(&guard) ? guard_fork(&setup->shared->inner) : -1;
     if (inner == 0) {

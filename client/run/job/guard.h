@@ -1,8 +1,9 @@
-/* guard: the two processes between a caller and its command; job.h tells what they are for.
+/* guard: the two supervisor processes between a caller and its command. job.h explains their purpose.
  *
- * They are forks of the caller, which may have threads: nothing here allocates, locks or prints. What caller and guards have
- * to tell each other stands in memory that they share, so that one that is frozen never holds up the others; a byte on a
- * socket says "look", and the end of the socket says that its other side is dead. */
+ * The guards are forks of the caller, which may have threads, so this code never allocates, locks or prints. The caller
+ * and the guards communicate through shared memory, so that a frozen process never blocks the others. Each guard also
+ * has a socket to the caller. A byte on it wakes the other side to read the shared memory, and end of file means that
+ * the other side is dead. */
 #ifndef BATON_RUN_JOB_GUARD_H
 #define BATON_RUN_JOB_GUARD_H
 
@@ -15,26 +16,28 @@
 enum { GUARD_NO_REASON = -1 };
 
 struct guard_shared {
-    /* the caller's word */
+    /* requests from the caller */
     _Atomic uint64_t deadline_ns;
-    _Atomic uint64_t signals; /* to pass on: bit N − 1 is signal N */
-    _Atomic unsigned stops;   /* how often job_stop was called */
-    /* the guards' */
-    _Atomic int reason;      /* enum job_end: why we ended it; the first one counts */
-    _Atomic bool had_exited; /* the command, unreaped, when `reason` was set: its own status then counts */
+    _Atomic uint64_t signals; /* signals to forward to the command: bit N − 1 is signal N */
+    _Atomic unsigned stops;   /* how many times `job_stop` was called */
+    /* the job's state, mostly written by the guards */
+    _Atomic int reason; /* why the job was ended (enum job_end); only the first reason is stored */
+    /* `had_exited` is true if the command had exited by itself, but was not reaped yet, when `reason` was set. The
+     * job's result is then the command's own status, and not `reason`. */
+    _Atomic bool had_exited;
     _Atomic int inner;
     _Atomic int command;
     _Atomic int fork_error;
     _Atomic int directory_error;
     _Atomic int exec_error;
     _Atomic uint64_t started_ns;
-    _Atomic uint64_t ended_ns; /* the command itself; 0: it runs */
-    _Atomic int status;        /* as waitpid has it, once ended_ns is set */
+    _Atomic uint64_t ended_ns; /* when the command itself ended; 0: it still runs */
+    _Atomic int status;        /* the command's status in waitpid's format; valid once `ended_ns` is set */
     _Atomic unsigned left_behind;
     _Atomic bool keeps_children; /* written by the caller */
     _Atomic unsigned kept;
     _Atomic unsigned survivors;
-    _Atomic bool over; /* nothing is left, or nothing more can be done */
+    _Atomic bool over; /* no process of the job is left, or the rest are kept or can't be killed */
 };
 
 struct guard_setup {
@@ -44,28 +47,32 @@ struct guard_setup {
     struct cgroup cgroup;
     int outer_socket;
     int inner_socket;
-    int caller_ends[2]; /* of these sockets: closed first, since a copy would hide the caller's death */
+    /* The caller's ends of the two sockets. The outer guard closes them first, because an open copy would hide the
+     * caller's death. */
+    int caller_ends[2];
 };
 
-/* What the outer guard does, from its fork to its end. All signals are blocked. */
+/* The main function of the outer guard. Call it right after the fork, with all signals blocked. */
 _Noreturn void guard_run(struct guard_setup *setup);
 
-/* Killing takes a few rounds: what forks may slip through one, and what is stuck in the kernel dies later. */
+/* The progress of killing a job. That can take several rounds, because a process that forks may escape one round, and a
+ * process that is stuck in the kernel dies only later. */
 struct guard_ending {
     uint64_t give_up_ns;
     unsigned rounds;
 };
 
-/* One round for all below `root`. Returns when to do the next; 0: nothing lives there, or nothing more can be done, and then
- * shared->survivors says how many there are. */
+/* Does one round of killing the descendants of `root`, and returns the time for the next round. Returns 0 if no
+ * descendant is alive. Also returns 0 when it gives up, and then stores the number of live ones in
+ * `shared->survivors`. */
 uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shared, struct tree *tree,
                           const struct cgroup *cgroup, pid_t root);
 
 enum { NS_PER_MS = 1000000 };
 uint64_t guard_now_ns(void);                     /* CLOCK_BOOTTIME */
-void guard_set_timer(int timer, uint64_t at_ns); /* a timerfd on that clock; at most 1 ms late */
+void guard_set_timer(int timer, uint64_t at_ns); /* sets a CLOCK_BOOTTIME timerfd, to at most 1 ms after `at_ns` */
 
-/* `ns` so many milliseconds earlier, not below 0. */
+/* Returns the time `ms` milliseconds before `ns`, or 0 if that would be negative. */
 uint64_t guard_earlier(uint64_t ns, uint64_t ms);
 
 void guard_give_reason(struct guard_shared *shared, enum job_end reason);

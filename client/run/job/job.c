@@ -1,5 +1,5 @@
-/* The caller's side: it starts the outer guard, tells both guards what it is told, and is the last one to end the job when
- * neither of them could. */
+/* The caller's side of a job. It forks the outer guard, and passes stop requests, signals and new deadlines to both
+ * guards. As a last resort, it kills the job itself if neither guard has done so by the deadline. */
 #include "run/job/job.h"
 
 #include <errno.h>
@@ -24,10 +24,10 @@ struct job {
     int outer_socket;
     int inner_socket;
     int timer;
-    int events; /* epoll over the three */
+    int events; /* an epoll set of the two sockets and the timer */
     struct guard_ending ending;
     uint64_t reap_ms;
-    uint64_t status_until_ns; /* 0: the guards were not woken for the status */
+    uint64_t status_until_ns; /* when `job_awaits_status` stops waiting; 0: it has not begun to wait */
 };
 
 static void note_file(void *context, int file)
@@ -50,7 +50,8 @@ void job_heritage_get(struct job_heritage *heritage)
         }
     }
     if (!tree_each_descriptor(note_file, heritage)) {
-        memset(heritage->files, 0xff, sizeof heritage->files); /* better one too many than one too few */
+        /* Without the list, treat every descriptor as inherited. That is safer than closing one that is needed. */
+        memset(heritage->files, 0xff, sizeof heritage->files);
     }
 }
 
@@ -76,9 +77,9 @@ static void job_free(struct job *job)
     free(job);
 }
 
-/* ---- start ---- */
+/* ---- starting the job ---- */
 
-/* The caller's last word comes after both guards'. */
+/* Returns the time at which the caller kills the job itself, which is after both guards should have done so. */
 static uint64_t job_last_ns(const struct job *job)
 {
     return guard_earlier(atomic_load(&job->shared->deadline_ns), job->reap_ms * 3 / 5);
@@ -90,7 +91,8 @@ static bool job_watch(const struct job *job, int file)
     return file >= 0 && epoll_ctl(job->events, EPOLL_CTL_ADD, file, &event) == 0;
 }
 
-/* False: errno says why. The guards' ends of the sockets go into `setup`. */
+/* Creates the shared memory, sockets, timer and epoll set, and stores the guards' ends of the sockets in `setup`. On
+ * failure, returns false with errno set. */
 static bool job_open(struct job *job, struct guard_setup *setup)
 {
     int outer[2] = {-1, -1};
@@ -165,14 +167,15 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     return job;
 }
 
-/* ---- while it runs ---- */
+/* ---- the running job ---- */
 
 int job_fd(const struct job *job)
 {
     return job->events;
 }
 
-/* "Look at what is shared." When the socket is full, it was said already. */
+/* Wakes both guards, so that they read the shared memory again. A full socket is no error, since a wake-up is then
+ * already pending. */
 static void job_wake(const struct job *job)
 {
     int error = errno;
@@ -184,7 +187,7 @@ static void job_wake(const struct job *job)
 void job_extend(struct job *job, uint64_t deadline_ns)
 {
     if (atomic_exchange(&job->shared->deadline_ns, deadline_ns) > deadline_ns) {
-        job_wake(job); /* a later one they find out when the earlier one has come */
+        job_wake(job); /* only for an earlier deadline: the guards notice a later one when their timers fire */
         guard_set_timer(job->timer, job_last_ns(job));
     }
 }
@@ -208,9 +211,10 @@ void job_signal(struct job *job, int number)
     }
 }
 
-/* ---- the end ---- */
+/* ---- the end of the job ---- */
 
-/* True: the guard at the other side is dead. From then on its socket would always be readable. */
+/* Drains a guard's socket, and returns true if that guard is dead. The socket is then removed from the epoll set,
+ * because it would always be readable. */
 static bool job_hear(const struct job *job, int socket)
 {
     char bytes[64];
@@ -251,7 +255,7 @@ static void job_judge(const struct job *job, struct job_result *result)
         result->end = (enum job_end)reason;
     } else if (!atomic_load(&shared->over)) {
         result->end = JOB_UNGUARDED;
-    } else if (ended_ns == 0) { /* the inner guard was killed before it could tell which one the command is */
+    } else if (ended_ns == 0) { /* the inner guard was killed before the command's pid was stored */
         result->end = JOB_SIGNALLED;
         result->signal = SIGKILL;
     } else {
@@ -259,8 +263,9 @@ static void job_judge(const struct job *job, struct job_result *result)
     }
 }
 
-/* Only a guard can reap the command. If that had exited by itself, the frozen `guard` gets a moment to record its
- * status. Nothing else of the job is alive by now. */
+/* Returns true while the caller should wait for the command's exit status. It is called when all other processes of the
+ * job are dead, and only the frozen `guard` is left. Only a guard can reap the command. So if the command had exited by
+ * itself, `guard` is resumed, and gets STATUS_PATIENCE_MS to store the status. */
 static bool job_awaits_status(struct job *job, pid_t guard)
 {
     if (!atomic_load(&job->shared->had_exited) || atomic_load(&job->shared->ended_ns) != 0) {
@@ -274,13 +279,14 @@ static bool job_awaits_status(struct job *job, pid_t guard)
     return guard_now_ns() < job->status_until_ns;
 }
 
-/* The deadline is here, and neither guard has ended it: both are frozen, or the outer one is dead and the inner one frozen.
- * Whichever is left stays the parent of the rest until nothing of that lives. */
+/* Does one round of killing from the caller, when the deadline is near and neither guard has ended the job: both guards
+ * are frozen, or the outer one is dead and the inner one frozen. The topmost remaining guard is killed last, so that
+ * the job's processes stay its descendants until all of them are dead. */
 static void job_end_it(struct job *job, bool outer_died)
 {
     pid_t root = outer_died ? atomic_load(&job->shared->inner) : job->outer;
     guard_give_reason(job->shared, JOB_DEADLINE);
-    if (root == 0) { /* the inner guard has not run yet, and will find it too late to start the command */
+    if (root == 0) { /* the inner guard has not run yet; when it does, it will be too late to start the command */
         atomic_store(&job->shared->over, true);
         return;
     }
@@ -296,8 +302,9 @@ static void job_end_it(struct job *job, bool outer_died)
     atomic_store(&job->shared->over, true);
 }
 
-/* Both guards are dead, so nobody is above what is left. Only a cgroup can still end it, and tell that it has ended; without
- * one there is nothing to wait for. */
+/* Handles the death of both guards, and returns true once there is nothing more to wait for. Without a guard as their
+ * ancestor, the remaining processes can only be killed through the cgroup, which also shows when they are gone. Returns
+ * true at once if there is no cgroup, and gives up after CGROUP_PATIENCE_MS. */
 static bool job_is_abandoned(struct job *job)
 {
     uint64_t now = guard_now_ns();
@@ -319,7 +326,7 @@ bool job_poll(struct job *job, struct job_result *result)
     bool inner_died = job_hear(job, job->inner_socket);
     bool over = atomic_load(&job->shared->over);
     if (over) {
-        /* a guard has seen to it */
+        /* a guard has already ended the job */
     } else if (outer_died && inner_died) {
         over = job_is_abandoned(job);
     } else if (guard_now_ns() >= job_last_ns(job)) {
@@ -331,12 +338,14 @@ bool job_poll(struct job *job, struct job_result *result)
     if (!over) {
         return false;
     }
-    /* The guards have nothing left to do. Either may be frozen, by somebody or by the other, which was about to kill it. */
+    /* The guards have nothing left to do. Kill them rather than wait, because either may be suspended: by a signal from
+     * outside, or by the other guard, which suspends its descendants before it kills them. */
     if (!inner_died && atomic_load(&job->shared->inner) > 0) {
-        (void)kill(atomic_load(&job->shared->inner),
-                   SIGKILL); /* the number is its own until the outer one has reaped it */
+        /* The inner guard's pid cannot be reused until the outer guard has reaped it. */
+        (void)kill(atomic_load(&job->shared->inner), SIGKILL);
     }
-    if (waitpid(job->outer, NULL, WNOHANG) == 0) { /* the agent may have reaped it, with all its other children */
+    /* waitpid fails if the outer guard was already reaped, which the agent does for all of its children. */
+    if (waitpid(job->outer, NULL, WNOHANG) == 0) {
         (void)kill(job->outer, SIGKILL);
         (void)waitpid(job->outer, NULL, 0);
     }

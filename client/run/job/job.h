@@ -1,22 +1,25 @@
-/* job: one command and everything that it starts, ended in time whatever happens to whoever started it.
+/* job: runs one command, and ends it and all its descendants by a deadline, even if the caller dies or is frozen
+ * (suspended, for example by SIGSTOP).
  *
- * Knows processes, signals, clocks and cgroups; nothing of locks, HTTP or JSON.
+ * This module deals with processes, signals, clocks and cgroups. It knows nothing of locks, HTTP or JSON.
  *
- *     caller ── outer guard ── inner guard ── command ── whatever it starts
+ *     caller ── outer guard ── inner guard ── command ── the command's descendants
  *
- * Both guards are subreapers in sessions of their own: whatever the command starts, double-forked and setsid'd as it may
- * be, stays below one of them, and no signal of a terminal or to a process group reaches them. Each of the three holds the
- * deadline by its own timer, the outer ones a little later, so that any one that still runs is enough:
+ * The guards are two supervisor processes. Both are subreapers, so every descendant of the command stays below one of
+ * them, even after a double fork or setsid. Each guard has its own session, so signals from a terminal or to the
+ * caller's process group don't reach it. The caller and both guards each enforce the deadline with their own timer, the
+ * outer ones a little later, so it is enough that any one of the three still runs:
  *
- *     deadline − kill_after − reap   the inner guard sends the stop signal to all of it
- *     deadline − reap                the inner guard kills what is left
- *     deadline − reap × 4/5          the outer guard does, and the inner one with it
- *     deadline − reap × 3/5          the caller does, and both guards with it
+ *     deadline − kill_after − reap   the inner guard sends the stop signal to all of the job's processes
+ *     deadline − reap                the inner guard kills those that are left
+ *     deadline − reap × 4/5          the outer guard kills those that are left, and also kills the inner guard
+ *     deadline − reap × 3/5          the caller kills those that are left, and also kills both guards
  *
- * The inner guard also ends it when the caller or the outer guard dies, and the outer one when the inner one dies.
+ * Here kill_after and reap are `kill_after_ms` and `reap_ms` of `struct job_options`. The inner guard also ends the job
+ * if the caller or the outer guard dies. The outer guard ends it if the inner guard dies.
  *
- * The command stays in the caller's session and process group, as with `env` or `flock`: the terminal, pipelines, ^C and
- * ^Z work as without us, and what the terminal sends reaches the command directly: don't pass that on. */
+ * The command stays in the caller's session and process group, as with `env` or `flock`, so the terminal, pipelines, ^C
+ * and ^Z work as usual. Signals from the terminal reach the command directly, so the caller must not forward them. */
 #ifndef BATON_RUN_JOB_JOB_H
 #define BATON_RUN_JOB_JOB_H
 
@@ -27,63 +30,68 @@
 #include "run/job/user.h"
 
 enum {
-    JOB_REAP_MS =
-        500, /* the least for killing: it takes some milliseconds, and on a machine that is overloaded longer */
-    JOB_LINGER_MS = 1000, /* what the command left running may end by itself for so long, before it is stopped */
-    JOB_KEEP_MS = 100,    /* the same before it is kept: a signal to the process group may end the command first */
-    JOB_FILES = 1024,     /* descriptors whose inheritance is known */
+    /* The least time that is reserved for killing the job before its deadline. Killing takes a few milliseconds,
+     * and longer on an overloaded machine. */
+    JOB_REAP_MS = 500,
+    /* How long processes that outlive the command get to exit by themselves, before they are stopped. */
+    JOB_LINGER_MS = 1000,
+    /* With `keeps_children`, the delay between the command's exit and the decision to leave its processes running. A
+     * signal to the process group, such as ^C, may end the command before the caller has seen that signal. The delay
+     * gives the caller time to call `job_keep_nothing`. */
+    JOB_KEEP_MS = 100,
+    /* `struct job_heritage` tracks the descriptors below this number. */
+    JOB_FILES = 1024,
 };
 
-/* What a command inherits of who started its caller. */
+/* The signal settings and descriptors that the caller inherited from its own parent, and passes on to the command. */
 struct job_heritage {
     sigset_t blocked;
     sigset_t ignored;
-    uint64_t files[JOB_FILES / 64]; /* bit N: descriptor N was open. Those above stay as they are. */
+    uint64_t files[JOB_FILES / 64]; /* bit N: descriptor N was open; higher descriptors count as inherited */
 };
 
 struct job_options {
-    char *const *command;                /* NULL-terminated; run directly, without a shell; looked for in PATH */
-    char *const *environment;            /* NULL-terminated "NAME=value": all that it gets */
-    const struct job_heritage *heritage; /* as job_heritage_get found it, before the caller changed it */
-    const struct user *user;             /* who the command runs as; NULL: the caller */
-    const char *directory;               /* entered as that user; NULL: the caller's */
-    bool is_directory_optional;          /* if it can't be entered, the command starts in / */
-    uint64_t deadline_ns;                /* CLOCK_BOOTTIME: by then nothing of it is left */
-    uint64_t max_runtime_ms;             /* 0: none */
-    uint64_t kill_after_ms;              /* from the stop signal to SIGKILL */
-    uint64_t reap_ms;                    /* from SIGKILL to the deadline; 0: JOB_REAP_MS */
-    int stop_signal;                     /* SIGTERM unless given */
-    bool keeps_children;                 /* if the command exits by itself, what it started runs on */
-    const int *output_fds;               /* two, above 2: its standard output and error; NULL: the caller's */
-    int input_fd;                        /* above 2: its standard input; else the caller's */
-    int held_fd;                         /* a descriptor above 2 that the guards keep open until they end; else none */
-    const int *kept_fds;                 /* the only inherited descriptors above 2 that another user gets */
+    char *const *command;                /* NULL-terminated; searched for in PATH, and run without a shell */
+    char *const *environment;            /* the command's whole environment: "NAME=value", NULL-terminated */
+    const struct job_heritage *heritage; /* from `job_heritage_get`, called at the start of the program */
+    const struct user *user;             /* the user that the command runs as; NULL: the caller's */
+    const char *directory;               /* the working directory, entered as `user`; NULL: the caller's */
+    bool is_directory_optional;          /* if `directory` can't be entered, the command starts in / */
+    uint64_t deadline_ns;                /* on CLOCK_BOOTTIME; all of the job's processes must be gone by then */
+    uint64_t max_runtime_ms;             /* 0: no limit */
+    uint64_t kill_after_ms;              /* the time from the stop signal to SIGKILL */
+    uint64_t reap_ms;                    /* the time from SIGKILL to the deadline; 0: JOB_REAP_MS */
+    int stop_signal;                     /* 0: SIGTERM */
+    bool keeps_children;                 /* if the command exits by itself, its descendants are left running */
+    const int *output_fds;               /* two descriptors above 2, for stdout and stderr; NULL: the caller's */
+    int input_fd;                        /* if above 2, the command's stdin; otherwise it gets the caller's */
+    int held_fd;                         /* if above 2, a descriptor that the guards keep open until they exit */
+    const int *kept_fds;                 /* the only inherited descriptors above 2 that another user's command gets */
     size_t kept_fd_count;
 };
 
 enum job_end {
-    JOB_EXITED,         /* by itself: `exit_code` */
-    JOB_SIGNALLED,      /* by a signal that isn't ours: `signal` */
-    JOB_DEADLINE,       /* ended by us: the deadline came */
-    JOB_MAX_RUNTIME,    /* ended by us: it took too long */
-    JOB_STOPPED,        /* ended by us: job_stop, or a guard was killed */
-    JOB_NOT_FOUND,      /* never started: 127; `error` is errno */
-    JOB_NOT_EXECUTABLE, /* never started: 126; `error` is errno */
-    JOB_NO_DIRECTORY,   /* never started: `directory` can't be entered; `error` is errno */
-    JOB_NO_PROCESS,     /* never started: fork, pipe, memory, or no /proc; `error` is errno */
-    JOB_LATE,           /* never started: it would have been stopped at once */
-    JOB_UNGUARDED,      /* both guards were killed, and there is no cgroup: what the command started may still run */
+    JOB_EXITED,         /* the command exited by itself, with `exit_code` */
+    JOB_SIGNALLED,      /* it was ended by `signal`, but not because this module was stopping it */
+    JOB_DEADLINE,       /* it was stopped because of the deadline */
+    JOB_MAX_RUNTIME,    /* it was stopped after `max_runtime_ms` */
+    JOB_STOPPED,        /* it was stopped by `job_stop`, or because the outer guard died */
+    JOB_NOT_FOUND,      /* not started: the program was not found (127 in a shell); `error` is errno */
+    JOB_NOT_EXECUTABLE, /* not started: the program can't be executed (126 in a shell); `error` is errno */
+    JOB_NO_DIRECTORY,   /* not started: `directory` can't be entered; `error` is errno */
+    JOB_NO_PROCESS,     /* not started: no process, descriptor or memory was available, or no /proc; `error` is errno */
+    JOB_LATE,           /* not started: the deadline was so near that it would have been stopped at once */
+    JOB_UNGUARDED,      /* both guards were killed, and no cgroup ended the job: its processes may still run */
 };
 
 struct job_result {
     enum job_end end;
-    int exit_code; /* the command's, or -1 */
-    int signal;    /* that ended the command, or 0 */
+    int exit_code; /* the command's exit code, or -1 */
+    int signal;    /* the signal that ended the command, or 0 */
     int error;
     uint64_t duration_ms;
-    unsigned
-        left_behind;    /* processes that still ran a second after the command had ended by itself, and were stopped */
-    unsigned kept;      /* processes that run on, with keeps_children */
+    unsigned left_behind; /* processes that outlived the command and were stopped, normally after JOB_LINGER_MS */
+    unsigned kept;        /* processes that were left running because of `keeps_children` */
     unsigned survivors; /* processes that couldn't be killed by the deadline: another user's, or stuck in the kernel */
 };
 
@@ -91,28 +99,30 @@ struct job;
 
 void job_heritage_get(struct job_heritage *heritage);
 
-/* Starts it; that there is no such command is told by job_poll. NULL: `result` says why. Safe beside other threads. What
- * `options` points to may go when it returns. */
+/* Starts the guards and the command. Returns NULL if that fails at once, with the cause in `result`. Later failures,
+ * such as a missing program, are reported by `job_poll`. The caller may have other threads. The data that `options`
+ * points to is not needed after the call. */
 struct job *job_start(const struct job_options *options, struct job_result *result);
 
-/* Readable when the job has something to say: then call job_poll. Belongs to the job. */
+/* Returns a descriptor that becomes readable when `job_poll` should be called. The job owns the descriptor. */
 int job_fd(const struct job *job);
 
-/* True: it and all that it started are gone (but for JOB_UNGUARDED, kept and survivors), `result` is filled, and the job is
- * freed. Never waits. */
+/* Checks without blocking whether the job has ended. If so, fills `result`, frees `job` and returns true. The command
+ * and all its descendants are then gone, unless `result` has JOB_UNGUARDED, `kept` or `survivors`. */
 bool job_poll(struct job *job, struct job_result *result);
 
-/* A later (or earlier) deadline. Any thread. */
+/* Moves the deadline, to a later or an earlier time. Thread-safe. */
 void job_extend(struct job *job, uint64_t deadline_ns);
 
-/* Ends it: the stop signal to all of it, then SIGKILL after kill_after_ms. Again: SIGKILL at once. Async-signal-safe, any
- * thread. */
+/* Stops the job: all its processes get the stop signal, and SIGKILL after `kill_after_ms`. A second call has them
+ * killed at once. Async-signal-safe and thread-safe. */
 void job_stop(struct job *job);
 
-/* Withdraws keeps_children, without stopping the command. */
+/* Turns `keeps_children` off, so that processes that outlive the command are stopped after all. The command itself is
+ * not stopped. */
 void job_keep_nothing(struct job *job);
 
-/* Passes a signal on to the command itself, as if it had been sent there. Async-signal-safe, any thread. */
+/* Forwards a signal to the command, but not to its descendants. Async-signal-safe and thread-safe. */
 void job_signal(struct job *job, int number);
 
 #endif

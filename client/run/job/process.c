@@ -11,7 +11,8 @@
 enum { ARGUMENTS_BEGIN = 48, ARGUMENTS_END = 49 };      /* fields of /proc/self/stat */
 enum { RANGE_CLOSE = 0, RANGE_CLOSE_ON_EXEC = 1 << 2 }; /* flags of close_range */
 
-/* Much cheaper than a look at /proc/self/fd. False: before Linux 5.11, or in a sandbox that doesn't know the call. */
+/* Calls close_range, which is much cheaper than listing /proc/self/fd. Returns false if that is unavailable: before
+ * Linux 5.11, or in a sandbox that doesn't know the system call. */
 static bool range_apply(unsigned first, unsigned last, unsigned flags)
 {
 #ifdef SYS_close_range
@@ -26,7 +27,7 @@ static void restore_signals(const struct job_heritage *heritage)
     for (int number = 1; number < NSIG; number++) {
         struct sigaction action = {0};
         action.sa_handler = sigismember(&heritage->ignored, number) == 1 ? SIG_IGN : SIG_DFL;
-        (void)sigaction(number, &action, NULL); /* fails for SIGKILL, SIGSTOP and those that libc keeps */
+        (void)sigaction(number, &action, NULL); /* fails for SIGKILL, SIGSTOP and the signals that libc reserves */
     }
     (void)sigprocmask(SIG_SETMASK, &heritage->blocked, NULL);
 }
@@ -43,7 +44,8 @@ static void close_on_exec_unless_inherited(void *context, int file)
     }
 }
 
-/* Libraries don't mark all of theirs: libcurl its socket pairs, for one. */
+/* Sets close-on-exec on each descriptor that the caller opened itself rather than inherited. Libraries don't always set
+ * that flag: libcurl, for example, omits it for its socket pairs. */
 static void close_others_on_exec(const struct job_heritage *heritage)
 {
     bool is_done = true;
@@ -62,7 +64,7 @@ static void die_with(pid_t guard)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != guard) {
-        _exit(127); /* it died before it could be watched */
+        _exit(127); /* the guard died before the parent-death signal was set up */
     }
 }
 
@@ -79,7 +81,7 @@ void process_become(const struct guard_setup *setup, pid_t guard)
     }
     close_others_on_exec(setup->options.heritage);
     if (setup->options.user != NULL && !setup->options.user->is_caller) {
-        /* Root may have opened what the user must not reach. */
+        /* An inherited descriptor may refer to a file that only root may open, so another user gets only `kept_fds`. */
         process_close_but(setup->options.kept_fds, setup->options.kept_fd_count);
     }
     if (setup->options.user != NULL) {
@@ -121,7 +123,7 @@ static void close_unless_kept(void *context, int file)
 static bool close_between_kept(const int *kept, size_t count)
 {
     for (unsigned first = STDERR_FILENO + 1;;) {
-        unsigned next = ~0u; /* the lowest that is kept from `first` on */
+        unsigned next = ~0u; /* the lowest kept descriptor that is at least `first` */
         for (size_t i = 0; i < count; i++) {
             next = (unsigned)kept[i] >= first && (unsigned)kept[i] < next ? (unsigned)kept[i] : next;
         }
@@ -140,7 +142,8 @@ void process_close_but(const int *kept, size_t count)
     }
 }
 
-/* The kernel shows the memory where the arguments were when the program began. Leaves `bounds` alone if they are unknown. */
+/* Finds the start and end address of this process's original arguments, which is the memory that the kernel shows in
+ * /proc/PID/cmdline. Leaves `bounds` unchanged if they are unknown. */
 static void find_arguments(uintptr_t bounds[2])
 {
     char text[1024];

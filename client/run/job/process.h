@@ -1,4 +1,5 @@
-/* process: what a fork does to itself before it is what it should be. Only async-signal-safe calls. */
+/* process: the steps with which a forked child sets itself up as the command, a guard or another helper process. This
+ * code makes only async-signal-safe calls. */
 #ifndef BATON_RUN_JOB_PROCESS_H
 #define BATON_RUN_JOB_PROCESS_H
 
@@ -6,14 +7,16 @@
 
 #include "run/job/guard.h"
 
-/* Becomes the command, or tells in `shared` why it can't. It gets signals and files as the caller had them, and dies with
- * `guard`, its parent. */
+/* Executes the command in the calling process, which is a fork of the inner guard, whose pid is `guard`. The command
+ * gets the signal settings and descriptors in `setup->options.heritage`, and is killed if that guard dies. On failure,
+ * stores errno in `setup->shared` and exits. */
 _Noreturn void process_become(const struct guard_setup *setup, pid_t guard);
 
-/* Closes all descriptors but the standard streams and those of `kept` (-1 is none). */
+/* Closes all descriptors except the standard streams and those in `kept`. Entries of -1 in `kept` are ignored. */
 void process_close_but(const int *kept, size_t count);
 
-/* What `ps` and `pkill -f` see: whoever ends "baton run" by its name shouldn't end those that tidy up after it. */
+/* Changes the name and command line that `ps` and `pkill -f` see for this process. This way, killing "baton run" by
+ * name doesn't also kill the helper processes that clean up after it. */
 void process_rename(const char *name);
 
 #endif

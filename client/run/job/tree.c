@@ -13,19 +13,20 @@
 #include <unistd.h>
 
 enum {
-    CAPACITY_AT_FIRST = 1 << 14, /* doubled when there are more processes */
+    CAPACITY_AT_FIRST = 1 << 14, /* the initial room for processes in a scan; doubled as needed */
     HIGHEST_PRIORITY = -20,
     FLAG_EXITING = 4, /* PF_EXITING in the flags of /proc/PID/stat */
-    SUSPEND_ROUNDS =
-        16, /* something that forks faster than it is suspended is killed all the same, and looked at again */
+    /* The most scans in one `tree_kill`. If a tree forks faster than it can be suspended, the processes found so
+     * far are killed anyway, and the next call finds the rest. */
+    SUSPEND_ROUNDS = 16,
 };
 
 struct tree_process {
     pid_t pid;
     pid_t parent;
-    bool below;        /* the root */
-    bool placed;       /* `below` is known */
-    bool is_suspended; /* by us, or it can't be */
+    bool below;        /* it is a descendant of the root */
+    bool placed;       /* `below` has been determined */
+    bool is_suspended; /* it was sent SIGSTOP, or the attempt failed */
 };
 
 static bool look_open(struct tree_look *look)
@@ -64,9 +65,9 @@ void tree_close(struct tree *tree)
     look_close(&tree->before);
 }
 
-/* ---- one look at /proc ---- */
+/* ---- scanning /proc ---- */
 
-struct directory_entry { /* as getdents64 gives them; opendir would need malloc */
+struct directory_entry { /* an entry from getdents64, which is used because opendir would call malloc */
     uint64_t inode;
     int64_t offset;
     uint16_t length;
@@ -120,7 +121,7 @@ bool tree_each_descriptor(void (*each)(void *context, int fd), void *context)
     return each_number(file, file, each, context);
 }
 
-/* Opens /proc/PID; snprintf isn't safe here. */
+/* Opens the directory /proc/PID. The path is built by hand, because snprintf is not async-signal-safe. */
 static int process_open(pid_t pid)
 {
     char path[32] = "/proc/";
@@ -142,10 +143,10 @@ struct process_stat {
     long parent;
     long group;
     unsigned long flags;
-    long threads; /* a process whose first thread has ended looks like a zombie while the others run */
+    long threads; /* needed because a process whose main thread has ended looks like a zombie while others run */
 };
 
-/* `directory` is an open /proc/PID. */
+/* Reads and parses /proc/PID/stat. `directory` is a descriptor of /proc/PID. */
 static struct process_stat stat_of(int directory)
 {
     char text[1024];
@@ -157,7 +158,8 @@ static struct process_stat stat_of(int directory)
     ssize_t got = read(file, text, sizeof text - 1);
     (void)close(file);
     text[got > 0 ? got : 0] = 0;
-    /* "PID (NAME) STATE PARENT …": the name may hold anything, the rest holds no bracket. */
+    /* The format is "PID (NAME) STATE PARENT …". NAME may contain any character, but the later fields contain no
+     * parenthesis, so the last ")" ends it. */
     const char *name = strchr(text, '(');
     const char *field = strrchr(text, ')');
     if (name != NULL && field != NULL && name < field) {
@@ -179,7 +181,7 @@ static bool has_ended(const struct process_stat *stat)
     return stat->state == 0 || stat->state == 'X' || (stat->state == 'Z' && stat->threads <= 1);
 }
 
-/* 0 when it has ended, reaped or not. */
+/* Returns the parent's pid, or 0 if the process has ended, whether or not it was reaped. */
 static pid_t parent_of(int directory)
 {
     struct process_stat stat = stat_of(directory);
@@ -238,7 +240,7 @@ static void look_add(void *context, int number)
     }
 }
 
-/* /proc lists them in ascending order. */
+/* Finds a process by binary search, which works because /proc lists pids in ascending order. */
 static struct tree_process *look_find(const struct tree_look *look, pid_t pid)
 {
     size_t from = 0;
@@ -254,8 +256,10 @@ static struct tree_process *look_find(const struct tree_look *look, pid_t pid)
     return from < look->count && look->processes[from].pid == pid ? &look->processes[from] : NULL;
 }
 
-/* Up to the first whose place is known, then the same way again, marking. A number that was reused while /proc was read
- * could make a circle; the marks of the first way end it. */
+/* Determines whether `process` is a descendant of `root`. The first loop walks up its ancestors to a child of `root`,
+ * or to one that is already `placed`. If that ancestor is a descendant, the second loop marks the same chain as
+ * `below`. A pid that was reused during the scan could form a cycle, which ends the first loop because that loop sets
+ * `placed` as it goes. */
 static void look_place(const struct tree_look *look, pid_t root, struct tree_process *process)
 {
     struct tree_process *at = process;
@@ -291,8 +295,8 @@ unsigned tree_count(struct tree *tree, pid_t root)
 
 /* ---- signals ---- */
 
-/* To this process and no other that has its number now: it has to have the parent that was seen, or this
- * subreaper if that has died since. */
+/* Sends a signal to `process`, unless its pid has been reused since the scan. It counts as the same process if it still
+ * has the parent that the scan saw, or if it was reparented to the calling process, which is a subreaper. */
 static bool process_signal(const struct tree_process *process, int number)
 {
     int directory = process_open(process->pid);
@@ -304,7 +308,7 @@ static bool process_signal(const struct tree_process *process, int number)
     pid_t parent = parent_of(directory);
     if (parent == process->parent || parent == getpid()) {
         sent = syscall(SYS_pidfd_send_signal, directory, number, NULL, 0) == 0;
-        if (!sent && errno != EPERM && errno != ESRCH) { /* a kernel before 5.1, or a sandbox that doesn't know it */
+        if (!sent && errno != EPERM && errno != ESRCH) { /* before Linux 5.1, or a sandbox blocks the system call */
             sent = kill(process->pid, number) == 0;
         }
         error = errno;
@@ -329,7 +333,8 @@ void tree_signal(const struct tree *tree, int number)
     }
 }
 
-/* Suspends what this look found and those before hadn't; false when there was no such process. */
+/* Suspends each descendant in the latest scan that was not already suspended after an earlier scan. Returns false if
+ * there was none. */
 static bool tree_suspend(struct tree *tree)
 {
     bool any = false;
@@ -341,7 +346,7 @@ static bool tree_suspend(struct tree *tree)
             any = any || !process->is_suspended;
             if (!process->is_suspended) {
                 (void)process_signal(process, SIGSTOP);
-                process_hurry(process->pid); /* suspended: the number is still its own */
+                process_hurry(process->pid); /* the process is suspended, so its pid was not reused */
                 process->is_suspended = true;
             }
         }
@@ -352,7 +357,7 @@ static bool tree_suspend(struct tree *tree)
 unsigned tree_kill(struct tree *tree, pid_t root)
 {
     unsigned lived = 0;
-    tree->now.count = 0; /* what an earlier call suspended may have been woken since */
+    tree->now.count = 0; /* forget the last scan: the processes that it suspended may have been resumed since */
     for (int round = 0; round < SUSPEND_ROUNDS; round++) {
         lived = tree_count(tree, root);
         if (!tree_suspend(tree)) {

@@ -1,10 +1,11 @@
-/* tree: the processes below one, as /proc tells them, and how to end them all.
+/* tree: finds all descendants of a process by scanning /proc, and signals or kills them.
  *
- * A tree may fork while it is killed. So each process is suspended first, children after their parents, until a look finds
- * none that is new; only then do they get SIGKILL. A suspended parent neither forks nor reaps, so its children's numbers stay
- * theirs, and a signal goes through a descriptor of the process that was looked at, never to a number that was reused.
+ * The descendants may fork while they are being killed. So they are first suspended with SIGSTOP, normally parents
+ * before their children, until a scan finds no new process. Only then do they get SIGKILL. A suspended parent neither
+ * forks nor reaps, so the pids of its children cannot be reused. Where the kernel allows it, a signal is also sent
+ * through a descriptor of the process that was examined, so that it cannot hit another process with the same pid.
  *
- * Only async-signal-safe calls: it runs in a child of a process that may have threads. */
+ * This code makes only async-signal-safe calls, because it runs in a fork of a process that may have threads. */
 #ifndef BATON_RUN_JOB_TREE_H
 #define BATON_RUN_JOB_TREE_H
 
@@ -12,13 +13,14 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* Lets a process have the processor before others, where that is allowed; 0 is the caller. Who is to die in time needs it as
- * much as who sees to that: a call into the kernel that it was in the middle of is finished first. */
+/* Gives a process the highest scheduling priority (nice -20), if that is permitted. A `pid` of 0 means the caller. On a
+ * busy machine, a guard needs this to kill in time. So does the process that is killed, because it needs CPU time to
+ * finish its current system call before it dies. */
 void process_hurry(pid_t pid);
 
 struct tree_process;
 
-struct tree_look { /* all processes of the machine, by number */
+struct tree_look { /* the result of one scan of /proc: the live processes, sorted by pid */
     struct tree_process *processes;
     size_t count;
     size_t capacity;
@@ -27,30 +29,32 @@ struct tree_look { /* all processes of the machine, by number */
 struct tree {
     struct tree_look now;
     struct tree_look before;
-    unsigned foreign; /* out, of tree_kill: how many of those that lived aren't ours to kill */
+    unsigned foreign; /* set by `tree_kill`: how many of the live descendants it had no permission to kill */
 };
 
-bool tree_open(struct tree *tree); /* false: errno says why (no memory, no /proc) */
+bool tree_open(struct tree *tree); /* on failure, returns false with errno set (no memory, or no /proc) */
 void tree_close(struct tree *tree);
 
-/* How many live below `root`, which isn't counted. */
+/* Scans /proc, and returns the number of live descendants of `root`, not counting `root` itself. */
 unsigned tree_count(struct tree *tree, pid_t root);
 
-/* Sends a signal to each process that the last tree_count found, and wakes those that were suspended. */
+/* Sends signal `number` to each descendant that the last `tree_count` found, followed by SIGCONT in case the process is
+ * suspended. */
 void tree_signal(const struct tree *tree, int number);
 
-/* Whether the process has exited, or is doing so, and is not reaped yet. */
+/* Returns whether the process is exiting or has exited, but has not been reaped yet. */
 bool tree_is_exiting(pid_t pid);
 
-/* Its process group; 0: it has ended. */
+/* Returns the process group of `pid`, or 0 if the process has ended. */
 pid_t tree_group_of(pid_t pid);
 
 enum { TREE_NAME_BYTES = 16 };
 
-/* Its parent, and its own name. 0: it has no parent. If it is gone, the name is empty too. */
+/* Returns the pid of the parent of `pid`, or 0 if there is none. Writes the command name of `pid` itself to `name`. If
+ * the process is gone, the result is 0 and `name` is empty. */
 pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES]);
 
-/* Kills all below `root`. Returns how many lived: call again until none does. */
+/* Kills all descendants of `root`, and returns how many were still alive. Call it again until it returns 0. */
 unsigned tree_kill(struct tree *tree, pid_t root);
 
 /* Calls `each` for every process in /proc. Returns false if /proc can't be read. */

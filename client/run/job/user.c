@@ -22,7 +22,8 @@ struct account {
     char strings[16384];
 };
 
-/* By name or numeric id; points into `account`. NULL: there is none, or else errno says why it is unknown. */
+/* Looks up an account by name or numeric id. The result points into `account`. Returns NULL if there is no such account
+ * or if the lookup failed; errno tells the two apart. */
 static const struct passwd *user_find_account(const char *name, struct account *account)
 {
     struct passwd *found = NULL;
@@ -36,7 +37,8 @@ static const struct passwd *user_find_account(const char *name, struct account *
     return found;
 }
 
-/* Without CAP_KILL the guards couldn't stop the command when its lock ends. */
+/* Returns whether this process is root and has the capabilities to run a command as another user. That includes
+ * CAP_KILL, without which the guards could not stop the command when its lock ends. */
 static bool may_switch_user(void)
 {
     const uint32_t needed = 1u << CAP_SETUID | 1u << CAP_SETGID | 1u << CAP_KILL;
@@ -45,7 +47,8 @@ static bool may_switch_user(void)
     return geteuid() == 0 && syscall(SYS_capget, &header, sets) == 0 && (sets[0].effective & needed) == needed;
 }
 
-/* Asks once in the usual case, since each question may go to a directory server. */
+/* Looks up the user's groups. The first buffer is large enough that one getgrouplist call usually suffices, since each
+ * call may query a directory server. */
 static bool groups_load(struct user *user)
 {
     user->group_count = USUAL_GROUPS;
@@ -60,7 +63,8 @@ static bool groups_load(struct user *user)
     return false;
 }
 
-/* The caller's commands keep the groups of this process, so they need no directory server. */
+/* Fills in the groups of this process, for a user that this process already runs as. Its commands inherit these groups,
+ * so no directory server has to be queried. */
 static bool groups_inherit(struct user *user)
 {
     int count = getgroups(0, NULL);
@@ -73,7 +77,7 @@ static bool groups_inherit(struct user *user)
     return getgroups(count, user->groups + 1) == count;
 }
 
-/* Keeps errno. */
+/* Writes the message for a lookup that failed with errno to `why`. Preserves errno. */
 static void explain_lookup(const char *name, char *why, size_t why_size)
 {
     int error = errno;
@@ -137,7 +141,7 @@ bool user_has_expired(const struct user *user, char *why, size_t why_size)
     if (user == NULL || getspnam_r(user->name, &entry, strings, sizeof strings, &found) != 0 || found == NULL) {
         return false;
     }
-    explicit_bzero(strings, sizeof strings); /* the password's hash */
+    explicit_bzero(strings, sizeof strings); /* the buffer holds the password hash */
     long today = (long)(time(NULL) / DAY_S);
     bool is_account = entry.sp_expire >= 0 && today >= entry.sp_expire;
     bool is_password =
@@ -154,7 +158,8 @@ bool user_become(const struct user *user)
     if (user->is_caller) {
         return true;
     }
-    (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); /* secure bits can make setresuid keep them */
+    /* Clear the ambient capabilities explicitly: with some securebits set, setresuid would keep them. */
+    (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);
     return setgroups((size_t)user->group_count, user->groups) == 0 && setresgid(user->gid, user->gid, user->gid) == 0 &&
            setresuid(user->uid, user->uid, user->uid) == 0;
 }

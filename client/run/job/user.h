@@ -1,7 +1,7 @@
 /* user: the account that a command runs as.
  *
- * Only the command changes its user. The caller and the guards keep theirs, so the command can neither signal them nor read
- * their memory. */
+ * Only the command's process switches to that user. The caller and the guards (see job.h) keep their own user, so the
+ * command can neither signal them nor read their memory. */
 #ifndef BATON_RUN_JOB_USER_H
 #define BATON_RUN_JOB_USER_H
 
@@ -13,26 +13,28 @@
 struct user {
     uid_t uid;
     gid_t gid;
-    gid_t *groups; /* all of its groups, the primary one included; for the caller, those of this process */
+    gid_t *groups; /* all groups, including the primary one; with `is_caller`, the groups of this process */
     int group_count;
-    bool is_caller; /* this process runs as the user already */
+    bool is_caller; /* this process already runs as this user */
     char *name;
     char *home;
 };
 
-/* Looks up a name or numeric id, and checks that this process may run and kill commands as that user. NULL: `why` says what
- * is wrong, and errno is ETIMEDOUT if the directory service hangs. Any thread. */
+/* Looks up a user by name or numeric id, and checks that this process may run and kill commands as that user. On
+ * failure, returns NULL with a message in `why`; errno is ETIMEDOUT if the directory service hangs. Thread-safe. */
 struct user *user_open(const char *name, char *why, size_t why_size);
 void user_close(struct user *user); /* NULL is allowed */
 
-/* Whether the account or its password has expired, by the rules of pam_unix; `why` then says which. An account without a
- * readable shadow entry has not, nor has NULL. Any thread. */
+/* Returns whether the account or its password has expired, by the rules of pam_unix. If so, `why` says which of the
+ * two. Returns false if `user` is NULL or has no readable shadow entry. Thread-safe. */
 bool user_has_expired(const struct user *user, char *why, size_t why_size);
 
-/* Irreversibly becomes the user, between fork and exec. False: errno is set, and the process must exit. */
+/* Irreversibly switches this process to `user`. Call it between fork and exec. On failure, returns false with errno
+ * set, and the process must exit. */
 bool user_become(const struct user *user);
 
-/* Whether the owner and mode of a file grant the user `access` (R_OK, W_OK or X_OK). Directories above it and ACLs don't count. */
+/* These two return whether a file's owner, group and mode give `user` the permission `access` (R_OK, W_OK or X_OK).
+ * They ignore ACLs and the permissions of parent directories. */
 bool user_is_granted(const struct user *user, const struct stat *file, int access);
 bool user_may_access(const struct user *user, const char *path, int access);
 

@@ -8,15 +8,16 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-enum { LINKS_MAX = 40 }; /* as in Linux */
+enum { LINKS_MAX = 40 }; /* the most symbolic links to follow in one path, as in Linux */
 
 struct walk {
     struct user_path *found;
     const struct user *user;
-    struct stat directory; /* of found->directory */
+    struct stat directory; /* the status of `found->directory` */
     int links;
-    char
-        *rest; /* the components after found->name. They end where `buffer` ends, so a link's target fits before them */
+    /* The components that follow `found->name`. They are stored at the end of `buffer`, so that the target of a
+     * symbolic link can be inserted before them. */
+    char *rest;
     char buffer[2 * PATH_MAX];
 };
 
@@ -26,7 +27,8 @@ static bool fail(int error)
     return false;
 }
 
-/* Takes over the descriptor, which may be -1. */
+/* Makes `directory` the walk's current directory, and takes ownership of the descriptor. Fails if it is -1, so the
+ * result of an open can be passed unchecked. */
 static bool enter(struct walk *walk, int directory)
 {
     if (directory < 0) {
@@ -37,13 +39,13 @@ static bool enter(struct walk *walk, int directory)
     if (fstat(directory, &walk->directory) != 0) {
         return false;
     }
-    /* The owner of a directory can change its mode. */
+    /* The owner of a directory counts as able to write to it, because the owner can change its mode. */
     walk->found->is_in_writable_directory =
         walk->directory.st_uid == walk->user->uid || user_is_granted(walk->user, &walk->directory, W_OK);
     return true;
 }
 
-/* Puts the `len` bytes of a path before the remaining components. */
+/* Inserts the `len` bytes of `path` before the remaining components. An absolute path restarts the walk at "/". */
 static bool prepend(struct walk *walk, const char *path, size_t len)
 {
     if (len >= PATH_MAX || len > (size_t)(walk->rest - walk->buffer)) {
@@ -54,7 +56,7 @@ static bool prepend(struct walk *walk, const char *path, size_t len)
     return path[0] != '/' || enter(walk, open("/", O_PATH | O_CLOEXEC));
 }
 
-/* A path that ends with a slash has "." as its last component. */
+/* Moves the next component from `rest` to `found->name`. If the path ends with a slash, its last component is ".". */
 static bool take_name(struct walk *walk)
 {
     walk->rest += strspn(walk->rest, "/");
@@ -71,7 +73,8 @@ static bool take_name(struct walk *walk)
     return true;
 }
 
-/* Only a lookup with O_DIRECTORY triggers an automount. */
+/* Opens `found->name` without following a symbolic link. O_DIRECTORY is tried first, because an O_PATH lookup triggers
+ * an automount only with that flag. */
 static int open_entry(const struct user_path *found)
 {
     int entry = openat(found->directory, found->name, O_PATH | O_NOFOLLOW | O_CLOEXEC | O_DIRECTORY);
@@ -92,7 +95,8 @@ static bool follow_link(struct walk *walk, int link, uid_t owner)
     if (++walk->links > LINKS_MAX) {
         return fail(ELOOP);
     }
-    /* Only the kernel can follow a link such as /proc/1/root, whose text is not its target. */
+    /* Let the kernel follow a link in /proc. For a link such as /proc/1/root, readlink doesn't return the real
+     * target. */
     struct statfs system;
     if (*walk->rest != 0 && fstatfs(link, &system) == 0 && system.f_type == PROC_SUPER_MAGIC) {
         return enter(walk, openat(walk->found->directory, walk->found->name, O_PATH | O_CLOEXEC));
