@@ -1,5 +1,6 @@
-/* A crontab's variables always reach its jobs, but few of them move the firings: Debian's and BusyBox's cron schedule by
- * neither CRON_TZ nor TZ, and cronie by CRON_TZ alone. All of them obey the TZ that the daemon itself was started with. */
+/* Cron passes a crontab's variables to its jobs, but mostly ignores them when it decides when a line is due. Debian's
+ * and BusyBox's cron ignore both CRON_TZ and TZ in a crontab, and cronie obeys only CRON_TZ. All of them obey the TZ
+ * that the daemon itself was started with. */
 #include "run/occurrence/cron_zone.h"
 
 #include <limits.h>
@@ -31,7 +32,8 @@ static bool find_daemon(struct process *process)
     return false;
 }
 
-/* cronie's daemon is "crond", and "cron" on SUSE. BusyBox's is "crond" too. */
+/* Guesses whether the daemon is cronie. The name alone doesn't tell: cronie's daemon is "crond", as is BusyBox's, and
+ * on SUSE it is "cron", as is Debian's. */
 static bool is_cronie(const struct process *daemon)
 {
     if (strcasecmp(daemon->command, "cron") == 0) {
@@ -39,12 +41,13 @@ static bool is_cronie(const struct process *daemon)
     }
     char link[PROC_PATH_BYTES];
     char program[PATH_MAX];
-    (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)daemon->id); /* only root may read it */
+    (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)daemon->id); /* only root may read this link */
     bool is_known = realpath(link, program) != NULL || realpath("/usr/sbin/crond", program) != NULL;
     return !is_known || strstr(program, "busybox") == NULL;
 }
 
-/* False: the variable is unset or empty. */
+/* Copies the value of a time zone variable to `name`, without a leading colon. Returns false if the variable is unset
+ * or empty. */
 static bool take_value(const char *value, char name[ZONE_NAME_BYTES])
 {
     if (value == NULL || value[value[0] == ':'] == 0) {
@@ -54,7 +57,8 @@ static bool take_value(const char *value, char name[ZONE_NAME_BYTES])
     return true;
 }
 
-/* Containers often set their zone this way. Only a job of the daemon's own user can see it. */
+/* Copies TZ from the cron daemon's own environment, which is how containers often set their zone. That environment is
+ * readable only if the job runs as the daemon's user. */
 static bool take_daemon_tz(const struct process *daemon, char name[ZONE_NAME_BYTES])
 {
     char path[PROC_PATH_BYTES];
@@ -90,8 +94,9 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
     return zone_host_name(!has_daemon, name, why, why_size);
 }
 
-/* Only for wildcard lines, since BusyBox's cron differs from Debian's and cronie on the others. Only near a change, since a
- * service of 0.4.0 rejects a declaration with the marker. */
+/* The marker "DST=cron" is added only to expressions whose minute or hour field begins with a wildcard, because for the
+ * others BusyBox's cron behaves differently from Debian's and cronie. It is added only near a clock change, because a
+ * 0.4.0 server rejects a declaration with the marker. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES])
 {

@@ -1,17 +1,21 @@
-/* cron_zone: the time zone in which this host's cron reads the line that started this process, and what it does when that
- * zone changes its clocks. */
+/* cron_zone: for a process that cron has started, finds the time zone in which cron interprets the crontab line, and
+ * adapts the timetable to how cron handles daylight saving time. */
 #ifndef BATON_RUN_OCCURRENCE_CRON_ZONE_H
 #define BATON_RUN_OCCURRENCE_CRON_ZONE_H
 
 #include "shared/time/timetable.h"
 #include "shared/time/zone.h"
 
-/* CRON_TZ, else TZ, else the system's zone; but below a cron daemon only the variables that it schedules by. `source` names
- * the origin, for error messages. zone_make has yet to check the name. False: `why` says what is wrong. */
+/* Finds the name of the default time zone for a cron expression: CRON_TZ, else TZ, else the system's zone. If a cron
+ * daemon is an ancestor of this process, only the variables that this daemon schedules by are used. `*source` is set to
+ * a description of where the name came from, for error messages. The name is not validated; `zone_make` does that. On
+ * failure, returns false with a message in `why`. */
 bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, size_t why_size);
 
-/* Below a cron daemon, gives a timetable that was parsed from `text` the daemon's rule for a change of the clocks that affects
- * the current firing or the next. False: it is unchanged. Otherwise `marked` is the expression to declare. */
+/* Makes `timetable`, which was parsed from `text`, follow cron's rule for daylight saving time. This applies only if a
+ * cron daemon is an ancestor of this process, and a clock change affects the current or the next firing. It then
+ * returns true, and writes the expression with "DST=cron" to `marked`, for declaring to the service. Otherwise it
+ * returns false and changes nothing. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES]);
 

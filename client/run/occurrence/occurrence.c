@@ -12,7 +12,7 @@
 struct period {
     const char *word;
     uint64_t ms;
-    uint64_t repeat_ms; /* a request within this time after a run is taken for a repeat of the same firing */
+    uint64_t repeat_ms; /* a request within this time after a run's start counts as a repeat of the same firing */
 };
 
 static const struct period periods[] = {
@@ -44,7 +44,8 @@ const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES])
     return text;
 }
 
-/* What to write in place of a word that names a period; NULL: it is no such word. */
+/* If `wanted` is a word such as "daily", returns the keyword or option that the user probably meant. Otherwise returns
+ * NULL. */
 static const char *advice_for(const char *wanted)
 {
     static const struct {

@@ -1,4 +1,5 @@
-/* occurrence: the words of --occurrence, and the mistakes that make a job run less often than it was meant to. */
+/* occurrence: expands the keywords of --occurrence, such as @hour, and detects values that would make a job run less
+ * often than its author intended. In all functions, `wanted` is the option's value. */
 #ifndef BATON_RUN_OCCURRENCE_OCCURRENCE_H
 #define BATON_RUN_OCCURRENCE_OCCURRENCE_H
 
@@ -8,17 +9,22 @@
 
 enum { OCCURRENCE_WARNING_BYTES = 512 };
 
-/* "@minute", "@hour" and "@day" as the start of the current one in UTC, written to `text`. "@firing", NULL and any text without
- * a leading "@" are themselves. NULL for any other word. */
+/* Returns the occurrence that `wanted` stands for. For "@minute", "@hour" and "@day", writes the start of the current
+ * period in UTC to `text`, and returns `text`. Returns `wanted` itself if it is "@firing", NULL, or has no leading "@".
+ * Returns NULL for an unknown keyword. */
 const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES]);
 
-/* True: `wanted` looks like a word without its "@", or like a placeholder that nothing has filled in. */
+/* Returns true and fills `warning` if `wanted` looks like a mistake: a word such as "daily", or "hour" without its "@",
+ * or a placeholder such as $DATE that was not expanded. As a fixed name, it would let the job run only once. */
 bool occurrence_is_suspect(const char *wanted, char warning[OCCURRENCE_WARNING_BYTES]);
 
-/* How long ago `holder` itself started the run for which `problem` refuses an occurrence; 0: it didn't. */
+/* `problem` is the body of a refused acquire. If the refusal is that the occurrence has already run, and `holder`
+ * itself made that run, returns how long ago the run started. Otherwise returns 0. */
 uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder);
 
-/* True: a run of this age, by the same holder, was probably another firing that got the same name. */
+/* Call this after an acquire was refused because the same holder ran the occurrence `age_ms` ago. Returns true and
+ * fills `warning` if that run was probably an earlier firing that got the same name, as when an hourly job uses
+ * "@day". */
 bool occurrence_is_too_coarse(const char *wanted, uint64_t age_ms, char warning[OCCURRENCE_WARNING_BYTES]);
 
 #endif
