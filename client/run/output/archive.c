@@ -57,7 +57,8 @@ static DIR *enter_schedule(const char *state_directory, const char *schedule, bo
     return directory;
 }
 
-/* The name of the next schedule's directory; NULL: no more. */
+/* Finds the next schedule's directory in `archive`. Returns the directory's name, and writes the schedule id to
+ * `schedule`. Returns NULL if there are no more. */
 static const char *next_schedule(DIR *archive, char schedule[BATON_NAME_MAX + 1])
 {
     for (const struct dirent *entry; (entry = readdir(archive)) != NULL;) {
@@ -77,7 +78,8 @@ static const char *name_of(const struct archive_run *run, char name[NAME_BYTES])
     return name;
 }
 
-/* Fills all but the schedule. False: no more. */
+/* Finds the next run's file in `directory`, and parses its name into all fields of `run` except `schedule`. Returns
+ * false if there are no more. */
 static bool next_run(DIR *directory, struct archive_run *run)
 {
     for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
@@ -115,7 +117,7 @@ int archive_begin(const char *state_directory, const struct archive_run *run, ui
     struct archive_run own = *run;
     own.number = 1;
     for (struct archive_run other; next_run(directory, &other);) {
-        if (other.token == run->token && other.planned_s == run->planned_s) { /* it goes on after a reboot */
+        if (other.token == run->token && other.planned_s == run->planned_s) { /* the same run, resumed after a reboot */
             own.number = other.number;
             break;
         }
@@ -134,7 +136,8 @@ int archive_begin(const char *state_directory, const struct archive_run *run, ui
     return fd;
 }
 
-/* Closing alone would leave the lock to a relay that serves background processes. */
+/* The file is unlocked explicitly. A relay that keeps running for the job's background processes shares the descriptor,
+ * and would keep the file locked after a mere close. */
 void archive_end(int fd)
 {
     if (fd >= 0) {

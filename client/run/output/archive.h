@@ -2,10 +2,12 @@
  *
  *     STATE_DIRECTORY/output/SCHEDULE.d/NUMBER-PLANNED-TOKEN.log
  *
- * NUMBER counts a schedule's runs, and PLANNED is in Unix seconds. Only the agent's user can enter the directories. A file is locked
- * while its run goes on. No symbolic link below STATE_DIRECTORY is followed, since root reads what another user has written.
+ * NUMBER counts a schedule's runs, PLANNED is the firing's planned time in Unix seconds, and TOKEN is the fencing
+ * token. Only the agent's user can enter the directories. A file is locked while its run is in progress. No symbolic
+ * link below STATE_DIRECTORY is followed, because root may be reading files that another user has written.
  *
- * The sticky bit marks a file that lacks output because a write failed. Unlike a note, it needs no room on a full disk. */
+ * A file's sticky bit means that output is missing because a write failed. Unlike a message in the file, the bit can be
+ * set on a full disk. */
 #ifndef BATON_RUN_OUTPUT_ARCHIVE_H
 #define BATON_RUN_OUTPUT_ARCHIVE_H
 
@@ -15,8 +17,8 @@
 #include "baton.h"
 
 enum {
-    ARCHIVE_HEAD_BYTES = 16 << 20, /* of a run's output; after that only its end is kept … */
-    ARCHIVE_FILE_BYTES = 17 << 20, /* … and that of its checks, within this size */
+    ARCHIVE_HEAD_BYTES = 16 << 20, /* a run's output is kept in full up to this size, and beyond it only its end */
+    ARCHIVE_FILE_BYTES = 17 << 20, /* the size limit of a file, including the last output of command and checks */
     ARCHIVE_ORPHAN_DAYS = 30,
 };
 
@@ -29,28 +31,31 @@ struct archive_run {
 
 /* ---- writing ---- */
 
-/* Opens and locks the file of the run with this token, or creates it. Deletes all but the last `keep`. -1: errno says why. */
+/* Opens and locks the file of `run` for appending, and creates it unless one with this token and planned time exists.
+ * Deletes the files of all but the schedule's last `keep` runs. Returns the descriptor, or -1 with errno set. */
 int archive_begin(const char *state_directory, const struct archive_run *run, uint64_t keep);
-void archive_end(int fd); /* unlocks and closes it; -1 is allowed */
+void archive_end(int fd); /* unlocks and closes the file; `fd` may be -1 */
 void archive_mark_incomplete(int fd);
 
 enum archive_retention {
     ARCHIVE_KEEP,
-    ARCHIVE_ORPHAN, /* until the schedule has not run for ARCHIVE_ORPHAN_DAYS */
+    ARCHIVE_ORPHAN, /* keep the output until the schedule has not run for ARCHIVE_ORPHAN_DAYS */
     ARCHIVE_DELETE,
 };
 
-/* Deletes the output of each schedule whose retention is over. */
+/* Calls `retention_of` for each schedule that has kept output, and deletes that output if the result says so. */
 void archive_sweep(const char *state_directory,
                    enum archive_retention (*retention_of)(const void *context, const char *schedule),
                    const void *context);
 
 /* ---- reading ---- */
 
-/* Visits the runs of `job` and of each JOB@HOST, in any order. False: errno says why; a missing directory is no error. */
+/* Calls `visit` for each kept run of the schedule `job` and, for a rolling job, of each JOB@HOST, in no particular
+ * order. On failure, returns false with errno set. A missing directory is not an error. */
 bool archive_visit(const char *state_directory, const char *job,
                    void (*visit)(void *context, const struct archive_run *run), void *context);
-int archive_open(const char *state_directory, const struct archive_run *run); /* -1: errno says why */
+/* Opens the file of `run` for reading. Returns the descriptor, or -1 with errno set. */
+int archive_open(const char *state_directory, const struct archive_run *run);
 bool archive_is_running(int fd);
 bool archive_is_incomplete(int fd);
 

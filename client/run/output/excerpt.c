@@ -11,10 +11,11 @@
 
 enum { PLAIN_WORD_LETTERS_MAX = 7 };
 
-/* Rules only mark bytes, so secrets that overlap are all masked. */
+/* The text to be masked. The masking rules only set flags in `is_secret` and leave the text unchanged, so secrets that
+ * overlap are all found. */
 struct source {
     const struct screen *screen;
-    char *bytes; /* `len` of them, any of which may be zero, and then a zero */
+    char *bytes; /* `len` bytes, which may include NULs, followed by a NUL */
     bool *is_secret;
     size_t len;
 };
@@ -29,7 +30,7 @@ static const char *find(const struct source *source, const char *from, const cha
     return memmem(from, (size_t)(source->bytes + source->len - from), needle, len);
 }
 
-/* ---- the rules ---- */
+/* ---- the masking rules ---- */
 
 static bool name_is(const char *name, size_t len, const char *other)
 {
@@ -41,7 +42,7 @@ static bool is_shell_name(const char *name, size_t len)
     return name_is(name, len, "PWD") || name_is(name, len, "OLDPWD");
 }
 
-/* Ignores case. `words` ends with NULL. */
+/* Returns whether the name contains one of the NULL-terminated `words`, ignoring case. */
 static bool name_contains(const char *name, size_t len, const char *const *words)
 {
     for (; *words != NULL; words++) {
@@ -60,8 +61,10 @@ static bool is_secret_name(const char *name, size_t len)
     return name_contains(name, len, words);
 }
 
-/* Too vague for names in the output, where "auth: failed" must stay readable. SESSION is missing on purpose: a stock .env has
- * SESSION_DRIVER=file. A word that is also a part of common names, as PIN is of MAPPING, counts only before "_" or "=". */
+/* Returns whether the name in "NAME=value" hints at a secret, by a longer list of words than `is_secret_name` has.
+ * These words are too vague to apply to names in the output, where "auth: failed" must stay readable. SESSION is left
+ * out on purpose, because a stock .env file has SESSION_DRIVER=file. A word that is also a part of common names, as PIN
+ * is of MAPPING, counts only before "_" or "=". */
 static bool name_suggests_secret(const char *variable)
 {
     static const char *const words[] = {
@@ -92,8 +95,9 @@ static void mark_text(struct source *source, const char *text, size_t len)
     }
 }
 
-/* The start of `text`, where its end was overwritten, as by a spinner that begins with backspaces. Other text that merely begins
- * like a secret, such as a directory or "https://", stays readable. */
+/* Marks each place where only the start of the secret `text` is left because its end was overwritten, for example by a
+ * spinner that begins with backspaces. Other text that merely begins like the secret, such as a directory or
+ * "https://", stays readable. */
 static void mark_remains(struct source *source, const char *text, size_t len)
 {
     for (const char *at = source->bytes;
@@ -107,7 +111,8 @@ static void mark_remains(struct source *source, const char *text, size_t len)
     }
 }
 
-/* Each line of a value also counts by itself, as those of a private key. */
+/* Marks each place where a secret value appears. If the value has several lines, as a private key does, each line is
+ * also searched for separately. */
 static void mark_value(struct source *source, const char *value)
 {
     mark_text(source, value, strlen(value));
@@ -129,8 +134,9 @@ static void mark_variables(struct source *source, char *const *variables)
     }
 }
 
-/* A value ends at white space, or with its line. Only a quote at its start protects spaces: a later one usually closes a quoted URL,
- * which the cause of the error follows. */
+/* Returns the end of the value that starts at `at`, which is the next white space. If the value starts with a quote, it
+ * includes spaces up to the closing quote or the end of the line. A quote later in the value doesn't have that effect:
+ * it usually closes a quoted URL, and the cause of the error that follows must stay readable. */
 static const char *skip_value(const char *at)
 {
     if (*at == '"' || *at == '\'') {
@@ -149,8 +155,9 @@ static const char *find_name_before(const struct source *source, const char *end
     return end;
 }
 
-/* PWD is the shell's directory, but also the password of an ODBC connection string. The caller goes on at `value`, which may be the
- * next name. */
+/* Marks `value` if `name` is a secret's name. PWD and OLDPWD are exempt only if the value is an absolute path, because
+ * PWD is both the shell's directory and the password in an ODBC connection string. Callers continue their search at
+ * `value` rather than after it, since the value may itself be the next name. */
 static void mark_if_secret(struct source *source, const char *name, size_t len, const char *value)
 {
     bool is_path = value[*value == '"' || *value == '\'' ? 1 : 0] == '/';
@@ -159,7 +166,7 @@ static void mark_if_secret(struct source *source, const char *name, size_t len, 
     }
 }
 
-/* NAME=value and NAME = value. */
+/* Marks the secret values in NAME=value and NAME = value. */
 static void mark_assignments(struct source *source)
 {
     for (const char *at = source->bytes; (at = find(source, at, "=", 1)) != NULL;) {
@@ -176,7 +183,8 @@ static bool ends_with(const char *name, const char *end, const char *word)
     return (size_t)(end - name) >= strlen(word) && strncmp(end - strlen(word), word, strlen(word)) == 0;
 }
 
-/* NAME: value and "NAME":value. A colon also follows the name of an exception, such as KeyError, and the cause follows that. */
+/* Marks the secret values in NAME: value and "NAME":value. The name of an exception, such as KeyError, is exempt,
+ * because the text after its colon is the cause of the error. */
 static void mark_fields(struct source *source)
 {
     for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != NULL;) {
@@ -207,7 +215,8 @@ static void mark_bearers(struct source *source)
     }
 }
 
-/* `at` follows "://". A password may hold an unescaped @ or /, unless what precedes the / is a port. */
+/* Marks the password in a URL's userinfo. `at` points just after "://". The password may contain an unescaped @ or /.
+ * But if only digits stand between the colon and a /, they are taken for a port. */
 static void mark_url(struct source *source, const char *at)
 {
     const char *password = NULL;
@@ -235,16 +244,19 @@ static void mark_urls(struct source *source)
     }
 }
 
-/* The first line may begin inside a secret, which no rule recognizes then. Of a very long line the second half stays. */
+/* Marks the first line of a screen that has lost its start. That line may begin in the middle of a secret, which no
+ * other rule would recognize. At most the first half of the text is marked, so that a very long line isn't masked
+ * entirely. */
 static void mark_cut_line(struct source *source)
 {
     const char *newline = memchr(source->bytes, '\n', source->len / 2);
     mark(source, source->bytes, newline != NULL ? newline : source->bytes + source->len / 2);
 }
 
-/* ---- the text ---- */
+/* ---- rendering the excerpt ---- */
 
-/* Returns the length without white space at the end. */
+/* Writes the source to `text`, with each run of secret bytes replaced by MASK, and unprintable characters escaped.
+ * Removes white space at the end, and returns the length. */
 static size_t render(const struct source *source, char *text)
 {
     size_t len = 0;
@@ -268,7 +280,8 @@ static size_t render(const struct source *source, char *text)
     return len;
 }
 
-/* The lines among the last `room` bytes. The first is cut only if half of the room would stay empty without it. */
+/* Returns the start of the last lines of `text` that fit into `room` bytes. The result starts in the middle of a line
+ * only if dropping that partial line would leave more than half of the room unused. */
 static const char *find_last_lines(const char *text, size_t len, size_t room)
 {
     const char *begin = text;
@@ -287,7 +300,7 @@ void excerpt_render_screen(const struct screen *screen, char *const *variables, 
 {
     struct source source = {
         .screen = screen, .bytes = calloc(SCREEN_BYTES + 1, 1), .is_secret = calloc(SCREEN_BYTES + 1, sizeof(bool))};
-    char *whole = malloc(4 * SCREEN_BYTES + TEXT_CHARACTER_BYTES); /* "\x00" is the longest form of a byte */
+    char *whole = malloc(4 * SCREEN_BYTES + TEXT_CHARACTER_BYTES); /* a byte expands to at most 4, as in "\x00" */
     text[0] = 0;
     if (source.bytes != NULL && source.is_secret != NULL && whole != NULL) {
         source.len = screen_copy_text(screen, source.bytes);

@@ -58,7 +58,8 @@ void mail_append(struct mail *mail, const char *bytes, size_t len)
     }
 }
 
-/* -odi delivers before sendmail exits: a container or a unit may end right after that. */
+/* The option -odi makes sendmail deliver the mail before it exits, since the container or systemd unit may end right
+ * afterwards. */
 static _Noreturn void exec_sendmail(const struct mail *mail, const struct user *user)
 {
     const char *from = get_variable(mail, "MAILFROM=", NULL);
@@ -88,7 +89,8 @@ bool mail_send(const struct mail *mail, const struct user *user)
     return status == 0;
 }
 
-/* A sender outlives its parent. It is known by its name, and by sharing this process's log. */
+/* Increments `*count` if `pid` is a process that sends mail for this agent. A sender outlives its parent, so it is
+ * recognized by its name, and by having the same standard error as this process. */
 static void count_sender(void *count, int pid)
 {
     char path[32];

@@ -16,7 +16,7 @@
 #include "run/output/relay_private.h"
 
 enum {
-    FINISH_PATIENCE_MS = 2000, /* for a relay that is frozen, or stuck in a file system */
+    FINISH_PATIENCE_MS = 2000, /* how long `relay_finish` waits for a relay that is frozen or stuck in file I/O */
     SIGNAL_DELAY_MS = 20,
 };
 
@@ -35,7 +35,7 @@ static void close_command_ends(struct relay *relay)
     close_file(&relay->fds[1]);
 }
 
-/* ---- start ---- */
+/* ---- opening a relay ---- */
 
 static void *map(size_t size, int flags)
 {
@@ -43,7 +43,8 @@ static void *map(size_t size, int flags)
     return memory == MAP_FAILED ? NULL : memory;
 }
 
-/* As after 2>&1. One pipe then serves both streams, which keeps their exact order. */
+/* Returns whether stdout and stderr are the same file, as after 2>&1. One pipe can then serve both streams, which keeps
+ * their exact order. */
 static bool has_one_destination(void)
 {
     struct stat out;
@@ -68,7 +69,8 @@ static bool open_pipe(struct relay *relay, struct relay_setup *setup, unsigned i
     return fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0 && epoll_ctl(setup->events, EPOLL_CTL_ADD, ends[0], &event) == 0;
 }
 
-/* Everything that can fail comes before the fork. */
+/* Creates the buffers, the socket and the pipes. This happens before the fork, so that the relay process has no setup
+ * that could fail. */
 static bool prepare(struct relay *relay, struct relay_setup *setup)
 {
     int ends[2];
@@ -121,9 +123,10 @@ bool relay_open(struct relay *relay, const struct relay_options *options)
     return is_open;
 }
 
-/* ---- end ---- */
+/* ---- finishing and closing a relay ---- */
 
-/* Returns whether the process has answered or ended. */
+/* Waits up to `timeout_ms` for the relay process to send a byte or to exit, and returns whether it did. Reaps the
+ * process if it has exited. */
 static bool await_answer(struct relay *relay, int timeout_ms)
 {
     char answer = 0;

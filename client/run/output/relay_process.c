@@ -1,5 +1,5 @@
-/* The relay's process. Each round empties both pipes, adds their whole lines to the tail, and writes to the log. It is a fork of a
- * caller that may have threads, so nothing here allocates or locks. */
+/* The relay process (see relay.h). In each round it drains both pipes, adds the complete lines to the tail, and writes
+ * the output to the log. It is a fork of a caller that may have threads, so this code never allocates or locks. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -18,20 +18,21 @@
 #include "run/output/relay_private.h"
 
 enum {
-    STALL_LIMIT_S = 600,    /* once the command has ended, a write that takes so long ends all writing */
-    SHORT_BYTES = 256,      /* see read_round */
-    LABEL_BYTES = 1024,     /* a record's room for the fields after `msg` */
-    OCCURRENCE_BYTES = 129, /* the API's limit, and a zero */
+    STALL_LIMIT_S = 600,    /* after the command has ended, a write that blocks this long ends all writing to the log */
+    SHORT_BYTES = 256,      /* if a round reads more stdout than this, stdout goes before stderr; see `read_round` */
+    LABEL_BYTES = 1024,     /* the room that a log record reserves for the fields after `msg` */
+    OCCURRENCE_BYTES = 129, /* the API's limit for an occurrence, plus the terminating NUL */
 };
 
-/* bytes: [ written | not written yet ] and [ in the tail | an incomplete line ], up to `len`, and then a zero. */
+/* The command's stdout or stderr. `bytes` holds `len` bytes from the pipe, followed by a NUL. Those before the offset
+ * `written` were written to the log. That offset is independent of `complete`, and may be before or after it. */
 struct stream {
     const char *name;
-    int pipe; /* -1: it has ended */
+    int pipe; /* the read end; -1 after end of file */
     int destination;
     char *bytes;
     size_t len;
-    size_t complete; /* in the tail */
+    size_t complete; /* the bytes before this offset were added to the tail; the rest is an incomplete line */
     size_t written;
 };
 
@@ -40,13 +41,13 @@ struct process {
     char schedule[BATON_NAME_MAX + 1];
     char occurrence[OCCURRENCE_BYTES];
     struct stream streams[2];
-    unsigned first;                 /* the stream whose bytes are the older ones in this round */
-    const struct stream *on_screen; /* the last one that wrote to the screen */
+    unsigned first;                 /* the index of the stream whose bytes count as older in this round */
+    const struct stream *on_screen; /* the stream that last wrote to the screen */
     bool has_finished;
-    size_t archived;       /* the size of the archive's file */
-    size_t left_out;       /* of that file since its head was complete */
-    size_t dropped;        /* bytes that are missing at its end, without a note yet */
-    struct log_line batch; /* whole records that go out in one write */
+    size_t archived;       /* the size of the archive file */
+    size_t left_out;       /* bytes that were not archived because the file had reached ARCHIVE_HEAD_BYTES */
+    size_t dropped;        /* bytes that are missing at the file's end, and that no note in it reports yet */
+    struct log_line batch; /* complete log records, collected for a single write */
 };
 
 static volatile sig_atomic_t has_stalled;
@@ -63,9 +64,10 @@ static void answer(const struct process *process, char what)
     (void)send(process->setup->channel, &what, 1, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-/* ---- the archive: what a full disk refuses is dropped ---- */
+/* ---- the archive file ---- */
 
-/* Returns how many bytes were dropped. */
+/* Appends to the archive file, up to a size of ARCHIVE_FILE_BYTES. If the write fails, as on a full disk, the unwritten
+ * bytes are dropped and the file is marked as incomplete. Returns how many bytes were dropped for that reason. */
 static size_t archive_append(struct process *process, const char *bytes, size_t len)
 {
     len = MIN(len, ARCHIVE_FILE_BYTES - MIN(process->archived, (size_t)ARCHIVE_FILE_BYTES));
@@ -101,7 +103,8 @@ static void archive_add(struct process *process, const char *bytes, size_t len)
     process->left_out += len - kept;
 }
 
-/* The end of a long output has its error. */
+/* If the output exceeded ARCHIVE_HEAD_BYTES, appends its end from the tail, because that is where an error message
+ * usually is. */
 static void archive_add_tail(struct process *process)
 {
     const struct relay_shared *shared = process->setup->shared;
@@ -151,7 +154,8 @@ static void screen_add(struct process *process, const struct stream *stream, siz
     screen_write(screen, stream->bytes + stream->complete, end - stream->complete);
 }
 
-/* The end of the last whole line. An overlong line ends before its last character, which may be incomplete. */
+/* Returns the offset after the last complete line in the buffer. If the incomplete line after it is longer than
+ * RELAY_LINE_BYTES, that line is included too, except for its last UTF-8 character, which may be incomplete. */
 static size_t find_complete(const struct stream *stream)
 {
     const char *newline = memrchr(stream->bytes + stream->complete, '\n', stream->len - stream->complete);
@@ -165,8 +169,12 @@ static size_t find_complete(const struct stream *stream)
     return end;
 }
 
-/* Returns whether anything came. Two pipes don't tell the order of their bytes. `first` is the one that became readable first,
- * but much standard output goes first in any case: it would bury an error message. Reading it last leaves none of it behind. */
+/* Reads both pipes, and adds their complete lines to the screen, the tail, the mail and the archive. With `is_last`,
+ * incomplete lines are added too. Returns whether any bytes were read.
+ *
+ * The order of writes to two pipes is unknown, so the stream that became readable first is added first. But if stdout
+ * has more than SHORT_BYTES, it always goes first, since it would otherwise bury an error message. Stdout is read after
+ * stderr, so that no output that preceded an error message is left in the pipe for the next round. */
 static bool read_round(struct process *process, bool is_last)
 {
     size_t errors = stream_read(&process->streams[1]);
@@ -190,7 +198,9 @@ static bool read_round(struct process *process, bool is_last)
     return errors + output > 0;
 }
 
-/* It only appends to the buffers, so it may run in the middle of a write. */
+/* If the caller has asked the relay to finish, or has died, reads the pipes once more to complete the tail, and sends
+ * RELAY_HAS_TAIL. This only appends to the streams' buffers, so it is safe to call in the middle of a write from
+ * them. */
 static void finish_if_asked(struct process *process)
 {
     bool is_asked = atomic_load(&process->setup->shared->is_finishing) || getppid() != process->setup->caller;
@@ -204,7 +214,9 @@ static void finish_if_asked(struct process *process)
 
 /* ---- writing ---- */
 
-/* Without the limit, a log that stalls for good would collect one relay for each firing. */
+/* The cancellation callback for `log_write_all`. Once the command has ended, it cancels a write that blocks for
+ * STALL_LIMIT_S. Without that limit, a log that is stalled permanently would leave one relay process behind for each
+ * firing. */
 static bool is_given_up(void *context)
 {
     struct process *process = context;
@@ -221,7 +233,9 @@ static void write_batch(struct process *process)
     process->batch.len = 0;
 }
 
-/* As many records as the line needs; each but the last is `partial`. `record` has its time already. */
+/* Adds one line of output to the batch, as one log record or, if it is too long, as several. Each record but the last
+ * is marked `partial`, and with `goes_on` the last one too. `record` already has the leading fields, such as the
+ * time. */
 static void label_line(struct process *process, const struct stream *stream, struct log_line *record, const char *line,
                        size_t len, bool goes_on)
 {
@@ -270,7 +284,8 @@ static void write_raw(struct process *process, struct stream *stream)
     }
 }
 
-/* Until only incomplete lines are left, which move to the front. */
+/* Writes both streams to the log until all complete lines are written. Then moves the incomplete lines to the front of
+ * their buffers. */
 static void write_round(struct process *process)
 {
     struct stream *streams = process->streams;
@@ -291,9 +306,10 @@ static void write_round(struct process *process)
     }
 }
 
-/* ---- the whole ---- */
+/* ---- setup, mail and the main loop ---- */
 
-/* Like the supervisors, it is out of reach of the terminal and of signals to the job's process group. */
+/* Detaches the relay process from the caller, and sets up its signals. Like the job's guards, it starts its own
+ * session, so that signals from the terminal or to the job's process group don't reach it. */
 static void settle(const struct relay_setup *setup)
 {
     const int kept[] = {setup->pipes[0],
@@ -338,8 +354,9 @@ static void send_mail(struct process *process)
     }
 }
 
-/* Like cron, it mails once the command has ended, even if background work keeps a pipe. A process of its own does that,
- * so a slow sendmail delays nothing. That has its name from the start, for mail_await_senders. */
+/* Sends the mail, if one is due. As with cron, that happens once the command has ended, even if a background process
+ * still has a pipe open. A child process sends it, so that a slow sendmail delays nothing. The relay takes the name
+ * MAIL_SENDER_NAME during the fork, so that `mail_await_senders` can see the child from its start. */
 static void finish_mail(struct process *process)
 {
     struct mail *mail = process->setup->options.mail;
@@ -372,7 +389,7 @@ void relay_process_run(const struct relay_setup *setup)
         .streams = {{"stdout", setup->pipes[0], STDOUT_FILENO, .bytes = setup->buffers},
                     {"stderr", setup->pipes[1], STDERR_FILENO, .bytes = setup->buffers + RELAY_BUFFER_BYTES}},
     };
-    /* These may be arguments, which the new name overwrites. */
+    /* Copy these strings now. They may point into the process's arguments, which `process_rename` overwrites. */
     (void)snprintf(process.schedule, sizeof process.schedule, "%s", options->schedule);
     (void)snprintf(process.occurrence, sizeof process.occurrence, "%s",
                    options->occurrence != NULL ? options->occurrence : "");
@@ -386,7 +403,7 @@ void relay_process_run(const struct relay_setup *setup)
         bool has_read = read_round(&process, false);
         finish_if_asked(&process);
         write_round(&process);
-        if (had_finished && !is_flushed && is_open(&process)) { /* something that the command left has a pipe */
+        if (had_finished && !is_flushed && is_open(&process)) { /* a background process still has a pipe open */
             finish_mail(&process);
             answer(&process, RELAY_FLUSHED);
             is_flushed = true;

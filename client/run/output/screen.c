@@ -44,7 +44,7 @@ static void put_text(struct screen *screen, const char *bytes, size_t len)
 
 /* ---- the cursor ---- */
 
-/* Stops at the start of the line. */
+/* Moves the cursor back to `position`, but no further than the start of its line. */
 static void move_back_to(struct screen *screen, uint64_t position)
 {
     while (screen->cursor > position && !is_at_line_start(screen)) {
@@ -87,7 +87,8 @@ static void move_down(struct screen *screen, unsigned lines)
 
 /* ---- the parser ---- */
 
-/* Clearing the whole screen (2J) is ignored, since a terminal keeps those lines in its scrollback. */
+/* Applies the control sequence that ends with the byte `final`. Clearing the whole screen (2J) is ignored, since a
+ * terminal keeps those lines in its scrollback. */
 static void apply_sequence(struct screen *screen, char final)
 {
     unsigned count = MAX(screen->parameter, 1U);
@@ -132,7 +133,7 @@ static void read_after_escape(struct screen *screen, char byte)
     screen->parameter = 0;
     if (byte == '[') {
         screen->state = SCREEN_IN_SEQUENCE;
-    } else if (byte == '7' || byte == '8') { /* the older forms, with which apt draws its bar */
+    } else if (byte == '7' || byte == '8') { /* the older codes to save and restore the cursor, which apt uses */
         apply_sequence(screen, byte == '7' ? 's' : 'u');
     } else {
         put_text(screen, "\x1b", 1);
@@ -153,7 +154,8 @@ static void read_sequence(struct screen *screen, char byte)
     }
 }
 
-/* The offset of the first `byte` from `start` on, or `len`. An earlier result, `found`, is reused while it lies ahead. */
+/* Returns the offset of the first `byte` at or after `start`, or `len` if there is none. `found` is the result of the
+ * previous search, which is reused if it is still beyond `start`. */
 static size_t find_next(const char *bytes, size_t len, size_t start, char byte, size_t found)
 {
     if (found > start) {
@@ -163,7 +165,8 @@ static size_t find_next(const char *bytes, size_t len, size_t start, char byte, 
     return next != NULL ? (size_t)(next - bytes) : len;
 }
 
-/* Plain text at the end of the screen is copied in bulk, because a job may print gigabytes. */
+/* Plain text that is appended to the screen is copied in bulk rather than byte by byte, because a job may print
+ * gigabytes. */
 void screen_write(struct screen *screen, const char *bytes, size_t len)
 {
     size_t escape = 0;
@@ -197,7 +200,8 @@ void screen_change_writer(struct screen *screen)
     screen->top = screen->end;
 }
 
-/* The limit matters only if the writer was killed in the middle of a write. */
+/* The length is limited to SCREEN_BYTES because `end - begin` can be larger if the relay process was killed in the
+ * middle of `screen_write`. */
 size_t screen_copy_text(const struct screen *screen, char text[SCREEN_BYTES])
 {
     size_t len = (size_t)MIN(screen->end - screen->begin, (uint64_t)SCREEN_BYTES);
