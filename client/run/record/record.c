@@ -29,7 +29,7 @@ void record_read_boot_id(char id[BOOT_ID_BYTES])
     }
 }
 
-/* The file is not synced yet: one that a power cut loses only leaves its lock to expire. */
+/* The file is not synced here. If a power cut loses it, the only effect is that its lock has to expire. */
 void record_open(struct record *record, const char *directory, const struct record_lock *lock)
 {
     char boot_id[BOOT_ID_BYTES];
@@ -63,7 +63,7 @@ void record_leave(struct record *record)
     record->fd = -1;
 }
 
-/* An agent that inspects the file holds its flock for a moment. */
+/* The flock is tried several times, because an agent holds it for a moment while it inspects the file. */
 bool record_adopt(struct record *record, const char *directory, uint64_t token)
 {
     (void)snprintf(record->path, PATH_MAX, "%s/%" PRIu64, directory, token);
@@ -80,7 +80,7 @@ bool record_adopt(struct record *record, const char *directory, uint64_t token)
 
 /* ---- notes ---- */
 
-/* The first line end separates it from a note that was cut short. */
+/* The note starts with a newline, which separates it from an earlier note that was written only in part. */
 bool record_append(struct record *record, json_t *note)
 {
     char *line = record->fd >= 0 ? json_dumps(note, JSON_COMPACT) : NULL;
@@ -107,7 +107,8 @@ static bool sync_directory(const char *path)
     return is_synced;
 }
 
-/* The directory may be new itself, and a job may have removed the file. */
+/* Checks first that the file still exists, since a job may have removed it. The directory's parent is synced too,
+ * because the directory may be new itself. */
 bool record_sync(const struct record *record)
 {
     char boot_id[BOOT_ID_BYTES];
@@ -155,7 +156,7 @@ void record_read(const char *path, struct record_content *content)
     }
 }
 
-/* ---- one reboot for several turns ---- */
+/* ---- one reboot shared by several turns ---- */
 
 static bool is_order(const struct record_content *content)
 {
@@ -206,17 +207,17 @@ void record_unlock_directory(int directory)
     }
 }
 
-/* ---- for the next agent ---- */
+/* ---- the agent's check whether a job is gone ---- */
 
 struct search {
     pid_t group;
-    char token[48]; /* "BATON_TOKEN=…"; other clusters have the same numbers */
+    char token[48]; /* "BATON_TOKEN=…"; matched together with `schedule`, since other clusters use the same tokens */
     char schedule[BATON_NAME_MAX + 16];
-    char cgroup[32]; /* the start of its name */
+    char cgroup[32]; /* the prefix of the name of the job's cgroup */
     bool is_found;
 };
 
-/* Whether an entry of /proc/PID/NAME is `text`, or has it with `is_part`. */
+/* Returns whether one of the NUL-separated entries in /proc/PID/NAME equals `text`, or, with `is_part`, contains it. */
 static bool has_entry(pid_t pid, const char *name, const char *text, bool is_part)
 {
     char path[48];
@@ -247,7 +248,8 @@ static void inspect_process(void *context, int pid)
     }
 }
 
-/* Descendants of the command outlive it if both supervisors were killed at once. */
+/* Returns whether a process of the job is still alive, or /proc can't be read. A free flock doesn't rule that out:
+ * descendants of the command outlive it if both guards were killed at once. */
 static bool has_survivor(pid_t group, const struct record_lock *lock)
 {
     struct search search = {.group = group};
@@ -257,7 +259,8 @@ static bool has_survivor(pid_t group, const struct record_lock *lock)
     return !tree_each_process(inspect_process, &search) || search.is_found;
 }
 
-/* What the command has left running holds up neither a success nor a turn. */
+/* If the notes have a success or a turn, the command has ended. A free flock then means RECORD_GONE even if the command
+ * has left processes running, so that those delay neither the report nor the turn. */
 enum record_state record_inspect(const char *path, struct record_content *content)
 {
     *content = (struct record_content){0};
