@@ -8,14 +8,16 @@
 #include "shared/system/errors.h"
 #include "shared/time/duration.h"
 
-/* A key that only the agent's file may set reaches `baton run` by its own name, which --help does not list. */
+/* Returns the name of the key's option, or NULL if it has none. Some keys can be set only in the agent's file, but must
+ * still be passed to `baton run`. Those get an internal option with the key's own name, which --help does not list. */
 static const char *option_of(const struct key *key)
 {
     bool is_argument = (key->flags & KEY_IN_RUN) != 0 && !key_is_run_command(key);
     return key->option == NULL && is_argument ? key->name : key->option;
 }
 
-/* Shell completion offers the words of a placeholder such as stop|keep. */
+/* Writes the option's placeholder and help text. A key with fixed choices gets a placeholder such as stop|keep, from
+ * which shell completion takes the words that it offers. */
 static void describe(const struct key *key, struct spec_option *option)
 {
     const char *placeholder = key->placeholder != NULL    ? key->placeholder

@@ -1,4 +1,5 @@
-/* command_line: job keys as options of `baton run`, in both directions. */
+/* command_line: converts between job keys and the options of `baton run`. It reads options into a spec, and builds the
+ * arguments for the `baton run` that the agent starts. */
 #ifndef BATON_RUN_SPEC_COMMAND_LINE_H
 #define BATON_RUN_SPEC_COMMAND_LINE_H
 
@@ -6,7 +7,7 @@
 #include "base/words.h"
 #include "run/spec/reader.h"
 
-/* What options_parse found for one key, and the texts of its entry. */
+/* The storage for one key's option: the value that `options_parse` found, and the option's texts for --help. */
 struct spec_option {
     const char *text;
     bool flag;
@@ -16,17 +17,19 @@ struct spec_option {
 };
 
 struct spec_options {
-    struct option_entry entries[SPEC_KEYS_MAX]; /* for options_parse */
+    struct option_entry entries[SPEC_KEYS_MAX]; /* the option table to pass to `options_parse` */
     struct spec_option of_key[SPEC_KEYS_MAX];
 };
 
-void spec_options_open(struct spec_options *options); /* zeroed */
+void spec_options_open(struct spec_options *options); /* builds `entries`; `*options` must be zeroed */
 void spec_options_close(struct spec_options *options);
 
-/* After options_parse. False: the error was printed. */
+/* Stores the values that `options_parse` found in `spec`, with defaults for the other keys. On an invalid value, prints
+ * the error and returns false. */
 bool spec_options_read(const struct spec_options *options, const struct spec_reader *reader, struct spec *spec);
 
-/* Appends an option for each key with KEY_IN_RUN that is not at its default, except for commands. */
+/* Appends an option to `arguments` for each key with KEY_IN_RUN whose value is not the default. Commands are left out;
+ * see `key_is_run_command`. */
 void spec_add_arguments(const struct spec *spec, struct words *arguments);
 
 #endif

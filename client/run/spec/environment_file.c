@@ -1,4 +1,5 @@
-/* A child process reads the file: it can take a user's rights, and be killed if a mount hangs. */
+/* The file is read in a child process, because a child can switch to another user, and can be killed if a mount
+ * hangs. */
 #include "run/spec/environment_file.h"
 
 #include <errno.h>
@@ -21,20 +22,21 @@ enum { OPEN_FLAGS = O_RDONLY | O_NONBLOCK | O_NOCTTY };
 struct source {
     const char *path;
     const struct user *user; /* NULL: no other user is involved */
-    bool is_users_own;       /* the user has chosen the path */
+    bool is_users_own;       /* the path comes from `user`'s own crontab, so the file is always read as `user` */
 };
 
-/* What the job's user can do to a path that root has chosen. */
+/* How the job's user could redirect a path that root has configured. */
 enum influence { INFLUENCE_NONE, INFLUENCE_MAY_REPLACE, INFLUENCE_SYMBOLIC_LINK, INFLUENCE_HARD_LINK };
 
-/* Shared with the child. */
+/* The result of the child process, in memory that it shares with its parent. */
 struct content {
     enum influence influence;
-    int error; /* an errno value; ESPIPE: it is no regular file */
+    int error; /* an errno value; ESPIPE means that the file is not a regular file */
     char text[ENVIRONMENT_FILE_KIB_MAX * 1024 + 1];
 };
 
-/* Returns an errno value. It reads only as much as the file's size, which is 0 for this process's own data in /proc. */
+/* Reads the file into `content->text`, and returns 0 or an errno value. It reads only as many bytes as fstat reports.
+ * Files in /proc report a size of 0, so a path such as /proc/self/environ can't expose this process's own data. */
 static int read_text(int fd, struct content *content)
 {
     struct stat status;
@@ -57,7 +59,8 @@ static int open_as(const struct user *user, const char *path)
     return is_ready ? open(path, OPEN_FLAGS) : -1;
 }
 
-/* The name is looked up again, because removing a hard link after the open would hide it from the link count. */
+/* Returns whether `found` still names the open file `fd`, and, for a regular file, is its only hard link. The name is
+ * looked up again because the user could remove a hard link after the open, which would hide it from the link count. */
 static bool is_only_name(const struct user_path *found, int fd)
 {
     struct stat opened;
@@ -67,8 +70,8 @@ static bool is_only_name(const struct user_path *found, int fd)
            (!S_ISREG(opened.st_mode) || (opened.st_nlink <= 1 && named.st_nlink <= 1));
 }
 
-/* Opens the file as root, unless somebody else may have linked the path to one of root's files.
- * The child's exit closes the descriptors. */
+/* Opens the file as root, unless somebody else may have linked the path to one of root's files. In that case it
+ * switches to `user` and opens the file as that user. Unused descriptors stay open until the child process exits. */
 static int open_for(const struct user *user, const char *path, enum influence *influence)
 {
     struct user_path found;
@@ -94,7 +97,8 @@ static int open_source(const struct source *source, enum influence *influence)
     return open_for(source->user, source->path, influence);
 }
 
-/* Only async-signal-safe calls. The caller's descriptors and directory go first, since /proc/self leads to them. */
+/* The child process, which may make only async-signal-safe calls. It first closes the parent's descriptors and leaves
+ * the parent's working directory, because a path through /proc/self could reach them. */
 static _Noreturn void run_child(const struct source *source, int done, struct content *content)
 {
     process_close_but(&done, 1);
@@ -107,28 +111,29 @@ static _Noreturn void run_child(const struct source *source, int done, struct co
     _exit(0);
 }
 
-/* False: it has timed out. Then it may not die at once, so nothing waits for it here. */
+/* Waits for the child to write to the pipe `done`, and then kills and reaps it. Returns false after a timeout. A child
+ * that is stuck may not die at once, so in that case this function doesn't wait to reap it. */
 static bool await_child(pid_t pid, int done)
 {
     int ready;
     do {
         ready = poll(&(struct pollfd){.fd = done, .events = POLLIN}, 1, ENVIRONMENT_FILE_TIMEOUT_S * 1000);
     } while (ready < 0 && errno == EINTR);
-    if (waitpid(pid, NULL, WNOHANG) == 0) { /* fails if SIGCHLD is ignored and the child is gone */
+    if (waitpid(pid, NULL, WNOHANG) == 0) { /* waitpid fails if SIGCHLD is ignored and the child is already gone */
         (void)kill(pid, SIGKILL);
         (void)waitpid(pid, NULL, ready > 0 ? 0 : WNOHANG);
     }
     return ready > 0;
 }
 
-/* Returns an errno value. */
+/* Reads the file into `content` in a child process. Returns 0 or an errno value. */
 static int read_in_child(const struct source *source, struct content *content)
 {
     int done[2];
     if (pipe2(done, O_CLOEXEC) != 0) {
         return errno;
     }
-    content->error = EINTR; /* stays if the child is killed */
+    content->error = EINTR; /* remains the result if the child is killed before it stores its own */
     pid_t pid = fork();
     if (pid == 0) {
         run_child(source, done[1], content);

@@ -1,5 +1,5 @@
-/* environment_file: a job's variables from a file in the syntax of systemd's EnvironmentFile=. They are secrets, so no message
- * quotes the file. */
+/* environment_file: reads a job's variables from a file in the syntax of systemd's EnvironmentFile=. The variables may
+ * be secrets, so no message quotes the file's content. */
 #ifndef BATON_RUN_SPEC_ENVIRONMENT_FILE_H
 #define BATON_RUN_SPEC_ENVIRONMENT_FILE_H
 
@@ -14,22 +14,24 @@ enum {
     ENVIRONMENT_FILE_TIMEOUT_S = 5,
 };
 
-/* Zero is an empty file. */
+/* The result of reading a file. A zeroed struct is the same as an empty file. */
 struct environment_file {
     struct words variables; /* "NAME=value", each name once */
     char message[256];      /* the error; after a success, a warning about the first invalid assignment, or "" */
-    struct words warnings;  /* for --check: each invalid assignment and likely mistake, without the file's path */
+    struct words warnings;  /* for --check: one for each invalid assignment or likely mistake, without the path */
 };
 
-/* Replaces the content of `file`, which has no variables after an error. A `path` of NULL is an empty file. It gives up after the
- * timeout. Any thread.
+/* Reads the file at `path`, and replaces the content of `file`. On an error, returns false, and `file` has a message
+ * and no variables. A NULL `path` counts as an empty file. The read times out after ENVIRONMENT_FILE_TIMEOUT_S.
+ * Thread-safe.
  *
- * `owner` names the user whose own crontab has the job, and the file is read with that user's rights. If `owner` is NULL, it is
- * read with the rights of this process. `user` is the job's user or NULL, and its rights apply instead if somebody
- * other than root may have redirected the path with a link. */
+ * If the job comes from a user's own crontab, `owner` names that user, and the file is read with that user's
+ * permissions. If `owner` is NULL, the file is read with the permissions of this process, unless somebody other than
+ * root may have redirected the path with a link. In that case the permissions of `user` apply, which is the job's user
+ * or NULL. */
 bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user);
 
-/* Fills an empty `file` from `text`, which it overwrites. */
+/* Parses `text` into `file`, which must be empty. `text` is modified in the process. */
 bool environment_file_parse(struct environment_file *file, char *text);
 
 void environment_file_close(struct environment_file *file);

@@ -1,7 +1,9 @@
-/* The syntax of an environment file, as systemd.exec(5) describes it. A byte order mark, CRLF and `export` are accepted too.
+/* The parser for environment files, in the syntax that systemd.exec(5) describes. A byte order mark, CRLF and `export`
+ * are accepted too.
  *
- * Many such files were written for a shell or a dotenv library, which expand variables and allow a comment after a value.
- * The values here are systemd's, and a line whose author probably meant something else gets a warning. */
+ * Many such files were written for a shell or a dotenv library, which expand variables and allow a comment after a
+ * value. This parser reads values as systemd does, and warns about a line whose author probably meant something
+ * else. */
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,20 +14,21 @@
 #define LINE_ENDS       "\r\n"
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
-/* What other programs would read differently in a value. */
+/* The parts of a value that a shell or a dotenv library would read differently. They decide which warning a line
+ * gets. */
 struct findings {
-    bool has_substitution; /* $ or ` outside single quotes */
-    const char *reference; /* in the decoded value: a $ that a shell would expand; NULL: none */
+    bool has_substitution; /* the value has $ or ` outside single quotes */
+    const char *reference; /* points to a $ in the decoded value that a shell would expand; NULL: none */
     bool has_comment;
-    bool has_shell_syntax; /* outside quotes: a second word, an operator, a quote or a leading ~ */
+    bool has_shell_syntax; /* outside quotes, the value has a second word, an operator, a quote or a leading ~ */
 };
 
-/* An assignment is decoded in place, so `out` never passes `at`. */
+/* Values are decoded in place: the parser reads at `at` and writes at `out`, which never gets ahead of `at`. */
 struct parser {
     char *at, *out;
     int line;
-    struct findings findings; /* of the current value */
-    struct words assignments; /* so far, in the file's order */
+    struct findings findings; /* for the current value */
+    struct words assignments; /* the "NAME=value" entries so far, in the file's order */
     struct environment_file *file;
 };
 
@@ -62,7 +65,9 @@ static size_t name_length(const char *text)
     return isdigit((unsigned char)text[0]) ? 0 : len;
 }
 
-/* A backslash joins two lines, or protects the next character. Within double quotes it stays unless that one is special. */
+/* Reads a backslash and the character after it. Before a line end, the backslash joins the two lines. Otherwise it
+ * makes the next character literal and is dropped, except that within double quotes it is kept unless that character is
+ * ", \, ` or $. */
 static void read_escape(struct parser *parser, bool is_quoted)
 {
     parser->at += strncmp(parser->at, "\\\r\n", 3) == 0 ? 2 : 1;
@@ -92,7 +97,7 @@ static void read_character(struct parser *parser, bool is_quoted)
     copy_next(parser);
 }
 
-/* False: the file ends before the closing quote. */
+/* Reads a string in single or double quotes. Returns false if the file ends before the closing quote. */
 static bool read_quoted(struct parser *parser)
 {
     char quote = next(parser);
@@ -106,7 +111,8 @@ static bool read_quoted(struct parser *parser)
     return *parser->at != 0 && next(parser) == quote;
 }
 
-/* The rest of the line, in which quotes and # are ordinary characters. `is_new_word`: a blank or a closing quote precedes it. */
+/* Reads the rest of the line, in which quotes and # are ordinary characters, and drops trailing blanks. `is_new_word`
+ * says that a blank or a closing quote precedes this part. */
 static void read_unquoted(struct parser *parser, bool is_new_word)
 {
     struct findings *findings = &parser->findings;
@@ -124,7 +130,8 @@ static void read_unquoted(struct parser *parser, bool is_new_word)
     *end = 0;
 }
 
-/* Quoted parts, then an unquoted one. Returns as read_quoted. */
+/* Reads a value, which consists of any number of quoted parts and then an unquoted part. Returns false if a closing
+ * quote is missing. */
 static bool read_value(struct parser *parser)
 {
     const char *start = parser->out = parser->at;
@@ -154,7 +161,8 @@ static void warn_of_invalid(struct parser *parser, int line, const char *warning
     warn(parser, line, warning);
 }
 
-/* Passwords and their hashes contain $ too. So $NAME without braces counts only if it is a variable that is known to exist. */
+/* Guesses whether the author expected the $ at `dollar` to be expanded. Passwords and their hashes contain $ too, so
+ * $NAME without braces counts only if NAME is PATH, HOME or a variable that the file has set earlier. */
 static bool is_expansion(const struct parser *parser, const char *dollar)
 {
     if (dollar[1] == '{') {
@@ -221,7 +229,7 @@ static void read_assignment(struct parser *parser, char *equals)
     }
 }
 
-/* Skips a comment, or a line without "=". */
+/* Skips a comment, or a line without "=". Warns if the line looks like NAME: value. */
 static void skip_line(struct parser *parser)
 {
     size_t len = name_length(parser->at);
@@ -232,7 +240,7 @@ static void skip_line(struct parser *parser)
     parser->at += strcspn(parser->at, LINE_ENDS);
 }
 
-/* The last assignment to a name counts. */
+/* Fills `file->variables` from the assignments. If a name is assigned several times, the last value is used. */
 static bool set_variables(struct environment_file *file, const struct words *assignments)
 {
     if (assignments->count > ENVIRONMENT_FILE_VARIABLES_MAX) {

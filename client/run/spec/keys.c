@@ -98,7 +98,7 @@ const struct key spec_keys[] = {
      KEY_NULLABLE | KEY_IN_REQUEST, .option = "after", .placeholder = "JOBS", .most = 8},
     {"limit", KEY_TEXT, AT(limit_name), "wait for a slot of this entry of the top-level limits", .flags = KEY_NULLABLE},
 
-    /* after the command has succeeded */
+    /* the steps after the command has succeeded */
     {"verify", KEY_COMMAND, AT(verify), "after the command has succeeded, hold the lock until this check exits with 0",
      KEY_NULLABLE | KEY_IN_RUN, .option = "verify"},
     {"verify_timeout", KEY_DURATION, AT(verify_timeout_ms), "how long verify may take to pass, including a reboot",

@@ -1,9 +1,12 @@
-/* keys: the table of job keys. Everything that names, reads, documents, compares or forwards a job's settings walks it:
+/* keys: the table of job keys. All code that names, reads, documents, compares or forwards a job's settings iterates
+ * over this table:
  *
- *     YAML, crontab comments, --set    agent/config/keys.c       a reload       spec_is_same
- *     options, --help, the handover    command_line.h            the manual     tests/unit/client/run/spec/test_manual.c
+ *     reading YAML, crontab comments and --set                    agent/config/keys.c
+ *     options and --help of `baton run`; the agent's arguments    command_line.h
+ *     comparing jobs after a reload                               spec_is_same
+ *     checking the manual                                         tests/unit/client/run/spec/test_manual.c
  *
- * Shell completion and the man page are made from --help. */
+ * Shell completion and the man page are generated from --help. */
 #ifndef BATON_RUN_SPEC_KEYS_H
 #define BATON_RUN_SPEC_KEYS_H
 
@@ -11,73 +14,79 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { SPEC_KEYS_MAX = 64, SPEC_WORDS_MAX = 1024 /* of a command */, SPEC_STAGE_MAX = 1000000 };
+enum { SPEC_KEYS_MAX = 64, SPEC_WORDS_MAX = 1024 /* per command */, SPEC_STAGE_MAX = 1000000 };
 
-/* The comments name the type of the field. */
+/* The type of a key's value. Each comment begins with the C type of the field that stores the value. */
 enum key_type {
     KEY_TEXT,       /* const char * */
-    KEY_ID,         /* const char *, with the prefix */
-    KEY_CHOICE,     /* const char *: one of `words` */
-    KEY_SWITCH,     /* bool: the second of `words`. The first is the default. */
-    KEY_MODE,       /* an enum: the index of one of three `words`. The first is the default. */
+    KEY_ID,         /* const char *: a job or group id, with the configured prefix added */
+    KEY_CHOICE,     /* const char *: one of the key's two `words` */
+    KEY_SWITCH,     /* bool: true for the second of the key's `words`; the first is the default */
+    KEY_MODE,       /* an enum: the index of one of the key's three `words`; the first is the default */
     KEY_DURATION,   /* uint64_t, in milliseconds */
     KEY_NUMBER,     /* uint64_t */
     KEY_HOST_COUNT, /* uint64_t: a number or BATON_PERCENT; if `least` is 1, also BATON_PARALLEL_ALL */
     KEY_WORDS,      /* char **: written as a list */
     KEY_COMMAND,    /* char **: written as a list or as a shell line */
-    KEY_IDS,        /* char **: written as a list or with commas */
-    KEY_EXIT_CODES, /* char **: likewise */
-    KEY_CUSTOM,     /* none: the agent's loader checks and reads the value */
+    KEY_IDS,        /* char **: job ids, written as a list or separated by commas */
+    KEY_EXIT_CODES, /* char **: exit codes, written as a list or separated by commas */
+    KEY_CUSTOM,     /* no field: the agent's loader checks and reads the value itself */
 };
 
 enum key_flag {
-    /* rules */
-    KEY_NEEDS_EACH = 1 << 0,  /* only with hosts: each */
-    KEY_NO_DEFAULTS = 1 << 1, /* not in a file's `defaults` */
-    KEY_NULLABLE = 1 << 2,    /* null or "" turns a value of `defaults` off */
-    KEY_BARE_OPTION = 1 << 3, /* the option of this switch takes no value */
-    KEY_OR_NUMBER = 1 << 4,   /* a number in place of this command is a fixed stage */
-    /* where the value acts */
-    KEY_IN_REQUEST = 1 << 5,   /* a change makes the agent ask for the lock anew */
-    KEY_IN_CONDITION = 1 << 6, /* a change makes the agent run the checks anew */
-    KEY_IN_RUN =
-        1
-        << 7, /* the agent hands it to its `baton run`. Not for ids, words or host counts; with KEY_NEEDS_EACH only for commands */
+    /* where and how the key may be given */
+    KEY_NEEDS_EACH = 1 << 0,  /* only in a rolling job (`hosts: each`) */
+    KEY_NO_DEFAULTS = 1 << 1, /* not allowed in a file's `defaults` */
+    KEY_NULLABLE = 1 << 2,    /* a job may set it to null or "" to cancel a value from `defaults` */
+    KEY_BARE_OPTION = 1 << 3, /* for a KEY_SWITCH: its command-line option takes no value */
+    KEY_OR_NUMBER = 1 << 4,   /* a number may be given instead of the command, and sets a fixed stage */
+    /* what the value affects */
+    KEY_IN_REQUEST = 1 << 5,   /* if a reload changes it, the agent requests the lock again */
+    KEY_IN_CONDITION = 1 << 6, /* if a reload changes it, the agent runs the checks again */
+    /* The agent passes the value of a key with KEY_IN_RUN to the `baton run` that it starts. That is not supported for
+     * KEY_ID, KEY_IDS, KEY_WORDS or KEY_HOST_COUNT. A key may have both KEY_IN_RUN and KEY_NEEDS_EACH only if it is a
+     * KEY_COMMAND. */
+    KEY_IN_RUN = 1 << 7,
 };
 
 struct key {
     const char *name; /* NULL ends a table */
     enum key_type type;
-    size_t offset;    /* of its field */
+    size_t offset;    /* the offset of the key's field in its struct, such as `struct spec` */
     const char *help; /* one line, for --help and the manual */
     unsigned flags;
-    const char *alias; /* another name in files */
+    const char *alias; /* another name that files may use for the key */
     size_t given;      /* the offset of a bool that is set if the key is given; 0: none */
 
-    const char *option; /* of `baton run`, without dashes; NULL: none */
+    const char *option; /* the key's option of `baton run`, without dashes; NULL: none */
     char letter;
-    const char *placeholder; /* what --help calls a text or an id */
-    const char *variable;    /* read if the option is not given */
+    const char *placeholder; /* the name of the option's value in --help, such as DIR; NULL: chosen by type */
+    const char *variable;    /* the environment variable that is read if the option is not given */
 
-    /* The range: of a number or a duration, of a text's bytes, or of a list's entries. A maximum of 0 is none. */
+    /* The allowed values. `words` lists the choices of a KEY_CHOICE, KEY_SWITCH or KEY_MODE. `least` and `most` limit a
+     * number, a duration in milliseconds, or the length of a list, and `most` also the bytes of a text. A `most` of 0
+     * means no maximum. */
     const char *words[3];
     uint64_t least, most;
-    uint64_t file_most;   /* replaces `most` in files */
-    const char *too_long; /* the error for a duration above `most` */
+    uint64_t file_most;   /* if not 0, replaces `most` for a value from a file */
+    const char *too_long; /* the error message for a duration above the maximum */
 
-    const char *preset;         /* the default, as a file would have it */
-    const char *crontab_preset; /* replaces it in a crontab */
+    const char *preset;         /* the default, written as in a file */
+    const char *crontab_preset; /* if set, replaces `preset` for a job in a crontab */
     const char *preset_help;    /* describes a default that depends on other things */
 };
 
-/* A key follows the keys that its rules depend on. */
+/* The table of job keys. They are read in this order, so a key must come after the keys that decide whether it is
+ * allowed, as `parallel` comes after `hosts`. */
 extern const struct key spec_keys[];
 
-const struct key *key_find(const struct key *table, const char *name); /* by name or alias; NULL: none */
+const struct key *key_find(const struct key *table, const char *name); /* by name or alias; NULL if not found */
 bool key_is_named(const struct key *key, const char *name);
-const char *key_describe_default(const struct key *key); /* NULL: it has none */
+const char *key_describe_default(const struct key *key); /* NULL if the key has no default */
 
-/* Such a command travels in the handover's message, because every user can read a process's arguments. */
+/* Returns whether the key is a command that the agent passes to `baton run`, such as `verify`. These commands are sent
+ * in the handover message (run/handover.h) rather than as arguments, because every user can read a process's
+ * arguments. */
 static inline bool key_is_run_command(const struct key *key)
 {
     return key->type == KEY_COMMAND && (key->flags & KEY_IN_RUN) != 0;

@@ -60,14 +60,16 @@ char *spec_read_id(struct spec_reader *reader, const char *name)
     return NULL;
 }
 
-/* In any letter case: YAML and its generators also write True and TRUE. */
+/* Matches `text` against the key's two words. Case is ignored, because YAML and its generators also write True and
+ * TRUE. */
 static bool read_choice(struct spec_reader *reader, const struct key *key, const char *text, bool *is_second)
 {
     *is_second = strcasecmp(text, key->words[1]) == 0;
     if (*is_second || strcasecmp(text, key->words[0]) == 0) {
         return true;
     }
-    int first = key->type == KEY_SWITCH ? 1 : 0; /* a switch's default comes last */
+    /* The error message for a command-line option lists a switch's default word last. */
+    int first = key->type == KEY_SWITCH ? 1 : 0;
     return reader->source == SPEC_OPTIONS
                ? fail(reader, " is %s or %s, not \"%.100s\"", key->words[first], key->words[1 - first], text)
                : fail(reader, ": \"%.60s\" is neither %s nor %s", text, key->words[0], key->words[1]);
@@ -81,7 +83,7 @@ static bool read_mode(struct spec_reader *reader, const struct key *key, const c
             return true;
         }
     }
-    /* The default comes last, as for a switch. */
+    /* The message names the default last, as for a switch. */
     return fail(reader, " is %s, %s or %s, not \"%.100s\"", key->words[2], key->words[1], key->words[0], text);
 }
 
@@ -140,7 +142,8 @@ static bool read_host_count(struct spec_reader *reader, const struct key *key, c
                       most);
 }
 
-/* Also -1 and 1.5, which are mistakes rather than commands. */
+/* Decides whether a stage is meant as a number or as a command. Texts such as -1 and 1.5 count as numbers, so that they
+ * are rejected as mistakes rather than run as commands. */
 static bool looks_like_number(const char *text)
 {
     return text[strspn(text, "0123456789+-., \n")] == 0;
@@ -170,7 +173,8 @@ char **spec_read_shell_line(struct spec_reader *reader, const char *line)
     return words != NULL ? memcpy(words, (const void *)list, sizeof list) : NULL;
 }
 
-/* A crontab's comment or --set may keep YAML's brackets. */
+/* Splits a list that is given as one text at commas and blanks. Brackets are dropped, because a value in a crontab
+ * comment or in --set may be written like a YAML list. */
 static char **split(struct spec_reader *reader, const char *text)
 {
     size_t len = strlen(text);

@@ -15,7 +15,8 @@ bool spec_has_stage(const struct spec *spec)
     return spec->stage != NULL || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
 }
 
-/* A skipped turn counts as finished, so the later stages would start while this host's earlier run still goes on. */
+/* A job with a stage never skips an overlapping firing. A skipped turn counts as finished, so hosts of later stages
+ * would start while this host's earlier run is still in progress. */
 bool spec_skips_overlap(const struct spec *spec)
 {
     return spec->overlap == OVERLAP_SKIP && !spec_has_stage(spec);
@@ -41,7 +42,9 @@ bool spec_is_success(const struct spec *spec, int exit_code)
     return *code != NULL;
 }
 
-/* Renewal begins at a third of the TTL, so the stop signal can't be due before half of it is over. */
+/* Renewal begins after a third of the TTL, and needs time to succeed before the stop signal is due. So stopping the
+ * command may take at most half of the TTL. It takes JOB_REAP_MS plus `kill_after`, which by default is at most a
+ * quarter of the TTL. */
 uint64_t spec_least_ttl_ms(const struct spec *spec)
 {
     return spec->has_kill_after ? 2 * (spec->kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
