@@ -29,7 +29,8 @@ static struct slice slice_skip(struct slice text, size_t len)
     return (struct slice){.base = text.base + len, .len = text.len - len};
 }
 
-/* HOST of HOST[:PORT], without brackets; the port, if any, with its colon in `port`. */
+/* Splits HOST[:PORT]. Returns HOST, without the brackets of an IPv6 address. `port` receives ":PORT", or is empty if
+ * there is no port. */
 static struct slice authority_cut(struct slice authority, struct slice *port)
 {
     struct slice host = authority;
@@ -56,7 +57,8 @@ static bool is_default_port(struct slice port, bool https)
     return port.len == 0 || slice_equal(port, slice_of(https ? ":443" : ":80"));
 }
 
-/* HOST[:PORT] of an HTTP origin; empty for any other: "null", an extension, a file. */
+/* Returns the HOST[:PORT] of an http or https origin. Returns an empty slice for any other origin, such as "null", a
+ * browser extension or a file. */
 static struct slice origin_authority(struct slice origin)
 {
     if (slice_begins_nocase(origin, "https://")) {

@@ -13,17 +13,17 @@
 struct csrf_headers {
     struct slice host;
     struct slice origin;
-    /* Baton-Origin: the dashboard's own origin, for proxies that replace Host. A page of another origin cannot send this
-     * header, because that takes a CORS preflight, which is never granted. */
+    /* Baton-Origin: the dashboard's own origin, for proxies that replace Host. A page of another origin cannot send
+     * this header, because that takes a CORS preflight, which is never granted. */
     struct slice page_origin;
     struct slice sec_fetch_site;
     struct slice user_agent;
-    bool has_sec_fetch; /* any Sec-Fetch-* other than Sec-Fetch-Mode, which Node's fetch sends too */
+    bool has_sec_fetch; /* any Sec-Fetch-* header except Sec-Fetch-Mode, which fetch in Node.js also sends */
     bool ambiguous;     /* Host, Origin or Sec-Fetch-Site was sent more than once */
     /* The browser navigates to one of this node's pages, perhaps by a link on another site. That is harmless: the
      * request changes nothing, and the other site can't read the response. */
     bool opens_page;
-    bool loads_asset; /* a public script, style sheet or image: its Origin need not match Host */
+    bool loads_asset; /* the request is for a public script, style sheet or image, so Origin need not match Host */
 };
 
 /* Returns NULL if the request is allowed, and otherwise the error message. `hosts` lists the names, besides IP

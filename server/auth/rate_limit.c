@@ -6,13 +6,15 @@
 
 static void address_widen(uint8_t address[RATE_LIMIT_ADDRESS_BYTES])
 {
-    static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff}; /* in front of an IPv4 address */
+    /* The prefix of an IPv4-mapped address, ::ffff:A.B.C.D. */
+    static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
     if (memcmp(address, mapped, sizeof mapped) != 0) {
         memset(address + NETWORK_BYTES, 0, RATE_LIMIT_ADDRESS_BYTES - NETWORK_BYTES);
     }
 }
 
-/* Its place, or the one that it gets: an empty one, or that of the window that ends first. */
+/* Returns the entry of `address`. If it has none, returns an unused entry, or else evicts the one whose window ends
+ * first. Such an entry has `until_ms` 0, and the caller fills it in. */
 static struct failing_address *rate_limit_find(struct rate_limit *rate_limit,
                                                const uint8_t address[RATE_LIMIT_ADDRESS_BYTES])
 {

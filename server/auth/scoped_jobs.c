@@ -17,7 +17,7 @@ bool job_scope_is_whole(const struct job_scope *scope)
     return scope->n > 0 && scope->prefixes[0].len == 0;
 }
 
-/* The first prefix that covers `id` or sorts behind it; NULL: there is none. */
+/* Returns the scope's first prefix that covers `id` or sorts after it, or NULL if there is none. */
 static const struct slice *prefix_from(const struct job_scope *scope, struct slice id)
 {
     for (size_t i = 0; i < scope->n; i++) {
@@ -53,7 +53,7 @@ size_t job_scope_count(const struct job_scope *scope, const struct job_list *lis
     size_t count = 0;
     for (size_t i = 0; i < scope->n; i++) {
         struct slice prefix = scope->prefixes[i];
-        uint8_t behind[LIMIT_NAME_BYTES + 1]; /* sorts behind every id with the prefix */
+        uint8_t behind[LIMIT_NAME_BYTES + 1]; /* the prefix plus 0xff, which sorts after every id with that prefix */
         memcpy(behind, prefix.base, prefix.len);
         behind[prefix.len] = UINT8_MAX;
         count +=
@@ -102,7 +102,7 @@ struct cursor {
 
 struct merge {
     const struct job_scope *scope;
-    struct cursor cursors[LIMIT_HOST_AGENTS]; /* descending by id: the last one is next */
+    struct cursor cursors[LIMIT_HOST_AGENTS]; /* sorted by descending id, so the last has the next job */
     size_t n;
     size_t n_steps;
 };
@@ -145,7 +145,8 @@ void job_scope_unite(const struct job_scope *scope, const struct agent_view *age
         }
     }
     struct slice last = {0};
-    /* A single list repeats nothing, but for the job that was taken last. */
+    /* Once `ids` is full, the merge continues only to subtract duplicates from `count`. A list has no duplicates within
+     * itself, so when a single list remains, the only possible duplicate is the job that was taken last. */
     while (merge.n > 0 && merge.n_steps < LIMIT_MERGE_STEPS &&
            (jobs->n < jobs->max || merge.n > 1 || slice_equal(merge.cursors[0].id, last))) {
         struct cursor next = merge.cursors[--merge.n];

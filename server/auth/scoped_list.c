@@ -2,7 +2,7 @@
 
 #include "base/limits.h"
 
-/* ---- ranges ---- */
+/* ---- pages across several prefixes ---- */
 
 bool prefixes_meet(struct slice a, struct slice b, struct slice *both)
 {
@@ -10,7 +10,8 @@ bool prefixes_meet(struct slice a, struct slice b, struct slice *both)
     return slice_begins(*both, a.len >= b.len ? b : a);
 }
 
-/* One kind of list, its views as bytes. */
+/* Describes one kind of list (locks, policies, groups or timetables) for page_of: the size of an item, and the function
+ * that reads a page for one prefix. */
 struct list_kind {
     size_t view_bytes;
     size_t (*page)(struct lock_table *table, const struct list_query *query, void *views, enum list_rest *rest);
@@ -36,7 +37,7 @@ static size_t page_of(const struct list_kind *kind, struct lock_table *table, co
         if (n < query->limit) {
             part.limit = query->limit - n;
             n += kind->page(table, &part, (uint8_t *)views + n * kind->view_bytes, rest);
-        } else { /* is there one more? */
+        } else { /* the page is full: only find out whether a further item exists */
             union any_view next;
             part.limit = 1;
             *rest = kind->page(table, &part, &next, rest) > 0 ? LIST_REST_OTHERS : LIST_REST_NONE;
@@ -45,7 +46,7 @@ static size_t page_of(const struct list_kind *kind, struct lock_table *table, co
     return n;
 }
 
-/* ---- kinds ---- */
+/* ---- the kinds of list ---- */
 
 static size_t page_of_locks(struct lock_table *table, const struct list_query *query, void *views, enum list_rest *rest)
 {
@@ -141,7 +142,8 @@ size_t scoped_list_timetables(struct lock_table *table, const struct permit *per
     return n;
 }
 
-/* They are few, and a scope that meets a prefix may stand before it: all are looked at. */
+/* Reads all freezes and filters them, instead of reading one range for each prefix. A freeze can affect a prefix from
+ * outside its range, as "b*" affects "backup.", and there are few freezes. */
 size_t scoped_list_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
                            struct freeze_view *views, bool *more)
 {

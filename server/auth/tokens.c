@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "core/model/instant.h"
 
-/* ---- one line ---- */
+/* ---- parsing of one line ---- */
 
 enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 12 };
 
@@ -20,7 +20,7 @@ static bool is_blank(uint8_t c)
     return c == ' ' || c == '\t' || c == '\r';
 }
 
-/* Returns how many there are; beyond FIELDS_MAX they are only counted. */
+/* Splits `line` at blanks, and returns the number of fields. Fields beyond FIELDS_MAX are counted but not stored. */
 static size_t split_fields(struct slice line, struct slice fields[FIELDS_MAX])
 {
     size_t n = 0;
@@ -79,7 +79,8 @@ static int compare_prefixes(const void *a, const void *b)
     return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
 }
 
-/* Sorted, one that begins with another stands behind it, and says nothing more. */
+/* Sorts the token's `n` prefixes, drops the redundant ones, and stores the result in its permit. A prefix is redundant
+ * if it begins with another prefix, which sorts before it. */
 static void prefixes_tidy(struct token *token, size_t n)
 {
     size_t kept = 0;
@@ -96,7 +97,7 @@ static void prefixes_tidy(struct token *token, size_t n)
     token->permit.n_prefixes = kept;
 }
 
-/* NULL, or what is wrong. */
+/* Parses the comma-separated PREFIXES field into `token`. Returns NULL, or an error message. */
 static const char *parse_prefixes(struct token *token, struct slice text)
 {
     size_t n = 0;
@@ -148,7 +149,7 @@ static bool parse_expiry(struct token *token, struct slice text)
     return true;
 }
 
-/* NULL: no quota has this name. */
+/* Returns the field of `token` for the quota `name`, or NULL if there is no such quota. */
 static uint64_t *quota_named(struct token *token, struct slice name)
 {
     const struct {
@@ -165,8 +166,9 @@ static uint64_t *quota_named(struct token *token, struct slice name)
     return NULL;
 }
 
-/* A token that is limited in schedules or agents must not be able to fill a host or the job lists instead. The product is
- * enough for every agent to list every schedule. */
+/* Derives defaults for two quotas: `max_host_agents` if the token has `max_agents`, and `max_listed_jobs` if it has
+ * `max_agents` or `max_schedules`. Without them, such a token could still use up all agent slots of a host, or the
+ * cluster's room for job lists. `max_agents` times `max_schedules` is enough for every agent to list every schedule. */
 static void imply_quotas(struct token *token)
 {
     bool has_agents = token->max_agents != TOKEN_NO_QUOTA;
@@ -181,7 +183,9 @@ static void imply_quotas(struct token *token)
     }
 }
 
-/* Takes NAME=VALUE fields off the end of the line. A holder may contain '=', too, but the SHA-256 follows it. */
+/* Parses the NAME=VALUE fields (quotas and expiry) backwards from the end of the line, and subtracts their number from
+ * `*n`. Returns NULL, or an error message. A holder may also contain '=', but it isn't mistaken for such a field,
+ * because the loop stops at the SHA-256, which follows the holder. */
 static const char *parse_options(struct token *token, const struct slice fields[FIELDS_MAX], size_t *n)
 {
     token->expires_ms = TOKEN_NO_EXPIRY;
@@ -225,7 +229,8 @@ static bool holder_is_quota(struct slice holder)
                        (struct slice){.base = holder.base, .len = (size_t)(equals - holder.base)}) != NULL;
 }
 
-/* A field after the digest would be taken for the digest, and the digest for a holder. */
+/* Returns an error message if a stray field follows the SHA-256, and otherwise NULL. Without this check, the stray
+ * field would be taken for the SHA-256 and the SHA-256 for a holder, which would give a misleading error. */
 static const char *check_after_digest(const struct slice fields[FIELDS_MAX], size_t n)
 {
     uint8_t digest[TOKEN_DIGEST_BYTES];
@@ -300,7 +305,7 @@ static const char *parse_token(struct token *token, struct slice line)
                : "the last field is not a SHA-256 in hexadecimal; docs/operations/security.md shows how to create one";
 }
 
-/* ---- the file ---- */
+/* ---- parsing of the file ---- */
 
 static const char *tokens_add(struct tokens *tokens, struct slice line)
 {
@@ -332,7 +337,7 @@ static struct slice take_line(struct slice *text)
     size_t taken = line.len + (end != NULL);
     text->base += taken;
     text->len -= taken;
-    return text_trim(text_skip_bom(line)); /* a file may be several, joined by cat */
+    return text_trim(text_skip_bom(line)); /* any line may have a BOM, if several files were concatenated */
 }
 
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error)
@@ -367,7 +372,8 @@ enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_
     return failed;
 }
 
-/* Who may write it may do everything. It has no secrets, so that reading it is another matter. */
+/* A world-writable file is rejected, because anyone who can write it can give themselves full access. A world-readable
+ * file is accepted, because it contains only hashes of the secrets. */
 enum error tokens_load(const char *path, struct buffer *text, struct error_text *error)
 {
     unsigned mode = 0;
@@ -398,7 +404,7 @@ enum error tokens_read(const char *path, struct tokens **tokens, struct error_te
     return failed;
 }
 
-/* ---- life ---- */
+/* ---- references, reloading and lookup ---- */
 
 struct token *token_use(struct token *token)
 {

@@ -33,14 +33,14 @@ struct token {
     struct slice prefixes[LIMIT_TOKEN_PREFIXES];
     uint8_t digest[TOKEN_DIGEST_BYTES];
     int64_t expires_ms;       /* Unix time, or TOKEN_NO_EXPIRY */
-    uint64_t max_schedules;   /* cluster-wide, under the prefixes; each quota may be TOKEN_NO_QUOTA */
-    uint64_t max_agents;      /* cluster-wide, under the prefixes */
-    uint64_t max_host_agents; /* agents on one host; never 0 */
+    uint64_t max_schedules;   /* schedules under the prefixes, cluster-wide; any quota may be TOKEN_NO_QUOTA */
+    uint64_t max_agents;      /* agents with a job under the prefixes, cluster-wide */
+    uint64_t max_host_agents; /* agents with a job under the prefixes, on one host; never 0 */
     uint64_t max_listed_jobs; /* entries in agents' job lists, under the prefixes; never 0 */
     uint64_t max_waiters;     /* waiting acquires on one node */
     uint64_t max_streams;     /* event streams on one node */
-    uint64_t n_streams;       /* open on this node; maintained by events/subscribers.c */
-    uint64_t n_waiters;       /* waiting on this node; maintained by service/waiters.c */
+    uint64_t n_streams;       /* event streams open on this node; maintained by events/subscribers.c */
+    uint64_t n_waiters;       /* acquires waiting on this node; maintained by service/waiters.c */
     size_t uses;              /* the reference count: one for the set, and one for each token_use */
     bool is_current;          /* the token's line is in the current file, and has not expired */
     char text[];              /* the token's line in the file */
@@ -73,7 +73,7 @@ struct token *tokens_find_successor(const struct tokens *tokens, const struct to
 
 struct token *token_use(struct token *token);                              /* takes a reference; NULL is allowed */
 void token_let_go(struct token *token);                                    /* drops a reference; NULL is allowed */
-static inline const struct permit *token_permit(const struct token *token) /* NULL for NULL */
+static inline const struct permit *token_permit(const struct token *token) /* NULL if `token` is NULL */
 {
     return token == NULL ? NULL : &token->permit;
 }
