@@ -13,12 +13,13 @@
 /* When file descriptors run out: the delay before the next accept, and the minimum interval between warnings. */
 #define ACCEPT_BACKOFF_MS 100u
 #define ACCEPT_SAY_MS     1000u
-/* In compatibility mode: the time that an HTTPS client gets for its first request while others await accept. */
+/* In compatibility mode: how long an HTTPS client may take to begin its first request before it can be evicted in
+ * favour of a client in the accept queue. */
 #define GREETING_MS       1000u
-/* How often a full server looks for a connection to evict. */
+/* How often a server at its connection limit looks for a connection to evict. */
 #define EVICT_LOOK_MS     5u
-/* A storm begins when one iteration accepts STORM_ARRIVALS clients, and ends when none has for STORM_MS. During a
- * storm, the server waits GATHER_MS each time it has emptied the accept queue. */
+/* A connection storm begins when one loop iteration accepts at least STORM_ARRIVALS clients, and ends when no iteration
+ * has done so for STORM_MS. During a storm, the server waits GATHER_MS each time it has emptied the accept queue. */
 #define STORM_ARRIVALS    16u
 #define STORM_MS          500u
 #define GATHER_MS         4u
@@ -37,7 +38,8 @@ static bool server_is_full(const struct http_server *server)
     return server->n_connections >= server->options.connections;
 }
 
-/* Watches the listening socket exactly while a connection could be accepted, or room be made for it. */
+/* Starts or stops polling the listening socket. It is polled only while a connection could be accepted, if necessary by
+ * evicting another. */
 void server_watch_listening(struct http_server *server)
 {
     if (server->listen_fd < 0) {
@@ -62,12 +64,14 @@ static void server_suspend_accepting(struct http_server *server, int failure)
     }
 }
 
-/* Evicts connections for up to `most` queued clients. Returns false if no connection has stalled for long enough. */
+/* Evicts connections to make room for up to `most` clients in the accept queue. Returns false if room is needed, but
+ * reserve_evict has found no connection to evict. */
 static bool server_make_room(struct http_server *server, size_t most)
 {
     size_t queued = socket_accept_queue_length(server->listen_fd);
     server->acceptable = queued > 0;
-    if (queued == 0 || server->n_queued[CONNECTION_EVICTED] > 0) { /* evicted ones will close shortly */
+    /* No eviction is needed if no client is queued, or if connections that were evicted earlier are about to close. */
+    if (queued == 0 || server->n_queued[CONNECTION_EVICTED] > 0) {
         return true;
     }
     return reserve_evict(server, queued < most ? queued : most) > 0;
@@ -92,7 +96,8 @@ static void server_welcome(const struct http_server *server, const struct arriva
     for (size_t i = 0; i < arrivals->n; i++) {
         polled[i] = (struct pollfd){.fd = arrivals->list[i]->fd, .events = POLLIN};
     }
-    /* While watched connections have events pending, new connections queue behind them. */
+    /* While the epoll set of hangup_uv.c has pending events, new connections are added to it without a poll, so that
+     * they don't overtake older ones. */
     bool is_known = is_crowd && arrivals->n > 0 && !server->hung_up && poll(polled, arrivals->n, 0) > 0;
     for (size_t i = 0; i < arrivals->n; i++) {
         if (!is_crowd || (is_known && polled[i].revents != 0) || !watch_silent(arrivals->list[i])) {
@@ -101,7 +106,8 @@ static void server_welcome(const struct http_server *server, const struct arriva
     }
 }
 
-/* Returns false if accepting must stop for now; `acceptable` says whether more clients may be queued. */
+/* Accepts one client into `arrivals`. Returns false if the accept queue is empty, which also clears `acceptable`, or if
+ * descriptors or memory have run out. */
 static bool server_accept_one(struct http_server *server, struct arrivals *arrivals)
 {
     int fd = accept4(server->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
@@ -127,8 +133,9 @@ static bool server_accept_one(struct http_server *server, struct arrivals *arriv
     }
 }
 
-/* In compatibility mode each run of MHD retries every pending handshake, and computes all that are ready, so their number is limited.
- * Slow clients must then not keep the others out for long. */
+/* Returns whether another client may be accepted. In compatibility mode, each run of MHD retries every pending TLS
+ * handshake and computes all that are ready, so their number is limited to LIMIT_HTTP_SILENT. At that limit a slow
+ * client is evicted, so that slow clients can't keep the others out for long. */
 static bool server_make_room_for_handshake(struct http_server *server)
 {
     return !server->is_compat || server->n_queued[CONNECTION_GREETING] < LIMIT_HTTP_SILENT ||

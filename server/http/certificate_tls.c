@@ -1,7 +1,7 @@
-/* HTTPS: the certificate that libmicrohttpd shows.
+/* certificate_tls: loads the server's HTTPS certificate and key, and supplies them to libmicrohttpd's TLS sessions.
  *
- * It is parsed once, and shared by the sessions. Each connection holds a reference to the one that was current when it was accepted,
- * so another certificate may take the place of this one at any time. */
+ * The certificate is parsed once, and shared by the sessions. Each connection holds a reference to the certificate that
+ * was current when the connection was accepted, so the server's certificate can be replaced at any time. */
 #include <gnutls/abstract.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
@@ -14,14 +14,14 @@
 #define PRIORITIES "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"
 
 struct certificate {
-    gnutls_pcert_st *chain; /* the server's own first */
+    gnutls_pcert_st *chain; /* the server's own certificate comes first */
     unsigned n_chain;
     gnutls_privkey_t key;
-    int64_t expiry_s; /* of that which expires first */
+    int64_t expiry_s; /* the earliest expiry in the chain, in Unix time */
     size_t n_references;
 };
 
-/* ---- files ---- */
+/* ---- loading and freeing ---- */
 
 void certificate_release(struct certificate *certificate)
 {
@@ -41,7 +41,8 @@ int64_t certificate_expiry_s(const struct certificate *certificate)
     return certificate->expiry_s;
 }
 
-/* `text` is to be freed by text_close. */
+/* Copies `given` into `text`, or reads the file at `path` if `given` is absent. Returns 0 or a GnuTLS error. The caller
+ * frees `text` with text_close. */
 static int text_load(const char *path, struct slice given, gnutls_datum_t *text)
 {
     if (!slice_is_present(given)) {
@@ -84,7 +85,7 @@ static int chain_parse(struct certificate *certificate, const gnutls_datum_t *te
     return error < 0 ? error : 0;
 }
 
-/* GnuTLS's own check whether the two belong together. */
+/* Has GnuTLS check that the key matches the certificate. Returns 0 or a GnuTLS error. */
 static int pair_check(const gnutls_datum_t *chain, const gnutls_datum_t *key)
 {
     gnutls_certificate_credentials_t credentials;
@@ -121,10 +122,11 @@ enum error certificate_read(const struct http_tls_files *files, struct certifica
     return ERROR_NONE;
 }
 
-/* ---- what libmicrohttpd asks ---- */
+/* ---- the certificate callback for libmicrohttpd ---- */
 
-/* The callback below gets no argument of ours, and the session's user pointer belongs to libmicrohttpd. That of the session cache is
- * free, since there is no cache. */
+/* Stores the certificate in the session, where certificate_show finds it. That callback has no argument for user data,
+ * and libmicrohttpd uses the session's user pointer itself. So the certificate goes into the pointer that is meant for
+ * a session cache, which this server doesn't have. */
 struct certificate *certificate_attach(struct certificate *certificate, gnutls_session_t session)
 {
     gnutls_db_set_ptr(session, certificate);

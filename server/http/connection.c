@@ -6,11 +6,11 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* How often in each request timeout a `waiting` connection is checked for the start of a request. */
+/* A `waiting` connection is checked for the start of a request this many times per request timeout. */
 #define LOOKS_PER_TIMEOUT   4u
-/* The request timeout divided by this, 20 ms by default, is the time in `held` and in `resting`. After it, a held
- * request is suspended, and a resting connection is checked for its next request. Both steps cost system calls, and the
- * delay usually makes them unnecessary. */
+/* A connection stays in `held` or `resting` for the request timeout divided by this number, which is 20 ms by default.
+ * After that time, a held request is suspended, and a resting connection is checked for its next request. Both steps
+ * cost system calls, and the delay usually makes them unnecessary. */
 #define MOMENTS_PER_TIMEOUT 500u
 /* How long a `patient` request waits before it is detached. Most get their response sooner, and avoid that cost. */
 #define PATIENCE_MS         20u
@@ -105,8 +105,9 @@ static void server_expire_late(struct http_server *server, enum connection_place
     }
 }
 
-/* Limits the idle connections that one iteration detaches to the number that watch_collect can bring back in one. Each
- * has a second descriptor until MHD has run, which for all but the first counts against the connection limit. */
+/* Returns whether this loop iteration may detach another idle connection, having detached `n_left`. The limit is the
+ * number that watch_collect can bring back in one iteration. Each detached connection also needs a second descriptor
+ * until MHD has run, and all but the first of those count against the connection limit. */
 static bool server_lets_more_leave(const struct http_server *server, unsigned n_left)
 {
     return n_left < LIMIT_HTTP_CALLS && (n_left == 0 || server->n_connections + n_left < server->options.connections);

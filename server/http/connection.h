@@ -11,13 +11,15 @@
  *      greeting    replaces `reading` on a new TLS connection, until the first request line
  *      reading     the request is arriving
  *      deferred    the request is complete, but postponed during a burst (deferred.c)
- *      busy        the owner has the request
+ *      busy        the owner (the service, see http.h) is handling the request
  *      held        like `busy`, and the owner expects to respond soon (inline_wait.c)
  *      patient     like `busy`, and the owner expects a long wait; it is detached after 20 ms if possible
  *      sending     MHD is writing the response
  *      returning   the response of a detached connection is ready to be written
- *      ending      the client must read: a stream has ended or is half full, or a detached response is partly sent
- *      resting     a short time after a response; a busy client's next request arrives in it, which saves a system call
+ *      ending      waiting for the client to read: a stream has ended or its buffer is over half full, or the
+ *                  response of a detached connection is only partly sent
+ *      resting     a short time after a response, in which the server doesn't yet check for the next request; an active
+ *                  client sends that request meanwhile, which saves the check's system call
  *      waiting     kept alive between requests
  *      idle        like `waiting`, but detached from MHD because many connections are waiting
  *
@@ -53,23 +55,23 @@ enum connection_place {
     CONNECTION_RETURNING,
     CONNECTION_DEFERRED,
     CONNECTION_SENDING, /* MHD is writing a response, and enforces its own timeout */
-    CONNECTION_EVICTED, /* shut down to make room (reserve.c), and about to be closed */
+    CONNECTION_EVICTED, /* shut down to make room for a new client (reserve.c), and about to be closed */
     CONNECTION_BUSY,
 };
-#define CONNECTION_DEADLINES CONNECTION_SENDING /* the places before it have deadlines */
+#define CONNECTION_DEADLINES CONNECTION_SENDING /* the places before this value have deadlines */
 #define CONNECTION_QUEUES    CONNECTION_BUSY    /* every place except `busy` has a queue */
 
 enum connection_hands {
-    CONNECTION_GIVEN, /* MHD owns the socket, and hasn't announced the connection yet */
+    CONNECTION_GIVEN, /* passed to MHD_add_connection, but MHD hasn't reported the connection as started yet */
     CONNECTION_WITH_MHD,
-    CONNECTION_PARTING, /* the socket is ours, and MHD hasn't noticed yet; it does in its next run */
+    CONNECTION_PARTING, /* just detached: this module has the socket, and MHD drops the connection in its next run */
     CONNECTION_AWAY,    /* this module has the socket, and MHD doesn't know the connection */
 };
 
-/* See handshake_tls.c. */
+/* The state of a connection's TLS handshake (handshake_tls.c). */
 enum connection_handshake {
     HANDSHAKE_NONE,      /* no TLS, or the handshake is complete or can't be watched */
-    HANDSHAKE_ACTIVE,    /* in the server's `handshakes` */
+    HANDSHAKE_ACTIVE,    /* MHD retries the handshake in each run; listed in the server's `handshakes` */
     HANDSHAKE_SUSPENDED, /* suspended in MHD until its socket is ready (hangup_uv.c) */
 };
 
@@ -80,24 +82,27 @@ struct connection {
     enum connection_place place;
     enum connection_hands hands;
     enum connection_handshake handshake;
-    uint64_t deadline_ms; /* of its place, in the loop's time */
+    uint64_t deadline_ms; /* when the time in the current place ends, on the event loop's clock */
     uint64_t taken;       /* the total size in bytes of the complete requests so far */
     bool is_uncounted;    /* a request's size was unknown, so `taken` is unreliable */
     bool may_be_shut;     /* the last response was a stream or failed, so MHD may have shut the socket down */
     struct http_server *server;
-    struct certificate *certificate; /* a reference to the one that its TLS session uses */
-    struct MHD_Connection *mhd;      /* while MHD has it */
+    struct certificate *certificate; /* a reference to the certificate of its TLS session; NULL without TLS */
+    struct MHD_Connection *mhd;      /* NULL while MHD doesn't have the connection */
     struct exchange *exchange;       /* owned; NULL between requests */
-    struct drain *drain;             /* starts when MHD closes the socket; NULL unless a request was rejected */
-    int fd;                          /* closed by MHD or by this module, according to `hands` */
+    /* Discards the rest of a rejected request once MHD has closed the socket (drain_uv.c); normally NULL. */
+    struct drain *drain;
+    int fd; /* closed by MHD or by this module, according to `hands` */
 };
 TAILQ_HEAD(connection_queue, connection);
 
-struct connection *connection_new(struct http_server *server, int fd); /* not given to MHD yet */
+/* Creates the connection for an accepted socket. The caller passes it to MHD later, with connection_give. */
+struct connection *connection_new(struct http_server *server, int fd);
 void connection_move(struct connection *connection, enum connection_place place);
 uint64_t connection_time_in_place_ms(const struct connection *connection);
-void connection_free(struct connection *connection); /* its socket is closed, or about to be */
-/* Acts on every deadline that has passed. MHD must run next. */
+void connection_free(struct connection *connection); /* doesn't close the socket, which the caller or MHD does */
+/* Handles the deadlines that have passed. A `greeting`, `reading`, `ending` or `idle` connection is shut down. A
+ * `resting` or `waiting` one is checked for the start of its next request. MHD must run next. */
 void connections_expire(struct http_server *server, uint64_t now_ms);
 
 #endif

@@ -13,8 +13,8 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* Deferral relies on MHD calling the handler in each run, which 0.9.75 may not do after a chunked body. An evicted connection is
- * about to be closed. */
+/* Deferral relies on MHD calling the handler in each run. Compatibility mode doesn't assume that, and MHD 0.9.75 may
+ * not do it after a chunked body. An evicted connection isn't deferred either, because it is about to be closed. */
 static bool exchange_can_be_deferred(const struct exchange *exchange)
 {
     return !exchange->server->is_compat && exchange->connection->place != CONNECTION_EVICTED &&

@@ -78,9 +78,9 @@ static void exchange_leave(struct exchange *exchange)
     }
 }
 
-/* MHD's manual allows suspending only from its callbacks, where no other thread uses the connection. It is safe here
- * because there is no other thread, MHD isn't running, and the tested versions only move the connection between
- * lists. */
+/* This function suspends the connection outside MHD's callbacks. MHD's manual allows suspending only inside them, where
+ * no other thread uses the connection. It is safe here because there is no other thread, MHD isn't running, and the
+ * tested versions only move the connection between lists. */
 bool connection_leave_idle(struct connection *connection)
 {
     CHECK(connection->exchange == NULL && !connection->server->running);
@@ -95,7 +95,9 @@ bool connection_leave_idle(struct connection *connection)
     }
     if (watch_silent(connection)) {
         connection_move(connection, CONNECTION_IDLE);
-    } else { /* an idle connection may always be closed; it is freed when MHD reports the close */
+    } else {
+        /* The socket can't be watched, so close it. HTTP allows a server to close an idle connection at any time. The
+         * struct is freed when MHD reports the connection as closed. */
         (void)close(connection->fd);
         connection->hands = CONNECTION_WITH_MHD;
         connection_move(connection, CONNECTION_BUSY);
@@ -103,9 +105,9 @@ bool connection_leave_idle(struct connection *connection)
     return true;
 }
 
-/* Waiters beyond LIMIT_HTTP_KEPT are detached at once, because they can arrive faster than LIMIT_HTTP_MOVES in each
- * iteration. Thousands would otherwise have MHD's buffers at the same time, and fragmentation would keep the heap at
- * that size. */
+/* While more than LIMIT_HTTP_KEPT connections are `patient`, the oldest are detached at once, because waiters can
+ * arrive faster than LIMIT_HTTP_MOVES per iteration. Thousands would otherwise hold MHD's buffers at the same time, and
+ * fragmentation would keep the heap at that size. */
 void server_leave(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;
@@ -137,7 +139,7 @@ void away_answer(struct exchange *exchange, unsigned status, const struct http_h
     server_wake(exchange->server);
 }
 
-/* ---- sending, and returning to MHD ---- */
+/* ---- sending, and the return to MHD ---- */
 
 static void connection_end(struct connection *connection)
 {
@@ -161,7 +163,8 @@ static void away_finish(struct exchange *exchange, bool is_sent)
     }
 }
 
-/* Sends as much as the socket accepts. The rest waits for room, and the request timeout starts again with each call. */
+/* Sends as much of a detached response as the socket accepts. The rest is sent when the socket is writable again. Each
+ * call gives the client another request timeout to read. */
 static void away_send(struct exchange *exchange)
 {
     struct slice left = buffer_slice(&exchange->body);

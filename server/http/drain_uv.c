@@ -1,5 +1,6 @@
-/* drain: reads out what the client of a refused upload still sends, so that it sees the answer and not a reset. See
- * server.h for why. Everything here is bounded: how many, how many bytes, how long. */
+/* drain: reads and discards what a client still sends after its request was rejected. Closing a socket with unread
+ * bytes would reset the connection, and the client might lose the error response. The number of drains is limited, and
+ * so are the bytes and the time of each. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -22,7 +23,8 @@ struct drain {
 
 struct drain *drain_open(struct http_server *server, int fd, size_t budget)
 {
-    /* Each takes a descriptor beyond those of the connections, of which a low limit leaves few. */
+    /* Each drain needs a descriptor in addition to those of the connections. A low connection limit means that few
+     * descriptors are spare, so the number of drains is limited in proportion. */
     if (server->n_drains >= LIMIT_HTTP_DRAINS || server->n_drains > server->options.connections / 8) {
         return NULL;
     }
@@ -67,7 +69,7 @@ static void drain_readable(uv_poll_t *poll, int status, int events)
     size_t ask = drain->budget < sizeof unwanted ? drain->budget : sizeof unwanted;
     ssize_t n = recv(drain->fd, unwanted, ask, MSG_DONTWAIT);
     if (n > 0) {
-        drain->budget -= (size_t)n; /* one read a turn: an upload must not hold the loop */
+        drain->budget -= (size_t)n; /* only one read per loop iteration, so that an upload can't stall the loop */
     }
     if (n == 0 || drain->budget == 0 || (n < 0 && errno != EAGAIN && errno != EINTR)) {
         drain_stop(drain);

@@ -101,9 +101,10 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
     exchange->path = target_path(exchange->target);
     buffer_init(&exchange->body);
     connection->exchange = exchange;
+    /* A request has begun. A connection that is already `reading` isn't moved, so that it keeps its deadline. */
     if (connection->place == CONNECTION_RESTING || connection->place == CONNECTION_WAITING ||
         connection->place == CONNECTION_GREETING) {
-        connection_move(connection, CONNECTION_READING); /* one that is already `reading` keeps its deadline */
+        connection_move(connection, CONNECTION_READING);
     }
     return exchange;
 }
@@ -213,8 +214,8 @@ static enum MHD_Result exchange_queue_last(struct exchange *exchange)
     return exchange_queue(exchange);
 }
 
-/* Responds with 431. The request leaves too little memory for the headers of the owner's response, but enough for the
- * few here. */
+/* Responds with 431 to a request whose headers use too much of the connection's memory in MHD. What remains might not
+ * hold the headers of the owner's response, but is enough for the few headers of this one. */
 static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
 {
     static const struct http_header type = {MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain; charset=utf-8"};
@@ -251,7 +252,8 @@ static enum MHD_Result exchange_ask(struct exchange *exchange)
     return exchange_queue(exchange);
 }
 
-/* Has the owner reject a body that is too large. MHD accepts a response only before or after the body. */
+/* Calls the owner's `body_too_large`, and queues its response. MHD accepts a response only before or after the body,
+ * not while it is arriving. */
 static enum MHD_Result exchange_refuse(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;

@@ -1,5 +1,6 @@
-/* exchange: the state of one request and its response, and the functions that work on it. The server owns every
- * exchange; exchange.c describes its life cycle. */
+/* exchange: the state of one request and its response, and the functions that work on it. The server allocates and
+ * frees every exchange; exchange.c describes its life cycle. MHD is libmicrohttpd, and the *owner* is the code that
+ * handles the request (http.h). */
 #ifndef BATON_HTTP_EXCHANGE_H
 #define BATON_HTTP_EXCHANGE_H
 
@@ -8,7 +9,7 @@
 
 struct stream;
 
-/* Whether the connection stays open after the response, and which Connection header says so. */
+/* Whether the connection stays open after the response, and which Connection header the response gets. */
 enum answer_end {
     ANSWER_KEEPS,      /* stays open without a header, the default of HTTP/1.1 */
     ANSWER_KEEPS_SAID, /* stays open, with the keep-alive header that HTTP/1.0 needs */
@@ -22,11 +23,11 @@ enum exchange_state {
     EXCHANGE_DISCARDING, /* the body is too large, and the rest is discarded */
     EXCHANGE_ASKED,      /* the owner's callback is running, inside MHD's handler */
     EXCHANGE_HELD,       /* awaits the response; MHD calls the handler again in each run */
-    EXCHANGE_ORPHANED,   /* was held, and MHD has closed its connection */
+    EXCHANGE_ORPHANED,   /* was held, but MHD has closed its connection before the owner responded */
     EXCHANGE_PARKED,     /* awaits the response, with its connection suspended in MHD */
     EXCHANGE_AWAY,       /* awaits the response, with its connection detached from MHD */
     EXCHANGE_ANSWERED,   /* has a response or a stream, which MHD's handler has yet to queue */
-    EXCHANGE_STREAMING,  /* MHD has a stream, and asks for its bytes */
+    EXCHANGE_STREAMING,  /* MHD is sending a stream, and fetches its bytes */
     EXCHANGE_QUIET,      /* a stream with nothing to send, suspended until the next write */
     EXCHANGE_SENDING,    /* the response, or the end of a stream, is being sent */
     EXCHANGE_OVER,       /* a stream has finished, and its `closed` callback is pending */
@@ -37,18 +38,18 @@ enum exchange_call { EXCHANGE_CALL_NONE, EXCHANGE_CALL_GONE, EXCHANGE_CALL_ROOM,
 
 struct exchange {
     struct http_server *server;
-    struct connection *connection; /* NULL when over or orphaned */
-    struct MHD_Connection *mhd;    /* NULL when over, orphaned or detached */
+    struct connection *connection; /* NULL in EXCHANGE_OVER and EXCHANGE_ORPHANED */
+    struct MHD_Connection *mhd;    /* NULL in those two states, and once the connection is detached */
     enum exchange_state state;
     struct slice method;
-    char *method_copy;  /* owned; backs `method` once the exchange has left MHD */
+    char *method_copy;  /* owned; holds `method` once MHD's memory is gone */
     struct slice path;  /* points into `target` */
     struct buffer body; /* the request's body; later the serialized response, if detached */
     size_t body_limit;
     size_t discarded;
-    struct http_pair *query; /* owned; points into MHD's memory */
+    struct http_pair *query; /* the array is owned; its slices point into MHD's memory */
     size_t n_query;
-    uint64_t absent_lengths;    /* bit n is set if no header name's length is n modulo 64 */
+    uint64_t absent_lengths;    /* bit n is set if no header has a name whose length modulo 64 is n */
     bool knows_chunks;          /* the client's HTTP is newer than 1.0 */
     enum answer_end answer_end; /* set when the connection is detached */
     size_t sent;                /* the bytes of a detached response that are already sent */
@@ -57,9 +58,9 @@ struct exchange {
     struct stream *stream;         /* owned; NULL unless the response is a stream */
     void (*gone)(void *arg);       /* set by exchange_watch; reset when the owner responds */
     void *gone_arg;
-    uint64_t deferred_at_ms; /* in the loop's time; 0: never deferred (deferred.c) */
-    bool is_long;            /* counted in the server's n_long */
-    bool is_watched;         /* its socket is among those that are watched for hang-ups */
+    uint64_t deferred_at_ms; /* when it was deferred (deferred.c), on the loop's clock; 0: never */
+    bool is_long;            /* admitted by exchange_admit_long, and counted in the server's `n_long` */
+    bool is_watched;         /* its socket is in the epoll set of hangup_uv.c */
     enum exchange_call call;
     TAILQ_ENTRY(exchange) call_entry; /* in the server's `calls` while a callback is queued */
     char target[];                    /* the request target (path and query), as sent */
@@ -71,7 +72,7 @@ struct exchange {
 void answer_render(const struct exchange *exchange, unsigned status, enum answer_end end,
                    const struct http_header *headers, size_t n_headers, struct slice body, struct buffer *bytes);
 
-/* ---- exchange.c: what MHD calls ---- */
+/* ---- exchange.c: MHD's callbacks, and the life cycle ---- */
 
 void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd);
 enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const char *url, const char *method,
@@ -81,23 +82,24 @@ void exchange_move(struct exchange *exchange, enum exchange_state to); /* checks
 /* Stores the response for MHD's handler to queue, and resumes the connection if it is suspended. */
 void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_Response *response,
                         const struct http_header *headers, size_t n_headers);
-/* Changes the state, and drops all pointers into MHD's memory: copies the method, and forgets the query. */
+/* Prepares the exchange to outlive its connection in MHD, and moves it to state `to`. Drops all pointers into MHD's
+ * memory: copies the method, and discards the query parameters. */
 void exchange_part(struct exchange *exchange, enum exchange_state to);
-/* Takes the exchange off its connection and frees it. A stream instead lives until its `closed` callback, and a held
- * exchange until the owner responds. */
+/* Removes the exchange from its connection and frees it. Two kinds are freed later: a stream after its `closed`
+ * callback, and a held exchange when the owner responds. */
 void exchange_finish(struct exchange *exchange);
 void exchange_free(struct exchange *exchange);
 
 /* ---- stream.c ---- */
 
-void stream_queued(struct exchange *exchange);    /* the response is being queued in MHD */
+void stream_queued(struct exchange *exchange);    /* call just before the response is queued in MHD */
 void stream_cut(struct exchange *exchange);       /* aborts the stream by shutting its socket down */
 void stream_completed(struct exchange *exchange); /* MHD has finished the response, but still has the connection */
-void stream_finish(struct exchange *exchange);    /* takes the stream off its connection, and queues `closed` */
+void stream_finish(struct exchange *exchange);    /* removes the stream from its connection, and queues `closed` */
 void stream_call(struct exchange *exchange, enum exchange_call call);
 void exchange_stream_free(struct stream *stream); /* NULL does nothing */
 
-/* ---- callbacks.c: the calls to owners ---- */
+/* ---- callbacks.c: queued callbacks to the owner ---- */
 
 void exchange_tell_later(struct exchange *exchange, enum exchange_call call); /* replaces any queued callback */
 void exchange_tell_not(struct exchange *exchange);

@@ -1,12 +1,16 @@
-/* While a TLS handshake waits for its client, MHD asks to run at once, and retries it in each run. Such a connection is therefore
- * suspended until its socket is ready. A deadline or an eviction shuts the socket down, which makes it ready too.
+/* handshake_tls: keeps unfinished TLS handshakes from spinning the event loop.
+ *
+ * While a handshake waits for its client, libmicrohttpd (MHD) reports a timeout of 0, and retries the handshake in each
+ * run. Such a connection is therefore suspended until its socket is ready. A deadline or an eviction shuts the socket
+ * down, which also makes it ready.
  *
  *      active ──(complete)──> none
  *       │  ^
  *       v  │ (socket ready)
  *     suspended
  *
- * MHD's manual doesn't allow that, so in compatibility mode a handshake stays active, and MHD runs less often than it asks to. */
+ * MHD's manual doesn't allow suspending a connection during its handshake. So in compatibility mode the handshake stays
+ * active, and the server delays MHD's next run instead (handshakes_retry_ms). */
 #include <gnutls/gnutls.h>
 
 #include "http/server.h"
@@ -84,7 +88,9 @@ void handshake_resume(struct connection *connection)
     server_wake(connection->server);
 }
 
-/* MHD may need a few more runs after an event, and one for each TLS record of a request or a response. New bytes are an event. */
+/* MHD needs one run for each TLS record of a request or response, so the delay is 1 ms while one is in transit. MHD may
+ * also need a few more runs after any event, so the delay otherwise starts at 1 ms and grows with the time since the
+ * last event. New input is an event, and ends the delay. */
 uint64_t handshakes_retry_ms(const struct http_server *server)
 {
     if (!server->is_compat || TAILQ_EMPTY(&server->handshakes)) {

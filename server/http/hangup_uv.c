@@ -21,9 +21,9 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* While at least STORM_HANDSHAKES TLS handshakes are pending, and one that has just received data is at least
- * STORM_AGE_MS old, the epoll set is polled only every GATHER_MS. The condition on age keeps silent clients from
- * slowing down the others. */
+/* A storm of TLS handshakes: at least STORM_HANDSHAKES are pending, and one that has just received data is at least
+ * STORM_AGE_MS old. During a storm, the epoll set is polled only every GATHER_MS. The condition on age keeps silent
+ * clients from slowing down the others. */
 #define STORM_HANDSHAKES 16u
 #define STORM_AGE_MS     40u
 #define GATHER_MS        20u
@@ -85,7 +85,7 @@ static void watch_remove(struct connection *connection)
 void watch_begin(struct exchange *exchange)
 {
     CHECK(!exchange->is_watched);
-    bool is_sending = exchange->state == EXCHANGE_SENDING; /* a detached response, which waits for room */
+    bool is_sending = exchange->state == EXCHANGE_SENDING; /* a detached response that is partly sent */
     exchange->is_watched = watch_add(exchange->connection, is_sending ? EPOLLOUT : EPOLLRDHUP);
 }
 
@@ -145,8 +145,9 @@ static bool handshake_is_of_storm(const struct connection *connection)
            connection_time_in_place_ms(connection) >= STORM_AGE_MS;
 }
 
-/* Pauses polling, to handle a storm in batches. A request arrives with the last message of its handshake, so otherwise
- * this node would wake for each client, and so would the other nodes, which replicate the requests. */
+/* Pauses polling for GATHER_MS, to handle a storm of TLS handshakes in batches. A client's request arrives with the
+ * last message of its handshake. Without the pause, this node would wake for each client, and so would the other nodes,
+ * which replicate the requests. */
 static void watch_gather(struct http_server *server)
 {
     server->watch_resume_ms = server_now_ms(server) + GATHER_MS;
@@ -171,7 +172,7 @@ void watch_collect(struct http_server *server)
         struct connection *connection = events[i].data.ptr;
         struct exchange *exchange = connection->exchange;
         if (connection->handshake == HANDSHAKE_SUSPENDED) {
-            if (n_handshakes++ < LIMIT_HTTP_HANDSHAKES) { /* the others are reported again */
+            if (n_handshakes++ < LIMIT_HTTP_HANDSHAKES) { /* epoll will report the others again */
                 is_storm = is_storm || handshake_is_of_storm(connection);
                 watch_resume_handshake(connection);
             }

@@ -192,7 +192,7 @@ bool exchange_line_is_whole(const struct exchange *exchange, const char *url, co
     return !exchange->server->cuts_target_at_zero || to <= from || to - from == strlen(exchange->target) + 1;
 }
 
-/* exchange_read_length refuses every other transfer encoding. */
+/* Any Transfer-Encoding header means chunked, because exchange_read_length has rejected all other encodings. */
 bool exchange_is_chunked(const struct exchange *exchange)
 {
     return slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, NULL));
@@ -226,8 +226,9 @@ struct memory_use {
     size_t beside; /* list nodes, and copies of cookies */
 };
 
-/* Adds one value's memory. The text of headers and query parameters is already in the size of the request's head. A
- * cookie's text is a copy, and a trailer's follows the body in the read buffer. */
+/* Adds the memory that MHD uses for one header, cookie, query parameter or trailer. The text of headers and query
+ * parameters is already counted in MHD's header size. A cookie's text is an extra copy, and a trailer's text follows
+ * the body in the read buffer. */
 static enum MHD_Result add_value(void *cls, enum MHD_ValueKind kind, const char *key, size_t key_size,
                                  const char *value, size_t value_size)
 {

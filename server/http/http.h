@@ -23,7 +23,7 @@
 struct http_server;
 struct exchange;
 
-struct http_pair { /* a header or a percent-decoded query parameter, in the order of arrival */
+struct http_pair { /* a percent-decoded query parameter; exchange_query lists them in the order of arrival */
     struct slice name;
     struct slice value; /* absent for a query parameter without '=' */
 };
@@ -50,7 +50,9 @@ struct http_options {
     uint16_t listen_port;
     unsigned request_timeout_ms; /* a connection that takes longer to send a request is closed without a response */
     size_t connections;          /* the maximum number of open connections, at most LIMIT_CONNECTIONS */
-    size_t reserve; /* how many of them are kept for short requests (reserve.c); 0 also disables eviction */
+    /* The number of connections that waiting requests and streams may not use, so that short requests get through
+     * (reserve.c). With 0, a server at its connection limit also doesn't evict stalled connections. */
+    size_t reserve;
     const struct http_tls_files *tls; /* HTTPS only, TLS 1.2 at least; NULL: plain HTTP only */
     bool compat; /* use only MHD's documented behaviour, as the server does with an untested MHD version */
     /* Returns the maximum body size for this method and path. If NULL, the maximum is LIMIT_BODY_BYTES. */
@@ -84,7 +86,7 @@ size_t http_pending(const struct http_server *server);
 /* Counts the open connections. A disconnected client's connection counts until the owner has responded. */
 size_t http_connections(const struct http_server *server);
 struct http_load {
-    size_t long_requests; /* admitted by exchange_admit_long */
+    size_t long_requests; /* waiting requests and streams, as admitted by exchange_admit_long */
     size_t long_requests_limit;
     uint64_t evictions; /* connections closed to make room for new ones, since the start */
 };
@@ -108,14 +110,16 @@ struct slice exchange_body(const struct exchange *exchange);
 void exchange_client_address(const struct exchange *exchange, uint8_t address[HTTP_ADDRESS_BYTES]);
 /* Whether the client has closed or reset its connection. Makes a system call. */
 bool exchange_is_gone(const struct exchange *exchange);
-/* Milliseconds since the kernel last received data on the connection, so time in the socket buffer counts. UINT64_MAX
- * if the server has closed the connection. Makes a system call. */
+/* Returns the milliseconds since the kernel last received data on the connection, which includes the time that the
+ * request spent in the socket buffer. Returns UINT64_MAX if the server has closed the connection. Makes a system
+ * call. */
 uint64_t exchange_age_ms(const struct exchange *exchange);
 /* Milliseconds since the server postponed this request during a burst (deferred.c); 0 if it did not. No system call. */
 uint64_t exchange_deferred_ms(const struct exchange *exchange);
 
-/* Call this once before an exchange waits for a lock or streams. Until it ends, the exchange then uses one of the
- * connections outside the reserve. Returns false if all of those are in use; the owner must then respond soon. */
+/* Call this once before an exchange begins to wait for a lock or to stream. The exchange then counts, until it ends,
+ * against the limit for long requests: `connections` minus `reserve`. Returns false if that limit is reached; the owner
+ * must then respond soon. */
 bool exchange_admit_long(struct exchange *exchange) MUST_CHECK;
 
 /* Call this inside `request` if the response may take long. The server may then detach the connection from MHD
@@ -123,8 +127,9 @@ bool exchange_admit_long(struct exchange *exchange) MUST_CHECK;
  * returned; the method, path and body stay valid. The response must not be a stream. */
 void exchange_expect_wait(struct exchange *exchange);
 
-/* Call this instead if the response is likely within milliseconds, as for an ordinary write. It saves the system calls
- * of suspending the connection (inline_wait.c). The same restrictions apply, and exchange_watch must not be used. */
+/* Call this instead of exchange_expect_wait if the response is likely within milliseconds, as for an ordinary write. It
+ * saves the system calls of suspending the connection (inline_wait.c). The restrictions of exchange_expect_wait apply,
+ * and exchange_watch must not be used. */
 void exchange_expect_soon(struct exchange *exchange);
 
 /* Calls `gone` once if the client closes, half-closes or resets its connection before the owner has responded or begun

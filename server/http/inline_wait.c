@@ -7,7 +7,7 @@
  *
  * - Each run visits all held exchanges. So at most LIMIT_HTTP_HELD are held, and one that waits too long is suspended
  *   (parked) after all.
- * - While an exchange is held, MHD always asks to run at once. To avoid spinning, the server works out for itself
+ * - While an exchange is held, MHD always reports a timeout of 0. To avoid spinning, the server works out for itself
  *   whether MHD has other work (server_may_have_work).
  * - MHD closes a connection that the client resets, although the owner still has the exchange. The exchange is then
  *   *orphaned*: it exists without a connection until the owner responds.
@@ -73,8 +73,9 @@ bool server_is_transferring(const struct http_server *server)
            !TAILQ_EMPTY(&server->queues[CONNECTION_READING]);
 }
 
-/* After a response, MHD may still have to read input that arrived meanwhile. With TLS, input may also be buffered
- * inside the TLS library, where the server can't see it. */
+/* Besides a transfer in progress, two things can give MHD work. After it has completed a response, it may have to read
+ * input that arrived meanwhile. With TLS, input may be buffered inside the TLS library, where the server can't see
+ * it. */
 bool server_may_have_work(const struct http_server *server)
 {
     return server->n_queued[CONNECTION_HELD] == 0 || server->has_completed || server_is_transferring(server) ||

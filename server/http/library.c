@@ -31,12 +31,13 @@ static struct connection *server_take_given(struct http_server *server, int fd)
     return connection;
 }
 
-/* MHD may announce a connection inside MHD_add_connection or at any later time, so it is recognized by its descriptor. */
+/* Returns the `struct connection` for a connection that MHD reports as started. MHD may report that inside
+ * MHD_add_connection or at any later time, so the connection is looked up by its descriptor. */
 static struct connection *connection_start(struct http_server *server, struct MHD_Connection *mhd)
 {
     int fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     struct connection *connection = server_take_given(server, fd);
-    if (connection == NULL) { /* library_run assumed that MHD had dropped it, and freed it */
+    if (connection == NULL) { /* library_run assumed that MHD had dropped the socket, and freed the struct */
         connection = connection_new(server, fd);
     }
     connection->hands = CONNECTION_WITH_MHD;
@@ -87,7 +88,8 @@ void connection_give(struct connection *connection)
     connection->hands = CONNECTION_GIVEN;
     TAILQ_INSERT_TAIL(&server->given, connection, given_entry);
     if (MHD_add_connection(server->daemon, fd, (const struct sockaddr *)&nobody, sizeof nobody) != MHD_YES) {
-        connection = server_take_given(server, fd); /* NULL: it was announced, and freed when it closed */
+        /* MHD may have reported the connection as started and then as closed, which has already freed it. */
+        connection = server_take_given(server, fd);
         if (connection != NULL) {
             connection_free(connection);
         }
@@ -100,13 +102,14 @@ void connection_give(struct connection *connection)
 void library_run(struct http_server *server)
 {
     CHECK(MHD_run(server->daemon) == MHD_YES);
-    /* A connection that MHD can't set up is closed without notice, and its descriptor must not be touched again. */
+    /* If MHD can't set up a connection, it closes the socket without a callback. Free the connections that it hasn't
+     * reported as started, so that their descriptors are never used again. */
     while (!TAILQ_EMPTY(&server->given)) {
         connection_free(server_take_given(server, TAILQ_FIRST(&server->given)->fd));
     }
 }
 
-/* ---- start ---- */
+/* ---- startup ---- */
 
 /* Compares the loaded library's version, which may differ from that of the header at build time, with `version`. */
 static int version_compare(const char *version)
@@ -144,9 +147,11 @@ struct MHD_Daemon *library_start(struct http_server *server)
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET | MHD_USE_ERROR_LOG;
     server->is_compat = library_needs_compat(server);
     server->cuts_target_at_zero = version_compare("1.0.0") < 0;
-    /* With a spare quarter, responses fit even if the pool is laid out otherwise than exchange_leaves_room assumes. */
+    /* Compatibility mode adds a quarter to each connection's memory pool, so that the response's headers fit even if
+     * this MHD version lays out the pool differently than exchange_leaves_room assumes. */
     size_t pool_bytes = LIMIT_HTTP_HEADER_BYTES + (server->is_compat ? LIMIT_HTTP_HEADER_BYTES / 4 : 0);
-    if (!server->is_compat && version_compare("1.0.0") >= 0) { /* saves its mutexes, and a wake-up per connection */
+    /* Turning off thread safety saves MHD's mutexes, and a wake-up for each connection. */
+    if (!server->is_compat && version_compare("1.0.0") >= 0) {
         flags |= USE_NO_THREAD_SAFETY;
     }
     if (server->certificate != NULL) {

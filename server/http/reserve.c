@@ -1,11 +1,12 @@
-/* reserve: connections that stay available for short requests (renewals, releases, health checks, revocations), whatever other
- * clients do. Three rules cover everything that can occupy a connection for long:
+/* reserve: keeps some connections available for short requests (renewals, releases, health checks, revocations),
+ * whatever other clients do. Three rules cover everything that can occupy a connection for long:
  *
  * - Requests that wait or stream are admitted only outside the reserve.
- * - Once half of the reserve is in use, every response closes its connection, so busy keep-alive clients take turns with new ones.
- * - When all connections are in use and a client waits to be accepted, a stalled connection is evicted: one that is idle, silent,
- *   or slow to send its request or to read its response. The victim comes from the most numerous kind, so that a flood of one kind
- *   displaces only itself. */
+ * - Once half of the reserve is in use, every response closes its connection, so busy keep-alive clients take turns
+ *   with new ones.
+ * - When all connections are in use and a client waits to be accepted, a stalled connection is evicted: one that is
+ *   idle, silent, or slow to send its request or to read its response. It is taken from the state that has the most
+ *   connections, so that a flood of one kind displaces only connections of that kind. */
 #include <sys/socket.h>
 
 #include "base/limits.h"
@@ -25,8 +26,11 @@ bool reserve_allows_keep_alive(const struct http_server *server)
     return server->n_connections + (server->options.reserve + 1) / 2 <= server->options.connections;
 }
 
-/* The kernel's clock also covers the time in the accept queue, so a backlog of silent clients needs no grace period per client. It
- * doesn't apply in the middle of a later request, where it would count the idle time before that request. */
+/* Returns whether the connection has been waiting for its client for at least `grace_ms`.
+ *
+ * For a new or idle connection, the kernel's time since the last send counts too. That includes the time in the accept
+ * queue, so a backlog of silent clients doesn't cost one grace period for each client. The kernel's time is not used
+ * during a later request, where it would include the idle time before that request. */
 static bool connection_is_stalled(const struct connection *connection, uint64_t grace_ms)
 {
     bool is_idle = connection->place == CONNECTION_WAITING || connection->place == CONNECTION_IDLE;

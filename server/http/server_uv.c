@@ -34,7 +34,7 @@ void server_wake(struct http_server *server)
     server_want_turn(server);
 }
 
-/* ---- running MHD ---- */
+/* ---- MHD's runs ---- */
 
 /* Milliseconds until the server must run even without an event; UINT64_MAX: never. */
 static uint64_t server_time_left_ms(const struct http_server *server)
@@ -85,8 +85,9 @@ static void server_schedule(struct http_server *server)
     }
 }
 
-/* MHD asks to run at once while a TLS handshake is pending and not yet suspended, or a request is deferred. Its next
- * run is then left to the next iteration, so that Raft messages are handled first, unless the server is closing. */
+/* Returns whether to run MHD again in the same loop iteration. MHD reports a timeout of 0 while a request is deferred,
+ * or a TLS handshake is pending and not yet suspended. In those cases its next run is left to the next iteration, so
+ * that Raft messages are handled first, unless the server is closing. */
 static bool server_wants_another_round(const struct http_server *server)
 {
     MHD_UNSIGNED_LONG_LONG left_ms;
@@ -142,7 +143,7 @@ static void epoll_ready(uv_poll_t *poll, int status, int events)
     server_wake(poll->data);
 }
 
-/* ---- start and stop ---- */
+/* ---- startup and shutdown ---- */
 
 unsigned server_idle_s(const struct http_server *server)
 {
@@ -150,7 +151,7 @@ unsigned server_idle_s(const struct http_server *server)
     return request_s > LIMIT_HTTP_IDLE_S ? request_s : LIMIT_HTTP_IDLE_S;
 }
 
-/* The last step of http_open, after everything that can fail. */
+/* Creates and starts the server's libuv handles. http_open calls this last, after everything that can fail. */
 static void server_open_handles(struct http_server *server, int epoll_fd)
 {
     uv_loop_t *loop = server->options.loop;
@@ -279,7 +280,7 @@ void server_release_handle(struct http_server *server)
     CHECK(server->n_handles > 0);
     server->n_handles--;
     if (server->n_handles == 0) {
-        server_tell(server, SIZE_MAX); /* streams that ended with the server */
+        server_tell(server, SIZE_MAX); /* delivers `closed` for the streams that http_close has finished */
         CHECK(server->n_pending == 0);
         void (*closed)(void *arg) = server->closed;
         void *arg = server->closed_arg;

@@ -139,7 +139,7 @@ bool socket_is_readable(int fd)
     return poll(&poll_fd, 1, 0) == 1;
 }
 
-/* Returns zeros on failure. */
+/* Returns the kernel's TCP_INFO for the socket, or zeros on failure. */
 static struct tcp_info socket_info(int fd)
 {
     struct tcp_info info = {0};

@@ -23,16 +23,19 @@ bool socket_is_gone(int fd);
 bool socket_is_readable(int fd); /* also works for a listening socket and for an epoll set */
 /* The total number of bytes that the socket has received; 0 if unknown. */
 uint64_t socket_received_bytes(int fd);
-/* How many of those bytes were read. Can be too high while data is arriving, or after the client has closed. */
+/* The number of received bytes that this process has read from the socket. The result can be too high while data is
+ * arriving, or after the client has closed. */
 uint64_t socket_read_bytes(int fd);
-/* Milliseconds since data last arrived, by the kernel; 0 when it is unknown. */
+/* Milliseconds since the socket last received data, according to the kernel; 0 if unknown. */
 uint64_t socket_idle_ms(int fd);
-/* Milliseconds since the socket last sent data, or else since the kernel established the connection, before accept. */
+/* Milliseconds since the socket last sent data. If it has sent none, the time counts from when the kernel established
+ * the connection, so it includes the wait in the accept queue. */
 uint64_t socket_ms_since_send(int fd);
 size_t socket_accept_queue_length(int fd); /* `fd` is a listening socket */
 /* Makes a listening socket hold back a client that has sent nothing, for about `seconds` (TCP_DEFER_ACCEPT). */
 void socket_defer_silent(int fd, int seconds);
-/* Limits the send buffer, for a client that doesn't read. The kernel adds room for its own overhead. */
+/* Limits the socket's send buffer to `bytes`, so that the kernel buffers little for a client that doesn't read. The
+ * kernel adds room for its own overhead. */
 void socket_bound_unsent(int fd, int bytes);
 /* Sends what fits without blocking. Returns the number of bytes, or −1 if the connection has failed. */
 ssize_t socket_send(int fd, struct slice bytes) MUST_CHECK;

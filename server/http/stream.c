@@ -1,23 +1,31 @@
-/* stream: an answer without an end, from exchange_stream_begin to `closed`.
+/* stream: sends a streaming response, whose body the owner writes piece by piece, from exchange_stream_begin until the
+ * `closed` callback.
  *
- * The owner writes into a buffer; MHD comes for the bytes when it can send, and is suspended while there are none:
+ * The owner appends to a buffer, and libmicrohttpd (MHD) fetches bytes from it whenever it can send. While the buffer
+ * is empty, the connection is suspended. The exchange goes through these states:
  *
- *      answered ──(MHD has the head)──> streaming ──(ended, or cut)──> sending ──> over ──(`closed`)──> freed
+ *      answered ──(queued in MHD)─────> streaming ──(ended, or cut)──> sending ──> over ──(`closed`)──> freed
  *                                        │     ^
  *                         (nothing to send)   (written, ended, or cut)
  *                                        v     │
  *                                         quiet
  *
- * Bytes stay in the buffer until MHD comes for the next ones, which it does when the kernel has taken all of those before;
- * so the buffer's length is what is unsent. Its memory is given back as it empties. A client that doesn't read is cut at
- * LIMIT_STREAM_BYTES, one that has gone is cut when the watch sees it: the socket is shut down, MHD finds it so or is told
- * when it comes for bytes, and closes the connection. Neither the request's nor MHD's idle time limit is for streams; but
- * one that was ended has a request's time to be taken, and an owner that holds back while there is much to take doesn't keep
- * a client that takes nothing: it has the same time for the next bytes (see `ending` in connection.h). The kernel would
- * take megabytes for a client that doesn't read, so that its buffer is bounded, too.
+ * MHD fetches more bytes only after the kernel has accepted all earlier ones, so bytes stay in the buffer, and count as
+ * unsent, until the next fetch. The buffer's memory is released as it empties. The socket's send buffer is limited too,
+ * because the kernel would otherwise accept megabytes for a client that doesn't read.
  *
- * A HEAD gets the head, and has ended when it begins. MHD would send the last chunk of an empty body behind it, but doesn't
- * when it must do without chunks, in which case the connection closes. */
+ * A stream is *cut* (aborted) if its unsent data would exceed LIMIT_STREAM_BYTES, or if hangup_uv.c detects that the
+ * client has disconnected. Cutting shuts the socket down. MHD notices that, or gets an error from its next fetch, and
+ * closes the connection.
+ *
+ * Neither the request timeout nor MHD's idle timeout applies to a stream, with two exceptions (`ending` in
+ * connection.h):
+ * - After exchange_end, the client must read the rest within the request timeout.
+ * - While the buffer is over half full, the client must read something within each request timeout. Otherwise an owner
+ *   that waits for `room` would keep a client that never reads.
+ *
+ * The response to a HEAD request has only headers, so its stream ends as soon as it begins. Chunked encoding is turned
+ * off for that response, because MHD would send a final chunk after the headers. The connection therefore closes. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -25,10 +33,10 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* What MHD takes at a time for a client that knows no chunks, in memory that the stream has for that; for others it takes
- * what the connection's memory holds. */
+/* The size of the buffer through which MHD fetches a stream for an HTTP/1.0 client, which can't take chunked encoding.
+ * Each such stream has its own. For other clients, MHD fetches as much as fits into the connection's memory. */
 #define UNCHUNKED_BYTES ((size_t)16 * 1024)
-/* A buffer that was larger is freed when it is empty. */
+/* An empty stream buffer keeps its memory only if its capacity is at most this. */
 #define KEPT_BYTES      ((size_t)1024)
 
 enum stream_end { STREAM_OPEN, STREAM_ENDED, STREAM_CUT };
@@ -37,9 +45,9 @@ struct stream {
     struct exchange_stream owner;
     enum stream_end end;
     struct buffer bytes;
-    size_t taken;  /* of `bytes`, by the kernel */
-    size_t given;  /* of what follows, to MHD */
-    bool is_tight; /* there was more than half of LIMIT_STREAM_BYTES, and the owner waits for room */
+    size_t taken;  /* the length of the leading part of `bytes` that the kernel has accepted */
+    size_t given;  /* the length of the next part, which MHD has fetched but may not have sent yet */
+    bool is_tight; /* backpressure: the unsent data rose above half of LIMIT_STREAM_BYTES, and hasn't fallen below it */
 };
 
 static size_t stream_unsent(const struct stream *stream)
@@ -54,10 +62,10 @@ static void stream_drop(struct stream *stream)
     stream->given = 0;
 }
 
-/* ---- what MHD takes ---- */
+/* ---- MHD's reads from the buffer ---- */
 
-/* The kernel has taken what MHD was given. The rest is copied away when it is the smaller part, so that a byte is copied
- * once, on average, and a buffer that was large doesn't stay so. */
+/* Marks the bytes of MHD's previous fetch as sent. Once the unsent rest is no larger than the sent part, it is copied
+ * into a new buffer. So each byte is copied at most once on average, and a large buffer shrinks again. */
 static void stream_take(struct stream *stream)
 {
     stream->taken += stream->given;
@@ -75,7 +83,9 @@ static void stream_take(struct stream *stream)
     }
 }
 
-/* Bytes were taken of a stream that may have been tight. */
+/* Updates the backpressure after bytes were sent. If an open stream's buffer is still at least half full, its client
+ * gets a new deadline to read more. If it has fallen below half, the deadline is removed, and the owner's `room`
+ * callback is queued. */
 static void stream_tell_room(struct exchange *exchange)
 {
     struct stream *stream = exchange->stream;
@@ -91,7 +101,8 @@ static void stream_tell_room(struct exchange *exchange)
     }
 }
 
-/* MHD's question for the next bytes, inside its run. */
+/* MHD's content reader callback: copies up to `max` unsent bytes into `bytes`, or reports the end of the stream. If
+ * there is nothing to send yet, it suspends the connection. */
 static ssize_t stream_read(void *cls, uint64_t position, char *bytes, size_t max)
 {
     (void)position;
@@ -127,7 +138,7 @@ static void stream_resume(struct exchange *exchange)
     }
 }
 
-/* ---- begin and end ---- */
+/* ---- opening, writing and ending ---- */
 
 static bool exchange_is_head(const struct exchange *exchange)
 {
@@ -148,7 +159,7 @@ void stream_cut(struct exchange *exchange)
     stream_leave_open(exchange, STREAM_CUT);
     watch_end(exchange);
     stream_drop(exchange->stream);
-    exchange_tell_not(exchange); /* there may have been room */
+    exchange_tell_not(exchange); /* cancels any queued `room` callback */
     (void)shutdown(exchange->connection->fd, SHUT_RDWR);
     stream_resume(exchange);
 }
@@ -157,7 +168,8 @@ void exchange_stream_begin(struct exchange *exchange, unsigned status, const str
                            size_t n_headers, const struct exchange_stream *owner)
 {
     CHECK(exchange->state == EXCHANGE_ASKED || exchange->state == EXCHANGE_PARKED);
-    CHECK(exchange->connection->place != CONNECTION_PATIENT); /* without MHD there are no streams */
+    /* A `patient` connection may get detached from MHD, and only MHD can send a stream. */
+    CHECK(exchange->connection->place != CONNECTION_PATIENT);
     struct stream *stream = calloc(1, sizeof *stream);
     CHECK(stream != NULL);
     stream->owner = *owner;
@@ -184,7 +196,7 @@ void exchange_end(struct exchange *exchange)
     if (exchange->stream->end == STREAM_OPEN) {
         stream_leave_open(exchange, STREAM_ENDED);
         connection_move(exchange->connection, CONNECTION_ENDING);
-        server_wake(exchange->server); /* it has a deadline now */
+        server_wake(exchange->server); /* so that the timer is set for the new deadline */
         stream_resume(exchange);
     }
 }
@@ -212,7 +224,7 @@ bool exchange_write(struct exchange *exchange, struct slice bytes)
     if (!stream->is_tight && stream_unsent(stream) > LIMIT_STREAM_BYTES / 2) {
         stream->is_tight = true;
         connection_move(exchange->connection, CONNECTION_ENDING);
-        server_wake(exchange->server); /* it has a deadline now */
+        server_wake(exchange->server); /* so that the timer is set for the new deadline */
     }
     if (bytes.len > 0) {
         stream_resume(exchange);
@@ -226,7 +238,7 @@ size_t exchange_unsent(const struct exchange *exchange)
     return stream_unsent(exchange->stream);
 }
 
-/* ---- between MHD and the owner ---- */
+/* ---- life cycle events and the owner's callbacks ---- */
 
 void stream_queued(struct exchange *exchange)
 {
@@ -242,21 +254,22 @@ void stream_completed(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;
     CHECK(MHD_set_connection_option(exchange->mhd, MHD_CONNECTION_OPTION_TIMEOUT, server_idle_s(server)) == MHD_YES);
-    if (server->quiesced) { /* the head may have left before, and said nothing of it */
+    if (server->quiesced) { /* the headers may have been sent before http_quiesce, without "Connection: close" */
         (void)shutdown(exchange->connection->fd, SHUT_RDWR);
     }
 }
 
 void stream_finish(struct exchange *exchange)
 {
-    stream_leave_open(exchange, STREAM_CUT); /* whatever it was, nothing is written any more */
+    stream_leave_open(exchange, STREAM_CUT); /* rejects further writes, however the stream ended */
     watch_end(exchange);
     stream_drop(exchange->stream);
     MHD_destroy_response(exchange->response);
     exchange->response = NULL;
     exchange->connection->exchange = NULL;
     exchange->connection = NULL;
-    exchange->mhd = NULL; /* and what pointed into its memory */
+    /* MHD's memory is about to go away, so also drop the method and the query, which point into it. */
+    exchange->mhd = NULL;
     exchange->method = slice_of("");
     exchange->n_query = 0;
     exchange_move(exchange, EXCHANGE_OVER);
