@@ -20,9 +20,9 @@ struct listener;
 enum connection_end {
     CONNECTION_END_OF_FILE, /* the other side closed; every byte that it sent was delivered before */
     CONNECTION_RESET,
-    CONNECTION_REFUSED,    /* a dial: nothing listens on the port */
-    CONNECTION_TIMED_OUT,  /* a dial took over 2 s, or TCP_USER_TIMEOUT */
-    CONNECTION_UNRESOLVED, /* a dial: the name has no address */
+    CONNECTION_REFUSED,    /* dial only: nothing listens on the port */
+    CONNECTION_TIMED_OUT,  /* a dial took over 2 s, or TCP_USER_TIMEOUT expired */
+    CONNECTION_UNRESOLVED, /* dial only: the host name has no address */
     CONNECTION_UNTRUSTED,  /* TLS: one side rejected the other; `reason` says why */
     CONNECTION_FAILED,     /* anything else */
 };
@@ -43,12 +43,13 @@ struct network {
                          struct listener **listener, struct error_text *text);
     uint16_t (*listener_port)(const struct listener *listener); /* the actual port, if 0 was requested */
     void (*listener_close)(struct listener *listener);
-    /* Resolves the name at each call, connects with a bound of 2 s, sets TCP_NODELAY and TCP_USER_TIMEOUT. Failures
-     * come through `closed`. Never NULL. */
+    /* Starts to connect, with a timeout of 2 s. Resolves `host` again at each call, and sets TCP_NODELAY and
+     * TCP_USER_TIMEOUT. Never returns NULL: success is reported through `opened`, and failure through `closed`. */
     struct connection *(*dial)(void *impl, const char *host, uint16_t port, const struct connection_handlers *handlers,
                                void *arg);
     void (*set_handlers)(struct connection *connection, const struct connection_handlers *handlers, void *arg);
-    /* Copies the bytes. The buffer is unbounded, so the caller must limit it by checking `unsent`. */
+    /* Sends the bytes, and buffers a copy of those that can't be sent at once. The buffer is unbounded, so the caller
+     * must limit it by checking `unsent`. */
     void (*send)(struct connection *connection, const void *bytes, size_t len);
     size_t (*unsent)(const struct connection *connection); /* bytes not yet taken by the kernel */
     void (*close)(struct connection *connection);          /* drops unsent bytes; makes no callback */

@@ -1,9 +1,11 @@
-/* From a name to an open connection. The name is resolved anew each time (an address may have moved with its container),
- * on libuv's pool; a numeric address needs no lookup. All its addresses are tried one after the other, each for its share
- * of what is left of the two seconds, so that one that swallows everything doesn't keep the next from its turn.
+/* network_dial_uv: resolves a host name and connects to it. The name is resolved for each dial, on libuv's thread pool,
+ * because a restarted container may have a new address. A numeric address needs no lookup. The addresses are tried in
+ * turn. Each gets an equal share of what remains of the dial's 2 s, so that an address that drops all packets leaves
+ * time for the others.
  *
- * What the attempts come to: REFUSED only if every address that this host can reach at all refused, since the others take
- * it as a sign that the process is gone. One that was silent makes it TIMED_OUT, anything else FAILED. */
+ * If all attempts fail, the result is CONNECTION_REFUSED only if every address that this host has a route to refused
+ * the connection, because the replica takes a refusal as a sign that the peer's process is gone. The result is
+ * CONNECTION_TIMED_OUT if any attempt timed out, and CONNECTION_FAILED after other errors. */
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +16,8 @@
 
 static void dial_next(struct connection *connection);
 
-/* Worst last; starts with what an empty list of addresses means. */
+/* Ranks the failures of a dial's attempts; the dial reports the one with the highest rank. The lowest is
+ * CONNECTION_UNRESOLVED, which is the result if there is no address to try. */
 static int dial_end_rank(enum connection_end end)
 {
     switch (end) {
@@ -29,7 +32,8 @@ static int dial_end_rank(enum connection_end end)
     }
 }
 
-/* An address of a kind that this host has no route for says nothing about the other side, if there is a better one. */
+/* Whether the error means that this host can't use the address, for example because it has no IPv6 route. Such an error
+ * says nothing about the peer, so it is reported only if no attempt has another result. */
 static bool dial_error_is_local(int error)
 {
     return error == UV_ENETUNREACH || error == UV_EADDRNOTAVAIL || error == UV_EAFNOSUPPORT;
@@ -62,7 +66,8 @@ static void attempt_closed(uv_handle_t *handle)
     }
 }
 
-/* The next attempt begins when libuv has let go of this one's handle. */
+/* Records the attempt's error, and closes its TCP handle. The next attempt reuses the handle, so it begins when libuv
+ * has finished closing it. */
 static void attempt_fail(struct connection *connection, int error)
 {
     dial_note(connection, error);
@@ -80,7 +85,7 @@ static void attempt_connected(uv_connect_t *request, int status)
 {
     struct connection *connection = request->data;
     if (connection->done || !connection->tcp_is_open) {
-        return; /* closed by us */
+        return; /* the attempt has timed out, or the connection was closed */
     }
     if (status != 0) {
         attempt_fail(connection, status);
@@ -100,7 +105,8 @@ static uint64_t dial_now_ms(const struct connection *connection)
     return uv_now(connection->network->loop);
 }
 
-/* Starts an attempt; its failure, too, comes later. 0 or libuv's error. */
+/* Starts to connect to `address`. Returns libuv's error if no socket can be created. Otherwise returns 0, and the dial
+ * continues in a later callback, even if the connect has failed at once. */
 static int attempt_start(struct connection *connection, const struct addrinfo *address)
 {
     unsigned left = 1;
@@ -125,7 +131,8 @@ static int attempt_start(struct connection *connection, const struct addrinfo *a
     return 0;
 }
 
-/* From the top of the loop. */
+/* Tries the next address, or reports the dial's failure if no address or no time is left. It may call the `closed`
+ * handler, so call it only from a libuv callback. */
 static void dial_next(struct connection *connection)
 {
     while (connection->next_address != NULL) {
@@ -151,7 +158,7 @@ static void dial_timer_fired(uv_timer_t *timer)
 {
     struct connection *connection = timer->data;
     if (connection->looking_up) {
-        connection_finish(connection, CONNECTION_TIMED_OUT); /* the resolver took it all */
+        connection_finish(connection, CONNECTION_TIMED_OUT); /* the DNS lookup has used up the dial's time */
     } else {
         dial_next(connection);
     }
@@ -209,8 +216,8 @@ struct connection *network_uv_dial(void *impl, const char *host, uint16_t port,
     connection->dial_end = CONNECTION_UNRESOLVED;
     uv_update_time(connection->network->loop);
     connection->deadline_ms = dial_now_ms(connection) + NETWORK_DIAL_MS;
-    /* A lookup calls back later by itself, with the timer as its bound. A numeric address, or a name that is none,
-     * goes on in the next turn. */
+    /* If a lookup has started, its callback continues the dial, and the timer is its timeout. For a numeric address, or
+     * a name that libuv rejects at once, a timer of 0 ms continues the dial from the event loop. */
     bool waits = !dial_take_numeric(connection, host) && dial_look_up(connection, host) == 0;
     CHECK(uv_timer_start(&connection->timer, dial_timer_fired, waits ? NETWORK_DIAL_MS : 0, 0) == 0);
     return connection;
@@ -219,6 +226,6 @@ struct connection *network_uv_dial(void *impl, const char *host, uint16_t port,
 void dial_cancel(struct connection *connection)
 {
     if (connection->looking_up) {
-        (void)uv_cancel((uv_req_t *)&connection->lookup); /* calls back in any case */
+        (void)uv_cancel((uv_req_t *)&connection->lookup); /* dial_looked_up is called even if this succeeds */
     }
 }

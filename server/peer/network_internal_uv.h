@@ -1,8 +1,8 @@
-/* network_internal_uv: what the three files of libuv's network share.
+/* network_internal_uv: the structs and functions that are shared by the three files that implement network.h on libuv.
  *
- *   network_uv.c         a connection that is open: bytes in, bytes out, its end
- *   network_dial_uv.c    from a name to an open connection
- *   network_listen_uv.c  from a listening socket to accepted connections */
+ *   network_uv.c         reads, writes and closes an open connection
+ *   network_dial_uv.c    resolves a host name and connects to it
+ *   network_listen_uv.c  listens and accepts connections */
 #ifndef BATON_PEER_NETWORK_INTERNAL_UV_H
 #define BATON_PEER_NETWORK_INTERNAL_UV_H
 
@@ -16,62 +16,65 @@
 
 #define NETWORK_READ_BYTES        (256u * 1024u)
 #define NETWORK_DIAL_MS           2000u
-#define NETWORK_USER_TIMEOUT_MS   3000u        /* unacknowledged for this long: the connection ends as TIMED_OUT */
-#define NETWORK_NOT_SENT_BYTES    (128 * 1024) /* taken by the kernel, and not even sent once */
+#define NETWORK_USER_TIMEOUT_MS   3000u        /* TCP_USER_TIMEOUT: how long sent data may stay unacknowledged */
+#define NETWORK_NOT_SENT_BYTES    (128 * 1024) /* TCP_NOTSENT_LOWAT: the limit of unsent bytes in the kernel */
 #define NETWORK_BACKLOG           256
-#define NETWORK_ACCEPTS           64u  /* in one loop turn; the rest waits for the next */
-#define NETWORK_ACCEPT_BACKOFF_MS 100u /* after accept failed for want of descriptors or memory */
-#define NETWORK_LISTEN_SOCKETS    8u   /* addresses of one listening name; more are ignored */
-#define NETWORK_WRITE_FAILED_MS   100u /* for the reading side to deliver what came and report the end itself */
+#define NETWORK_ACCEPTS           64u  /* the most accepts on one socket in a loop iteration */
+#define NETWORK_ACCEPT_BACKOFF_MS 100u /* the pause after accept has run out of descriptors or memory */
+#define NETWORK_LISTEN_SOCKETS    8u   /* the most addresses that a listener binds; more are ignored */
+/* After a failed write: how long the reading side gets to deliver the received bytes and report the end itself. */
+#define NETWORK_WRITE_FAILED_MS   100u
 
 struct network_uv {
     uv_loop_t *loop;
-    uv_timer_t anchor; /* never started: closing it calls network_uv_close's callback on the loop */
-    size_t open;       /* connections and listeners that libuv or the caller still hold */
+    uv_timer_t anchor; /* never started; closed last, to call `closed` from the event loop */
+    size_t open;       /* the number of connections and listeners that aren't freed yet */
     bool closing;
     void (*closed)(void *arg);
     void *closed_arg;
-    uint8_t read_buffer[NETWORK_READ_BYTES]; /* one for all: a reader takes everything before the next one reads */
+    uint8_t read_buffer[NETWORK_READ_BYTES]; /* for all connections; each read is consumed before the next */
 };
 
-/* Freed when it is `done` (nobody is called any more) and libuv holds nothing of it. */
+/* A TCP connection, or a dial in progress. Once `done` is set, no handler is called. The connection is freed when it is
+ * `done` and `held` is 0. */
 struct connection {
     struct network_uv *network;
     const struct connection_handlers *handlers;
     void *arg;
     bool done;
-    unsigned held; /* tcp and timer handles not yet closed, and the lookup: by libuv */
+    unsigned held; /* libuv's references: the TCP and timer handles until they are closed, and a running lookup */
     uv_tcp_t tcp;
-    bool tcp_is_open; /* initialised, and uv_close wasn't called */
-    uv_timer_t timer; /* a dial's bounds; later a failed write's grace */
+    bool tcp_is_open; /* `tcp` is initialized, and uv_close hasn't been called on it */
+    uv_timer_t timer; /* the timeouts of a dial; later the grace period after a failed write */
     size_t unsent;
-    int write_error; /* 0, or libuv's: nothing more is sent, and the end is near */
+    int write_error; /* 0, or libuv's error from a write; then nothing more is sent, and the connection soon ends */
 
-    /* Of a dial. */
+    /* The remaining fields are used only while dialling. */
     uv_getaddrinfo_t lookup;
     uv_connect_t connect;
-    struct addrinfo *addresses; /* of the lookup */
+    struct addrinfo *addresses; /* the result of the lookup; owned */
     const struct addrinfo *next_address;
-    struct addrinfo numeric; /* instead of a lookup */
+    struct addrinfo numeric; /* replaces the lookup's result if the host is an IP address */
     struct sockaddr_storage numeric_address;
     uint64_t deadline_ms;
-    enum connection_end dial_end; /* so far: what the attempts came to */
+    enum connection_end dial_end; /* the failure to report if no further attempt succeeds */
     bool dial_end_is_local;
     bool looking_up;
     uint16_t port;
 };
 
 struct connection *network_connection_new(struct network_uv *network);
-void connection_tcp_opened(struct connection *connection); /* the handle was initialised: it is held */
+void connection_tcp_opened(struct connection *connection); /* call after initializing `tcp`; counts it in `held` */
 void connection_configure(int fd);
 /* Starts to read. Returns 0 or libuv's error. */
 int connection_start(struct connection *connection);
-/* From the top of the loop only: calls `closed`, unless it is done already. */
+/* Calls connection_shut and then the `closed` handler, unless the connection is already `done`. Call this only from a
+ * libuv callback, because network.h promises that no handler runs inside one of its functions. */
 void connection_finish(struct connection *connection, enum connection_end end);
-void connection_shut(struct connection *connection); /* nobody is called any more; closes the handles */
+void connection_shut(struct connection *connection); /* sets `done` and closes the handles; calls no handler */
 void connection_release(struct connection *connection);
 enum connection_end connection_end_of(int uv_error);
-void network_release(struct network_uv *network); /* one of `open` is gone */
+void network_release(struct network_uv *network); /* call after freeing a connection or a listener */
 
 struct connection *network_uv_dial(void *impl, const char *host, uint16_t port,
                                    const struct connection_handlers *handlers, void *arg);

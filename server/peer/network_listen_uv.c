@@ -1,5 +1,6 @@
-/* From a listening name to accepted connections. The sockets are ours and libuv only polls them, because libuv 1.44's own
- * accept loop spins while the process is out of descriptors. Then we back off instead: the connections wait in the backlog. */
+/* network_listen_uv: listens on the addresses of a host name, and accepts connections. This file owns the listening
+ * sockets, and libuv only polls them, because the accept loop of libuv 1.44 spins while the process is out of
+ * descriptors. In that situation this file backs off instead, and new connections wait in the kernel's backlog. */
 #include <errno.h>
 #include <netdb.h>
 #include <stdio.h>
@@ -24,7 +25,7 @@ struct listener {
     void *arg;
     uint16_t port;
     bool closing;
-    unsigned held; /* handles that libuv has */
+    unsigned held; /* libuv handles that aren't closed yet; the last one frees the listener */
     uv_timer_t backoff;
     struct listening_socket sockets[NETWORK_LISTEN_SOCKETS];
     unsigned n_sockets;
@@ -90,7 +91,7 @@ static void listener_back_off(struct listener *listener)
 
 static void socket_readable(uv_poll_t *poll, int status, int events)
 {
-    (void)status; /* an error shows in accept */
+    (void)status; /* accept4 reports any error */
     (void)events;
     struct listening_socket *socket = poll->data;
     struct listener *listener = socket->listener;
@@ -105,7 +106,7 @@ static void socket_readable(uv_poll_t *poll, int status, int events)
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
             listener_back_off(listener);
             return;
-        } /* else: that one connection is gone */
+        } /* any other error concerns only one queued connection, which is gone */
     }
 }
 
@@ -136,7 +137,7 @@ void network_uv_listener_close(struct listener *listener)
     listener->closing = true;
     for (unsigned i = 0; i < listener->n_sockets; i++) {
         uv_close((uv_handle_t *)&listener->sockets[i].poll, poll_closed);
-        (void)close(listener->sockets[i].fd); /* uv_close has taken it out of epoll */
+        (void)close(listener->sockets[i].fd); /* safe, because uv_close has removed it from epoll */
     }
     uv_close((uv_handle_t *)&listener->backoff, backoff_closed);
 }
@@ -155,8 +156,9 @@ static void address_set_port(struct sockaddr *address, uint16_t port)
     }
 }
 
-/* The unspecified IPv6 address takes IPv4, too, if it is alone: beside 0.0.0.0 the two would be in each other's way. Any
- * other address stands for itself. Returns the socket, or −1 with errno. */
+/* Opens a listening socket, and returns it, or −1 with errno. The IPv6 wildcard also accepts IPv4 if it is the
+ * listener's only address (`is_alone`). Otherwise an IPv6 socket is IPv6-only, because the wildcard would conflict with
+ * a socket on 0.0.0.0. */
 static int socket_open(struct sockaddr *address, socklen_t len, bool is_alone)
 {
     int one = 1;
@@ -189,8 +191,8 @@ static void listener_add(struct listener *listener, int fd)
     listener->held++;
 }
 
-/* Listens on every address. An address that this host doesn't have (IPv6 switched off, say) is passed over if another
- * works; any other failure counts. Returns 0 or errno. */
+/* Listens on each of `addresses`, and returns 0 or an errno value. An address that this host doesn't have, for example
+ * because IPv6 is disabled, is skipped as long as another address works. Any other failure is an error. */
 static int listener_add_all(struct listener *listener, const struct addrinfo *addresses)
 {
     int missing = EADDRNOTAVAIL;
@@ -200,7 +202,7 @@ static int listener_add_all(struct listener *listener, const struct addrinfo *ad
         int fd = socket_open(at->ai_addr, at->ai_addrlen, addresses->ai_next == NULL);
         if (fd >= 0) {
             listener_add(listener, fd);
-            listener->port = socket_port(fd); /* port 0: the other addresses get the same */
+            listener->port = socket_port(fd); /* if port 0 was requested, the other addresses reuse this port */
         } else if (errno == EADDRNOTAVAIL || errno == EAFNOSUPPORT) {
             missing = errno;
         } else {
@@ -243,7 +245,8 @@ enum error network_uv_listen(void *impl, const char *host, uint16_t port,
 {
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
     struct addrinfo *addresses = NULL;
-    /* Blocks, at start only. "" means every address of this host. */
+    /* getaddrinfo blocks, which is acceptable because this runs only at startup. An empty `host` means all
+     * addresses. */
     int unresolved = getaddrinfo(host[0] == 0 ? NULL : host, "0", &hints, &addresses);
     if (unresolved != 0) {
         return error_set(text, ERROR_NETWORK, "can't listen on %s port %u: %s; give an address of this host", host,

@@ -17,10 +17,11 @@
 #include "base/limits.h"
 #include "base/slice.h"
 
-#define RECORD_BYTES 16384u /* of plain text, at most */
+#define RECORD_BYTES 16384u /* the maximum plaintext in one TLS record */
 #define PRIORITIES   "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"
 
-struct identity { /* what the files had; links keep the one that they began with */
+/* The loaded certificate, key and CAs. They are reference counted, so that a link keeps its own across a reload. */
+struct identity {
     gnutls_certificate_credentials_t credentials;
     size_t uses;
 };
@@ -28,28 +29,28 @@ struct identity { /* what the files had; links keep the one that they began with
 struct network_tls {
     const struct network *below;
     struct identity *identity;
-    uint8_t record[RECORD_BYTES]; /* one for all links: it is handed on at once */
+    uint8_t record[RECORD_BYTES]; /* decrypted input; shared by all links, because it is delivered at once */
 };
 
-/* What those above know as a struct connection. */
+/* A TLS connection. Callers see a pointer to it as an opaque `struct connection *`. */
 struct link {
     struct network_tls *tls;
     struct identity *identity;
-    struct connection *below; /* NULL: it is over */
+    struct connection *below; /* the underlying connection; NULL once it is closed */
     const struct connection_handlers *handlers;
     void *arg;
     gnutls_session_t session;
-    struct slice input;   /* what came and wasn't taken yet; empty between calls */
-    struct buffer output; /* what GnuTLS wants to send; likewise */
-    struct buffer held;   /* sent from above before the handshake was done */
-    size_t handed;        /* of plain text, since everything was taken last */
-    bool has_begun;       /* the first bytes are TLS's */
-    bool is_open;         /* the handshake is done */
-    bool is_busy;         /* below the top of the loop's call: freed at its end */
+    struct slice input;   /* received bytes that GnuTLS hasn't read yet; empty between callbacks */
+    struct buffer output; /* bytes from GnuTLS that link_flush has yet to send */
+    struct buffer held;   /* plaintext that the caller sent before the TLS handshake was complete */
+    size_t handed;        /* plaintext bytes sent since `below` last had no unsent data */
+    bool has_begun;       /* the first received byte looked like TLS */
+    bool is_open;         /* the TLS handshake is complete */
+    bool is_busy;         /* inside a callback from `below`; freeing is left to link_leave */
     char reason[400];
 };
 
-struct guarded_listener { /* what those above know as a struct listener */
+struct guarded_listener { /* callers see this as an opaque `struct listener` */
     struct network_tls *tls;
     struct listener *below;
     void (*accepted)(void *arg, struct connection *connection, const char *remote);
@@ -66,7 +67,7 @@ static struct connection *connection_of(struct link *link)
     return (struct connection *)link;
 }
 
-/* ---- files ---- */
+/* ---- credentials ---- */
 
 static void identity_let_go(struct identity *identity)
 {
@@ -81,7 +82,7 @@ static gnutls_datum_t datum_of(struct slice text)
     return (gnutls_datum_t){(unsigned char *)text.base, (unsigned)text.len};
 }
 
-/* The number of CAs, or an error of GnuTLS. */
+/* Loads the trusted CAs. Returns their number, or a negative GnuTLS error. */
 static int authority_load(gnutls_certificate_credentials_t credentials, const struct network_tls_files *files)
 {
     const gnutls_datum_t pem = datum_of(files->authority_pem);
@@ -125,9 +126,10 @@ static enum error identity_read(const struct network_tls_files *files, struct id
     return failed;
 }
 
-/* ---- why a certificate is rejected ---- */
+/* ---- messages about rejected certificates ---- */
 
-/* Unless the chain ends in a root, an unknown root and a missing intermediate look the same: the issuer is absent. */
+/* Explains a chain whose issuer is unknown; `last` is its last certificate, or NULL. Unless that is a self-signed root,
+ * an unknown CA can't be told from a missing intermediate certificate, so the message names both causes. */
 static void explain_issuer(gnutls_x509_crt_t last, struct error_text *why)
 {
     gnutls_datum_t issuer = {NULL, 0};
@@ -145,7 +147,8 @@ static void explain_issuer(gnutls_x509_crt_t last, struct error_text *why)
     gnutls_free(issuer.data);
 }
 
-/* `status` is GnuTLS's verdict on a chain whose last certificate is `last` (NULL: not known). */
+/* Turns GnuTLS's verification `status` of a chain into a message. `last` is the chain's last certificate, or NULL if it
+ * is unavailable. */
 static void explain_status(unsigned status, gnutls_x509_crt_t last, struct error_text *why)
 {
     gnutls_datum_t text = {NULL, 0};
@@ -178,7 +181,7 @@ static void explain_peer(gnutls_session_t session, struct error_text *why)
     gnutls_x509_crt_deinit(last);
 }
 
-/* What the others will do with it, who have the same authority. */
+/* Verifies this node's own certificate against its CAs, as the other nodes will do if they have the same CA file. */
 static enum error identity_check(const struct identity *identity, struct error_text *text)
 {
     gnutls_x509_trust_list_t authority;
@@ -202,7 +205,7 @@ static enum error identity_check(const struct identity *identity, struct error_t
                                    why.text);
 }
 
-/* ---- between GnuTLS and the connection below ---- */
+/* ---- GnuTLS's transport functions ---- */
 
 static ssize_t pull(gnutls_transport_ptr_t arg, void *bytes, size_t len)
 {
@@ -244,7 +247,7 @@ static void link_flush(struct link *link)
     }
 }
 
-/* ---- birth and death ---- */
+/* ---- life cycle of a link ---- */
 
 static struct link *link_new(struct network_tls *tls, unsigned side)
 {
@@ -289,7 +292,7 @@ static void link_leave(struct link *link)
     }
 }
 
-/* Inside link_enter; `reason` is written. */
+/* Closes the link, and reports CONNECTION_UNTRUSTED. The caller must have called link_enter, and filled in `reason`. */
 static void link_refuse(struct link *link)
 {
     link->tls->below->close(link->below);
@@ -323,7 +326,7 @@ static void link_write(struct link *link, const uint8_t *bytes, size_t len)
     while (len > 0) {
         ssize_t taken = gnutls_record_send(link->session, bytes, len < RECORD_BYTES ? len : RECORD_BYTES);
         if (taken <= 0) {
-            break; /* the session is broken: reading says so */
+            break; /* the session is broken, which the reading side will report */
         }
         bytes += taken;
         len -= (size_t)taken;
@@ -343,7 +346,9 @@ static void guarded_send(struct connection *connection, const void *bytes, size_
     link_write(link, bytes, len);
 }
 
-/* In bytes of plain text, never more than were handed over: those above count by them. */
+/* Returns the unsent bytes, but never more than the plaintext that the caller has sent, because the caller subtracts
+ * the result from that. The underlying connection counts encrypted bytes, which are more, so its count is capped at
+ * `handed`. */
 static size_t guarded_unsent(const struct connection *connection)
 {
     const struct link *link = link_of(connection);
@@ -351,9 +356,10 @@ static size_t guarded_unsent(const struct connection *connection)
     return link->held.len + (below < link->handed ? below : link->handed);
 }
 
-/* ---- the handshake, and what comes ---- */
+/* ---- the TLS handshake, and receiving ---- */
 
-/* True when it is done. */
+/* Continues the TLS handshake, and sends the held plaintext once it is complete. Returns true if the handshake is
+ * complete and the link is still open. */
 static bool link_shake(struct link *link)
 {
     int error = gnutls_handshake(link->session);
@@ -396,14 +402,16 @@ static void link_read(struct link *link)
         if (len > 0) {
             link->handlers->received(link->arg, link->tls->record, (size_t)len);
         } else if (len == 0 || len == GNUTLS_E_AGAIN) {
-            break; /* or its goodbye, behind which the end comes from below */
+            break; /* no more input, or close_notify (0), after which the underlying connection reports the end */
         } else if (gnutls_error_is_fatal((int)len) || len == GNUTLS_E_REHANDSHAKE) {
             link_distrust(link, (int)len);
         }
     }
 }
 
-/* GnuTLS would take some plain text for the beginning of an old hello, and wait for the rest. */
+/* Closes the link and returns false if its first received byte doesn't begin a TLS handshake or alert record. Without
+ * this check, GnuTLS would mistake some plaintext for the start of a ClientHello in an old format, and wait for the
+ * rest. */
 static bool link_looks_like_tls(struct link *link, uint8_t first)
 {
     enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
@@ -426,7 +434,7 @@ static void link_received(void *arg, const uint8_t *bytes, size_t len)
         link_read(link);
     }
     if (link->below != NULL) {
-        link_flush(link); /* what TLS answers by itself */
+        link_flush(link); /* sends any replies that GnuTLS has generated itself */
     }
     link->input = (struct slice){0};
     link_leave(link);
@@ -455,7 +463,7 @@ static void link_closed(void *arg, enum connection_end end)
 static const struct connection_handlers link_handlers = {
     .opened = link_opened, .received = link_received, .drained = link_drained, .closed = link_closed};
 
-/* ---- the network ---- */
+/* ---- the network interface ---- */
 
 static struct connection *guarded_dial(void *impl, const char *host, uint16_t port,
                                        const struct connection_handlers *handlers, void *arg)

@@ -12,17 +12,18 @@
 
 struct network_tls;
 
-struct network_tls_files {   /* PEM */
+struct network_tls_files {   /* paths of PEM files */
     const char *certificate; /* this node's certificate, followed by any intermediates */
     const char *key;
     const char *authority;
-    /* Their contents, if the caller has read all three; else absent. */
+    /* The contents of the three files, if the caller has already read them all; otherwise absent. */
     struct slice certificate_pem;
     struct slice key_pem;
     struct slice authority_pem;
 };
 
-/* Fills in `network`; `below` outlives it. ERROR_INVALID: a file can't be used; the sentence names it. */
+/* Loads the credentials, and fills in `network` with a TLS layer on top of `below`, which must outlive it. Returns
+ * ERROR_INVALID if a file is unusable; `text` then names the file. */
 enum error network_tls_open(const struct network *below, const struct network_tls_files *files, struct network *network,
                             struct network_tls **tls, struct error_text *text) MUST_CHECK;
 /* Reloads the files for new connections; open ones are unaffected. If loading or network_tls_check would fail, it

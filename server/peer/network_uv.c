@@ -35,7 +35,7 @@ enum connection_end connection_end_of(int uv_error)
     }
 }
 
-/* ---- birth and death ---- */
+/* ---- life cycle of a connection ---- */
 
 void connection_release(struct connection *connection)
 {
@@ -95,9 +95,9 @@ void connection_finish(struct connection *connection, enum connection_end end)
     }
 }
 
-/* Best effort, all of it: a kernel without one of these still carries bytes. Keep-alive finds the host that vanished from
- * a connection on which we only read. NOTSENT_LOWAT keeps the kernel from taking megabytes that it can't send yet: what
- * peer sorts by urgency must not wait behind them. */
+/* Sets the options of a peer socket. Failures are ignored, because the connection works without any of them. Keep-alive
+ * detects a vanished host on a connection from which this node only reads. TCP_NOTSENT_LOWAT keeps the kernel from
+ * buffering megabytes that it can't send yet, behind which the urgent frames of the send queue would have to wait. */
 void connection_configure(int fd)
 {
     const struct {
@@ -231,7 +231,7 @@ static void network_uv_set_handlers(struct connection *connection, const struct 
     connection->arg = arg;
 }
 
-/* ---- the network ---- */
+/* ---- the network object ---- */
 
 static void network_closed(uv_handle_t *handle)
 {

@@ -8,7 +8,8 @@
 #include "peer/network.h"
 
 void network_uv_open(struct network *network, uv_loop_t *loop);
-/* Frees; every listener and connection must be closed. `closed` is called on the loop. */
+/* Frees the network, and then calls `closed` from the event loop. The caller must have closed every listener and
+ * connection. */
 void network_uv_close(struct network *network, void (*closed)(void *arg), void *arg);
 
 #endif

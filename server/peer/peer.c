@@ -1,10 +1,12 @@
-/* The set of members, and when each is dialled.
+/* peer: manages the set of peers, and decides when to dial each.
  *
- * A member's outbound stream is dialled as soon as there is a reason to (after peer_set_join one whose incarnation is
- * known; before that a founding question) and again whenever it ends, for ever: after 50 ms to a bound that doubles from
- * 100 ms to 2 s, drawn evenly, so that members that lost each other don't dial in step. A connection that was up for a
- * second begins anew with 100 ms; one that comes up and falls at once doesn't. Hearing from the member itself ends the
- * wait. */
+ * During bootstrap, which peer_set_join ends, a peer is dialled as soon as there is a founding question for it
+ * (peer_ask_founding). After bootstrap, a peer is dialled as soon as its incarnation is known. Whenever the connection
+ * ends, the peer is dialled again, indefinitely.
+ *
+ * The delay before a redial is uniformly random, so that members that have lost each other don't dial in step. It lies
+ * between 50 ms and an upper bound that doubles each time, from 100 ms to 2 s. The bound returns to 100 ms only after a
+ * connection that stayed up for a second. A connection from the peer ends the delay early. */
 #include "peer/peer.h"
 
 #include <stdlib.h>
@@ -19,7 +21,7 @@ static char *text_copy(const char *text)
     return copy;
 }
 
-/* ---- what is freed when nobody looks any more ---- */
+/* ---- deferred freeing ---- */
 
 void set_enter(struct peer_set *set)
 {
@@ -108,7 +110,8 @@ enum error peer_set_open(const struct peer_set_options *options, struct peer_set
     opened->options.http_address = opened->http_address;
     opened->options.raft_address = opened->raft_address;
     opened->options.version = opened->version;
-    opened->options.cluster_key = (struct slice){0}; /* ours is in cluster_key; these pointers aren't ours */
+    /* Clear the pointers into the caller's memory. The set has its own copies of the keys. */
+    opened->options.cluster_key = (struct slice){0};
     opened->options.cluster_key_also = (struct slice){0};
     opened->options.listen_host = NULL;
     *set = opened;
@@ -234,10 +237,11 @@ void peer_seen_alive(struct peer *peer, const uint8_t run_id[16])
 {
     if (peer_outbound_is_stale(peer, run_id)) {
         peer->redial_wanted = true;
-        stream_fail(peer->outbound, PEER_END_BROKEN); /* its handler may have removed the member: nothing more here */
+        stream_fail(peer->outbound, PEER_END_BROKEN); /* return at once: the handler may remove the peer */
         return;
     }
-    if (peer->outbound != NULL && peer->outbound->state != STREAM_UP) { /* nobody knows yet which process it reaches */
+    /* An unfinished handshake may be with a process that has died, so give it little time, and redial if it fails. */
+    if (peer->outbound != NULL && peer->outbound->state != STREAM_UP) {
         peer->redial_wanted = true;
         stream_hurry(peer->outbound);
         return;
@@ -246,22 +250,24 @@ void peer_seen_alive(struct peer *peer, const uint8_t run_id[16])
     uint64_t since_ms = loop_mono_ms(loop) - peer->dialled_ms;
     if (since_ms >= PEER_BACKOFF_MIN_MS) {
         peer_dial(peer);
-    } else if (peer->outbound == NULL) { /* refused a moment ago, when it wasn't there yet */
+    } else if (peer->outbound == NULL) { /* the last dial failed just now: keep the minimum interval between dials */
         loop_timer_start(loop, peer->dial_timer, PEER_BACKOFF_MIN_MS - since_ms);
     }
 }
 
 void peer_redial(struct peer *peer)
 {
-    peer->dials_hint_next = false; /* a refusal at a hint proves nothing */
+    /* Dial the host name, because a refusal at the last seen IP address (peer_hint.c) doesn't prove that the peer is
+     * gone. */
+    peer->dials_hint_next = false;
     if (peer->outbound == NULL) {
         peer_dial(peer);
     } else if (peer->outbound->state != STREAM_OPENING) {
-        peer->redial_wanted = true; /* its end, too, is about to be seen */
+        peer->redial_wanted = true; /* if the peer is gone, this connection will close shortly too */
     }
 }
 
-/* ---- members ---- */
+/* ---- peers ---- */
 
 struct peer *peer_add(struct peer_set *set, const char *name, const char *host, uint16_t port,
                       const uint8_t *incarnation, void *data)
@@ -309,7 +315,7 @@ void peer_set_incarnation(struct peer *peer, const uint8_t incarnation[16])
     set_enter(set);
     peer->has_incarnation = true;
     memcpy(peer->incarnation, incarnation, sizeof peer->incarnation);
-    peer_close_streams(peer, false); /* those of the incarnation before */
+    peer_close_streams(peer, false); /* they belong to the previous incarnation */
     if (set->joined) {
         peer_dial(peer);
     }
@@ -330,7 +336,7 @@ void peer_set_address(struct peer *peer, const char *host, uint16_t port)
     if (peer->outbound != NULL && peer->outbound->state == STREAM_OPENING) {
         stream_close(peer->outbound);
     }
-    peer_dial(peer); /* one that is up stays: it is the right process, wherever it is */
+    peer_dial(peer); /* does nothing if a connection is open: the handshake, not the address, identifies the peer */
     set_leave(set);
 }
 
@@ -362,7 +368,7 @@ void peer_ask_founding(struct peer *peer, const struct frame_founding_question *
     set_leave(set);
 }
 
-/* ---- looking in ---- */
+/* ---- accessors ---- */
 
 const char *peer_name(const struct peer *peer)
 {

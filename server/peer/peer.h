@@ -29,8 +29,9 @@ struct peer_set;
 struct peer; /* one other member; owned by its set */
 
 enum peer_end {
-    PEER_END_OF_FILE,  /* the other process closed, reset or died; every whole frame that arrived was delivered */
-    PEER_END_BROKEN,   /* time-out, bad frame */
+    /* The peer closed or reset the connection, or died. Every complete frame that arrived was delivered. */
+    PEER_END_OF_FILE,
+    PEER_END_BROKEN,   /* a timeout, a network error or an invalid frame */
     PEER_END_REPLACED, /* a newer connection of the same peer was accepted */
 };
 
@@ -69,7 +70,8 @@ struct peer_handlers {
     /* This node has no cluster yet, but a member of an existing cluster has dialled it by name. The hello is not
      * authenticated, except by its certificate if TLS is on. May be NULL. */
     void (*missed)(void *arg, const struct frame_hello *hello);
-    /* A message for the log, such as a rejected connection. Each cause is limited to a few messages a second. */
+    /* Reports a message for the log, such as a rejected connection. `about` is the peer's name, or the remote address
+     * if the peer is unknown. Each cause is limited to a few messages a second. */
     void (*note)(void *arg, struct slice about, const char *sentence);
 };
 
@@ -79,19 +81,20 @@ struct peer_set_options {
     const char *name;
     const char *listen_host;
     uint16_t listen_port;
-    const char *http_address; /* advertised, in the hello */
-    const char *raft_address; /* advertised too; may be NULL */
-    const char *version;      /* of this build; may be NULL */
+    const char *http_address; /* this node's HTTP address, which its hellos advertise */
+    const char *raft_address; /* this node's peer address, also advertised; may be NULL */
+    const char *version;      /* the version of this build; may be NULL */
     uint8_t incarnation[16];
     uint8_t run_id[16];
-    struct slice cluster_key;      /* absent: frames carry checksums; else at least 32 bytes; copied */
-    struct slice cluster_key_also; /* a second key, accepted from dialled peers; absent: none; copied */
+    struct slice cluster_key;      /* copied; at least 32 bytes, or absent: frames then carry only checksums */
+    struct slice cluster_key_also; /* copied; for key rotation: a second key that a dialled peer may use, or absent */
     uint64_t stall_ms;             /* a stream that can't send its queued bytes for this long is closed */
     const struct peer_handlers *handlers;
     void *arg;
 };
 
-/* Starts listening. If that fails, it returns ERROR_NETWORK, and `text` has the address and advice. */
+/* Starts listening. If that fails, it returns ERROR_NETWORK, and `text` has the address and advice. Returns
+ * ERROR_INVALID if the cluster key is too short. */
 enum error peer_set_open(const struct peer_set_options *options, struct peer_set **set, struct error_text *text)
     MUST_CHECK;
 /* Closes all connections and frees the set, without calling any handler. */
@@ -128,13 +131,14 @@ void peer_ask_founding(struct peer *peer, const struct frame_founding_question *
  * AppendEntries with entries goes to the network before this function returns, so that a follower's disk write overlaps
  * with the leader's. Other frames are sent at the end of the loop iteration. */
 bool peer_send(struct peer *peer, const struct frame *frame) MUST_CHECK;
-/* The same, but the frame waits for the next one that peer_send queues, for LIMIT_PEER_DEFER_MS at most. */
+/* Like peer_send, but the frame stays queued until the next peer_send to this peer, for at most LIMIT_PEER_DEFER_MS. A
+ * queue that has reached LIMIT_PEER_SEND_AHEAD_BYTES is flushed at once. */
 bool peer_send_deferred(struct peer *peer, const struct frame *frame) MUST_CHECK;
 /* Sends the queued frames of all peers now, instead of at the end of the loop iteration. Calls no handler. */
 void peer_set_flush(struct peer_set *set);
-bool peer_is_up(const struct peer *peer); /* outbound: handshake done */
+bool peer_is_up(const struct peer *peer); /* whether the outbound stream has completed its handshake */
 bool peer_is_inbound_up(const struct peer *peer);
-size_t peer_queued(const struct peer *peer); /* bytes not yet taken by the kernel */
+size_t peer_queued(const struct peer *peer); /* bytes for this peer that the kernel hasn't accepted yet */
 /* Dials now instead of waiting for the back-off, to find out whether a leader is really gone. If a connection still
  * seems to be open, it is left alone, and the dial follows as soon as it closes. */
 void peer_redial(struct peer *peer);

@@ -25,17 +25,18 @@ struct auth_transcript { /* bodies of the two hello frames */
     struct slice acceptor;
 };
 
-/* What `side` sends to prove that it has `key`. */
+/* Computes the MAC that `side` sends in the handshake to prove that it knows `key`. */
 void auth_prove(struct slice key, enum auth_side side, const struct auth_transcript *transcript,
                 uint8_t mac[AUTH_MAC_BYTES]);
-/* In constant time. */
+/* Compares in constant time. */
 bool auth_equal(const uint8_t *a, const uint8_t *b, size_t len);
 
-/* The key that tags what `side` sends; freed by auth_close (NULL is allowed). */
+/* A tagger holds the derived key for the frames that `side` sends on one connection. Free it with auth_close, which
+ * accepts NULL. */
 struct auth_tagger;
 struct auth_tagger *auth_open(struct slice key, enum auth_side side, const struct auth_transcript *transcript);
 void auth_close(struct auth_tagger *tagger);
-/* The tag of the frame with this number. */
+/* Computes the MAC of a frame from its sequence number, header and body. */
 void auth_tag(struct auth_tagger *tagger, uint64_t number, struct slice header, struct slice body,
               uint8_t tag[AUTH_TAG_BYTES]);
 

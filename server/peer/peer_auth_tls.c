@@ -10,7 +10,8 @@
 
 #include "base/check.h"
 
-/* The first bytes of everything that is hashed: no use of the cluster key outside this protocol can collide with it. */
+/* Labels for domain separation. Each handshake proof and key derivation begins its input with one, so that no use of
+ * the cluster key outside this protocol can give the same result. */
 static const char proof_label[] = "baton peer stream 1: proof";
 static const char frames_label[] = "baton peer stream 1: frames";
 
@@ -24,7 +25,8 @@ static void context_append_part(struct buffer *context, struct slice part)
     buffer_append_slice(context, part);
 }
 
-/* Label, side, then both hellos with their lengths: no two contexts have the same bytes. */
+/* Builds the input for a proof or a key derivation: the label, the side and both hellos. The label and the hellos are
+ * prefixed with their lengths, so different inputs never give the same bytes. */
 static void context_init(struct buffer *context, const char *label, enum auth_side side,
                          const struct auth_transcript *transcript)
 {
@@ -55,7 +57,7 @@ struct auth_tagger *auth_open(struct slice key, enum auth_side side, const struc
     uint8_t derived[AUTH_MAC_BYTES];
     struct buffer context;
     context_init(&context, frames_label, side, transcript);
-    /* GnuTLS takes datums without const, and writes to neither. */
+    /* gnutls_datum_t has no const pointer, but GnuTLS modifies neither the key nor the salt. */
     gnutls_datum_t secret = {.data = (unsigned char *)key.base, .size = (unsigned)key.len};
     gnutls_datum_t salt = {.data = (unsigned char *)frames_label, .size = sizeof frames_label - 1};
     CHECK(gnutls_hkdf_extract(GNUTLS_MAC_SHA256, &secret, &salt, extracted) == 0);
@@ -89,6 +91,6 @@ void auth_tag(struct auth_tagger *tagger, uint64_t number, struct slice header, 
     CHECK(gnutls_hmac(tagger->hmac, counted, sizeof counted) == 0);
     CHECK(gnutls_hmac(tagger->hmac, header.base, header.len) == 0);
     CHECK(gnutls_hmac(tagger->hmac, body.base, body.len) == 0);
-    gnutls_hmac_output(tagger->hmac, mac); /* and begins anew */
+    gnutls_hmac_output(tagger->hmac, mac); /* also resets the HMAC for the next frame */
     memcpy(tag, mac, AUTH_TAG_BYTES);
 }

@@ -11,8 +11,9 @@ size_t framing_seal_bytes(bool tagged)
     return tagged ? AUTH_TAG_BYTES : FRAMING_CHECKSUM_BYTES;
 }
 
-/* Kind and check of a header: 24 bits over length and kind. The seal can only be looked at when the frame is whole; an
- * altered length would have the receiver wait for bytes that never come, and take all that follows for them. */
+/* Returns the second word of a header: the kind, and a 24-bit checksum of the length and the kind. The header needs its
+ * own checksum because the seal can be verified only when the frame is complete. With a corrupt length, the receiver
+ * would take later frames for part of this one, or wait for bytes that never arrive. */
 static uint32_t framing_kind_and_check(uint32_t body_bytes, uint8_t kind)
 {
     uint8_t bytes[5];
@@ -57,7 +58,7 @@ struct slice framing_body(const uint8_t *frame, bool tagged)
                           .len = bytes_get_u32(frame)};
 }
 
-/* The seal that this frame should carry; returns its length. */
+/* Computes the correct seal of `frame` into `computed`, and returns the seal's length. */
 static size_t framing_compute_seal(const uint8_t *frame, struct framing_seal *seal, uint8_t computed[AUTH_TAG_BYTES])
 {
     bool tagged = seal->tagger != NULL;

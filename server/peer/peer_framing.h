@@ -19,33 +19,37 @@
 #define FRAMING_HEADER_BYTES   8u
 #define FRAMING_CHECKSUM_BYTES 8u
 
-/* How one direction of a stream seals its frames. */
+/* The state for sealing or verifying the frames in one direction of a connection. */
 struct framing_seal {
-    struct auth_tagger *tagger; /* NULL: checksum */
-    uint64_t number;            /* of the next frame; counts with and without a key */
+    struct auth_tagger *tagger; /* computes the MAC; NULL if frames carry a checksum instead */
+    uint64_t number;            /* the next frame's sequence number; counted with or without a key */
 };
 
 size_t framing_seal_bytes(bool tagged);
 
-/* Appends a frame whose seal is still missing. */
+/* Encodes `frame` and appends it to `bytes`, with room for a seal that framing_seal_next fills in later. `tagged` says
+ * whether the seal will be a MAC rather than a checksum. */
 void framing_append(const struct frame *frame, bool tagged, struct buffer *bytes);
-/* The same for a body that exists already. */
+/* Like framing_append, for a body that is already encoded. */
 void framing_append_body(enum frame_kind kind, struct slice body, bool tagged, struct buffer *bytes);
-/* Length of the frame that begins here; it was made by framing_append. */
+/* Returns the total length of the frame at `frame`. Its header is not validated, so it must come from
+ * framing_append. */
 size_t framing_bytes(const uint8_t *frame, bool tagged);
-/* Fills in the seal and counts the frame. From here on it must go out next. */
+/* Fills in the frame's seal, and advances the sequence number. Frames must be sent in the order in which they were
+ * sealed. */
 void framing_seal_next(uint8_t *frame, struct framing_seal *seal);
 
-/* A header by itself, whatever it says. */
+/* Writes only a header, without validating the length or the kind. */
 void framing_put_header(uint8_t header[FRAMING_HEADER_BYTES], uint32_t body_bytes, uint8_t kind);
 
-/* What a header says; only when it is well formed and its length within its kind's limit. */
+/* The fields of a received header. framing_parse_header returns false if the header's check is wrong, its kind is
+ * unknown, or its length exceeds the limit for that kind. */
 struct framing_header {
     enum frame_kind kind;
     size_t body_bytes;
 };
 bool framing_parse_header(const uint8_t bytes[FRAMING_HEADER_BYTES], struct framing_header *header);
-/* Is this whole frame sealed as the next one in its direction? Counts it if so. */
+/* Verifies the seal of a complete received frame. If it is correct, advances the sequence number and returns true. */
 bool framing_check(const uint8_t *frame, struct framing_seal *seal);
 struct slice framing_body(const uint8_t *frame, bool tagged);
 

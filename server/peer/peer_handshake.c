@@ -1,17 +1,21 @@
-/* Hello and proof.
+/* peer_handshake: identifies and authenticates both ends of a new connection. Each side sends a hello frame, which
+ * names the sender, its cluster and its versions. With a cluster key, each side also sends a proof that it has the key.
  *
  *   dialler                         acceptor
  *   hello                     →     checked
  *   checked                   ←     hello, proof
  *   proof, then frames        →     checked, then the stream is up
  *
- * Without a cluster key there are no proofs. The acceptor's proof goes first, so the dialler is up only when the acceptor
- * has what it needs to accept it. It also tells the dialler by which key: while keys are changed there is another one that
- * the dialler takes, too, and then uses itself. Until its proof is checked a connection takes nobody's place: replaying an old hello
- * does nothing, since the acceptor's nonce is new.
+ * The acceptor sends its proof first, so the dialler's stream comes up only after the dialler has sent everything that
+ * the acceptor needs to accept it. That proof also shows which key the acceptor has. During a key rotation, the dialler
+ * accepts a second key (`cluster_key_also`) too, and then uses that key itself on this connection.
  *
- * What goes wrong: a hello that doesn't fit is refused with a note that says why. Where the dialler can see the reason
- * itself in our hello (versions, key, cluster), it gets it before the connection is closed, so that both logs say it. */
+ * A new connection replaces the peer's existing one only after its proof was verified. Replaying a recorded handshake
+ * therefore has no effect, because the proof depends on the acceptor's fresh nonce.
+ *
+ * An unacceptable hello closes the connection, and the reason is logged. If the dialler can detect the same mismatch
+ * (versions, key or cluster) in the acceptor's hello, the acceptor sends that hello before it closes, so that both
+ * nodes log the reason. */
 #include <stdio.h>
 #include <string.h>
 
@@ -22,7 +26,7 @@ static struct slice optional_text(const char *text)
     return text[0] != 0 ? slice_of(text) : (struct slice){0};
 }
 
-enum { HINTS_RULES = 4 }; /* the first feature version whose builds read hints */
+enum { HINTS_RULES = 4 }; /* the first feature version whose builds understand address hints in a hello */
 
 enum hello_kind { HELLO_PLAIN, HELLO_ACCEPTING, HELLO_REMOVED };
 
@@ -60,7 +64,7 @@ void handshake_begin(struct stream *stream)
     handshake_send_hello(stream, slice_of(stream->peer->name), HELLO_PLAIN);
 }
 
-/* ---- is this hello one that we take? ---- */
+/* ---- checks of a received hello ---- */
 
 static struct auth_transcript handshake_transcript(const struct stream *stream)
 {
@@ -74,14 +78,15 @@ bool handshake_is_outdated(const struct stream *stream)
 {
     const struct peer *peer = stream->peer;
     if (peer == NULL) {
-        return false; /* a stranger's first */
+        return false; /* a stranger has no earlier connection */
     }
     const struct peer_newest *newest = stream->founding ? &peer->newest_founding : &peer->newest;
     return newest->known && memcmp(newest->run_id, stream->hello.run_id, sizeof newest->run_id) == 0 &&
            stream->hello.connection_number <= newest->connection_number;
 }
 
-/* Answers with our hello first. No proof goes with it, and what we refuse in it the other refuses in ours. */
+/* Rejects the connection so that both nodes log the reason. An acceptor first sends its own hello, without a proof, and
+ * the dialler finds the same mismatch in that hello. */
 static void hello_refuse_both(struct stream *stream, const char *why)
 {
     if (!stream->dialled) {
@@ -90,7 +95,8 @@ static void hello_refuse_both(struct stream *stream, const char *why)
     stream_refuse(stream, NOTE_REFUSED, "%s", why);
 }
 
-/* May it be a member that we haven't heard of? */
+/* Whether the sender could be a member that this node doesn't know yet, so that the `stranger` handler should
+ * decide. */
 static bool hello_may_be_welcome(const struct stream *stream)
 {
     const struct peer_set *set = stream->set;
@@ -99,14 +105,17 @@ static bool hello_may_be_welcome(const struct stream *stream)
            hello->node_id != 0 && slice_is_present(hello->raft_address);
 }
 
-/* Does it belong to a cluster that has this node among its members, though it has joined none? */
+/* Whether a member of an existing cluster has dialled this node, although this node has joined no cluster yet, and
+ * there is a `missed` handler to report that to. */
 static bool hello_misses_us(const struct stream *stream)
 {
     const struct peer_set *set = stream->set;
     return !set->joined && set->options.handlers->missed != NULL && !stream->dialled && !stream->hello.founding;
 }
 
-/* Who does it say it is, and whom does it look for? Finds the member. */
+/* Checks the sender's and the recipient's name in the hello. For an accepted connection, it also looks up
+ * `stream->peer`, which stays NULL for an unknown name. Like the other checks, it closes the stream if it returns
+ * false. */
 static bool hello_check_names(struct stream *stream)
 {
     struct peer_set *set = stream->set;
@@ -159,8 +168,9 @@ static bool hello_proves(const struct stream *stream, struct slice name)
     return stream->set->options.network->proves(stream->connection, text);
 }
 
-/* Behind TLS it needs a certificate that says so as well: one of the authority alone would let any member be every other.
- * Of a stranger we know only what it says itself. */
+/* With TLS, checks that the other side's certificate is valid for its member name or its host. If a signature from the
+ * CA were enough, any member could impersonate any other. For an unknown member, the name and the host can only be
+ * taken from its own hello. */
 static bool hello_check_certificate(struct stream *stream)
 {
     const struct peer *peer = stream->peer;
@@ -179,7 +189,8 @@ struct versions {
     uint32_t newest;
 };
 
-/* `does` says what is done with the versions: "speaks protocol". True when both sides have one in common. */
+/* Returns true if the two ranges of versions overlap, and otherwise rejects the connection. `does` is the phrase for
+ * the log message, such as "speaks protocol". */
 static bool hello_check_range(struct stream *stream, const char *does, struct versions theirs, struct versions ours)
 {
     if (theirs.oldest <= ours.newest && theirs.newest >= ours.oldest) {
@@ -193,7 +204,8 @@ static bool hello_check_range(struct stream *stream, const char *does, struct ve
     return false;
 }
 
-/* Rules aren't compared here: what is in force is the state's, and replica raises it when every member can follow. */
+/* Checks that the two nodes share a protocol version and a snapshot format. Feature versions aren't compared here: the
+ * one in force is part of the replicated state, and the replica raises it when every member supports the newer one. */
 static bool hello_check_versions(struct stream *stream)
 {
     const struct frame_hello *hello = &stream->hello;
@@ -221,7 +233,8 @@ static bool hello_check_key(struct stream *stream)
 
 static void handshake_send_proof(struct stream *stream);
 
-/* Its log may be far ahead of ours: then it is a member all the same, and may lead. */
+/* Lets the `stranger` handler decide about a node of this cluster whose name or incarnation is unknown here. Such a
+ * node can be a member, or even the leader, if this node's log is too far behind to contain its addition. */
 static bool hello_check_stranger(struct stream *stream)
 {
     struct peer_set *set = stream->set;
@@ -256,7 +269,7 @@ static bool hello_check_cluster(struct stream *stream)
         return false;
     }
     if (stream->founding) {
-        return true; /* the question and its answer are exempt from what follows */
+        return true; /* a bootstrap connection needs no matching cluster id or incarnation */
     }
     if (!set->joined) {
         if (hello_misses_us(stream)) {
@@ -265,7 +278,8 @@ static bool hello_check_cluster(struct stream *stream)
         if (stream->state == STREAM_DEAD) {
             return false;
         }
-        stream_fail(stream, PEER_END_BROKEN); /* who founded before us dials on: that is no news */
+        /* Not logged: it is normal that members that finished bootstrap before this node keep dialling it. */
+        stream_fail(stream, PEER_END_BROKEN);
         return false;
     }
     if (memcmp(hello->cluster_id, set->cluster_id, sizeof hello->cluster_id) != 0) {
@@ -330,7 +344,8 @@ static bool handshake_proves(const struct stream *stream, const uint8_t mac[AUTH
     return auth_equal(mac, expected, sizeof expected);
 }
 
-/* From the next frame on, both directions are tagged, each with its own key and its own numbers from 0. */
+/* Derives the connection's keys. From the next frame on, frames carry a MAC. Each direction has its own key and its own
+ * sequence numbers, which start at 0. */
 static void handshake_take_keys(struct stream *stream)
 {
     struct slice key = handshake_key(stream);
@@ -341,7 +356,8 @@ static void handshake_take_keys(struct stream *stream)
     stream->receiving = (struct framing_seal){.tagger = auth_open(key, theirs, &transcript)};
 }
 
-/* Both sides have shown what they have to. */
+/* Completes a handshake whose checks have all passed. If the dialled peer reports that this node was removed, it closes
+ * the stream and calls `removed`. Otherwise it brings the stream up, after adding a stranger through `welcome`. */
 static void handshake_end(struct stream *stream)
 {
     struct peer_set *set = stream->set;
@@ -413,7 +429,8 @@ void handshake_take_proof(struct stream *stream, struct slice body)
                       "newline too: compare the files with sha256sum), or its hello was altered");
         return;
     }
-    if (!stream->dialled && handshake_is_outdated(stream)) { /* two of them were under way */
+    /* A newer connection of the peer may have completed its handshake since this one's hello was checked. */
+    if (!stream->dialled && handshake_is_outdated(stream)) {
         stream_refuse(stream, NOTE_REFUSED, "%s", "a newer connection from it was already accepted");
         return;
     }

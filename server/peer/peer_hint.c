@@ -1,9 +1,11 @@
-/* Address hints: where a member was last seen, for when its name still resolves to an earlier address. A replaced pod has a new
- * IP address, and DNS caches keep the old one for a while.
+/* peer_hint: remembers the IP address at which each member was last seen (a *hint*), in case its host name still
+ * resolves to an earlier address. For example, a replaced pod has a new IP address, but DNS caches keep the old one for
+ * a while.
  *
- * A hint is the source address of the member's authenticated connection to this node, or to a node that this one dials, which
- * passes it on in its hello. Dials alternate between the name and the hint. The handshake is the same for both, so a wrong hint
- * (behind NAT) only costs a failed dial. Hints are kept by name, because a member that replaces another gets a new `struct peer`. */
+ * A hint is the source address of the member's authenticated connection to this node. This node also gets hints from
+ * the nodes that it dials, which pass theirs on in their hellos. Dials alternate between the host name and the hint.
+ * The handshake is the same for both, so a wrong hint, as behind NAT, only costs a failed dial. Hints are stored by
+ * member name, because a member that replaces another gets a new `struct peer`. */
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
@@ -16,8 +18,9 @@ static bool is_ip_address(const char *host)
     return inet_pton(AF_INET, host, &address) == 1 || inet_pton(AF_INET6, host, &address) == 1;
 }
 
-/* False unless `host` is an IP address of another machine. A loopback source is a local proxy, or says nothing about the
- * address that the member listens on. */
+/* Copies `host` into `text` as a C string. Returns false unless it is an IP address other than loopback. A connection
+ * from a loopback address comes through a local proxy, or at least doesn't reveal the address on which the member
+ * listens. */
 static bool copy_host(struct slice host, char text[INET6_ADDRSTRLEN])
 {
     if (host.len == 0 || host.len >= INET6_ADDRSTRLEN) {
@@ -37,7 +40,8 @@ static struct peer_hint *hint_find(struct peer_set *set, const char *name)
     return NULL;
 }
 
-/* True: it replaces another address. A full table drops its oldest name. */
+/* Stores `host` as the peer's hint. Returns true if it replaces a different address. If the table is full, the entry
+ * that was added first is overwritten. */
 static bool hint_store(struct peer *peer, const char host[INET6_ADDRSTRLEN])
 {
     struct peer_set *set = peer->set;
@@ -67,7 +71,7 @@ void hints_learn(const struct stream *stream)
     }
     for (size_t i = 0; i < stream->hello.n_hints; i++) {
         struct peer *peer = set_find(stream->set, stream->hello.hints[i].name);
-        if (peer != NULL && peer->inbound == NULL) { /* else this node knows better */
+        if (peer != NULL && peer->inbound == NULL) { /* with an inbound stream, this node has the address first-hand */
             hint_learn(peer, stream->hello.hints[i].host);
         }
     }

@@ -7,6 +7,9 @@
  *   peer_send.c       sends queued frames, and detects stalled streams
  *   peer_note.c       rate-limits messages for the log
  *
+ * A *bootstrap* stream (`founding`) carries only founding questions and answers (peer_ask_founding in peer.h). A *run
+ * id* identifies one process of a member, so it changes at each restart.
+ *
  * Every callback from the loop or the network runs between set_enter and set_leave. In between, a closed stream or
  * removed peer is only marked and unlinked, and the outermost set_leave frees it. So a handler may remove its peer or
  * close the whole set, and its caller only has to check whether the stream is dead. */
@@ -23,14 +26,14 @@
 
 #define PEER_BACKOFF_MIN_MS 50u
 #define PEER_BACKOFF_MAX_MS 2000u
-#define PEER_GOOD_MS        1000u /* a connection that was up for this long makes the back-off start again */
-#define PEER_HURRIED_MS     300u  /* what is left to our handshake once its member has reached us */
-#define PEER_ASK_MS         250u  /* from a founding answer to the next question */
+#define PEER_GOOD_MS        1000u /* a connection that stayed up for this long resets the back-off */
+#define PEER_HURRIED_MS     300u  /* the shortened timeout of an outbound handshake (peer_seen_alive) */
+#define PEER_ASK_MS         250u  /* the delay between a founding answer and the next question */
 
 enum note_cause {
-    NOTE_REFUSED, /* a hello or proof that we don't take */
-    NOTE_FRAME,   /* bytes that are no frame, or not one for this stream */
-    NOTE_SILENT,  /* a handshake that took too long */
+    NOTE_REFUSED, /* a hello, proof or certificate was rejected */
+    NOTE_FRAME,   /* a frame is invalid, or not expected on this stream */
+    NOTE_SILENT,  /* a handshake or a founding answer took too long */
     NOTE_STALLED,
     NOTE_DIAL,
     NOTE_CAUSES,
@@ -39,45 +42,45 @@ enum note_cause {
 struct note_window {
     uint64_t began_ms;
     unsigned said;
-    uint64_t kept; /* not said */
+    uint64_t kept; /* messages suppressed since the last one that was logged */
 };
 
 enum stream_state {
     STREAM_OPENING, /* dialled, not connected yet */
-    STREAM_HELLO,   /* the other's hello comes next */
-    STREAM_PROOF,   /* the other's proof comes next */
+    STREAM_HELLO,   /* waiting for the other side's hello */
+    STREAM_PROOF,   /* waiting for the other side's proof of the cluster key */
     STREAM_UP,
     STREAM_DEAD, /* closed; freed by set_leave */
 };
 
-/* One connection. It is in set->streams until it is dead. Once it has said who it belongs to (a dialled one: at once) and
- * was accepted, exactly one of its member's outbound, inbound and founding_inbound points to it. */
+/* One connection, listed in `set->streams` until it is dead. A dialled stream is its peer's `outbound` from the start.
+ * An accepted stream becomes its peer's `inbound` or `founding_inbound` when its handshake is complete. */
 struct stream {
     struct stream *next, *previous;
     struct peer_set *set;
-    struct peer *peer; /* accepted: NULL until its hello was taken; a stranger's: until it comes up */
+    struct peer *peer; /* if accepted: NULL until the hello arrives, or for a stranger until the handshake ends */
     struct connection *connection;
-    struct timer *timer; /* of the handshake, and of a founding answer */
+    struct timer *timer; /* the timeout for the handshake, and for a founding answer */
     unsigned patience_ms;
     enum stream_state state;
     bool dialled;
     bool founding;
-    bool hinted;     /* dialled at a hint, not by the member's name */
-    bool half_open;  /* accepted, and not up yet: counted */
-    bool keyed_also; /* dialled: the other has proved itself by set->cluster_key_also, which both use from then on */
+    bool hinted;     /* dialled at the peer's last seen IP address (peer_hint.c), not at its host name */
+    bool half_open;  /* accepted and still in its handshake; counted in `set->half_open` */
+    bool keyed_also; /* the dialled peer has proved `set->cluster_key_also`, so both sides use that key */
     char remote[80];
-    uint64_t connection_number; /* a dialled one's */
+    uint64_t connection_number; /* if dialled: the number in its hello, which grows with each dial */
 
     struct framing_seal sending, receiving;
-    struct buffer partial; /* the beginning of a frame; empty between frames */
+    struct buffer partial; /* the received part of an incomplete frame; empty between frames */
 
-    /* Of the handshake; given back when it is over. `hello` points into `their_hello` and `hello_arena`. */
+    /* The handshake's data, freed when it is complete. `hello` points into `their_hello` and `hello_arena`. */
     struct buffer own_hello, their_hello;
     struct arena hello_arena;
     struct frame_hello hello;
 };
 
-/* The newest connection that was accepted. */
+/* Identifies the newest connection that was accepted from a peer, so that older ones can be rejected. */
 struct peer_newest {
     bool known;
     uint8_t run_id[16];
@@ -85,7 +88,7 @@ struct peer_newest {
 };
 
 struct peer_hint {
-    char name[LIMIT_NAME_BYTES + 1]; /* empty: unused */
+    char name[LIMIT_NAME_BYTES + 1]; /* the member's name; empty if the entry is unused */
     char host[INET6_ADDRSTRLEN];
 };
 
@@ -99,60 +102,60 @@ struct peer {
     bool has_incarnation;
     uint8_t incarnation[16];
 
-    struct stream *outbound;         /* dialled, in any state; NULL: waits for dial_timer, or has no reason to dial */
-    struct stream *inbound;          /* up */
-    struct stream *founding_inbound; /* up */
+    struct stream *outbound;         /* the dialled stream, in any state; NULL if there is none, as during back-off */
+    struct stream *inbound;          /* NULL, or an accepted stream that is up */
+    struct stream *founding_inbound; /* like `inbound`, for the peer's founding questions */
     struct peer_newest newest, newest_founding;
 
-    struct timer *dial_timer; /* outbound NULL: the next dial. Founding: the next question */
-    uint64_t backoff_ms;      /* bound of the next delay */
+    struct timer *dial_timer; /* starts the next dial, or on a bootstrap stream the next founding question */
+    uint64_t backoff_ms;      /* the upper bound of the next random delay before a dial */
     uint64_t dialled_ms;
     uint64_t up_ms;
-    uint8_t outbound_run_id[16]; /* of the process that `outbound` reached; while that is up and not of the founding */
-    bool redial_wanted;          /* dial at once when this connection ends */
+    uint8_t outbound_run_id[16]; /* the run id of the process that `outbound` reached; valid while peer_is_up */
+    bool redial_wanted;          /* skip the back-off when the current outbound connection ends */
     bool dials_hint_next;
-    unsigned closed_handshakes; /* by the other side, in a row; noted once */
-    int last_dial_end;          /* enum connection_end of the last failed dial, −1: none; each is noted once */
-    struct buffer question;     /* body; empty: none */
+    unsigned closed_handshakes; /* handshakes that the peer closed since the last success; the second is logged */
+    int last_dial_end;          /* the `enum connection_end` of the last failed dial, or −1; repeats aren't logged */
+    struct buffer question;     /* the encoded founding question; empty if there is none */
 
-    /* What peer_send filled. `handed` counts the bytes given to the network on this stream: less `unsent`, it is what the
-     * kernel has taken, and a stall is when that stands still. */
+    /* The state of peer_send.c. `handed` counts the bytes passed to the network on the outbound stream. `handed` minus
+     * the network's `unsent` is what the kernel has accepted, and the stream is stalled if that stops growing. */
     struct queue queue;
     struct post flush;
     struct timer *defer_timer;
     bool defer_armed;
     struct timer *stall_timer;
     bool stall_armed;
-    unsigned stall_looks; /* since stall_since_ms */
+    unsigned stall_looks; /* stall checks without progress since `stall_since_ms` */
     uint64_t handed;
     uint64_t stall_taken;
     uint64_t stall_since_ms;
 };
 
 struct peer_set {
-    struct peer_set_options options; /* its strings and key are copies, below */
+    struct peer_set_options options; /* its strings point to the copies below, and its keys are cleared */
     char *name;
     char *http_address;
     char *raft_address;
     char *version;
     uint64_t node_id;
-    struct buffer cluster_key;      /* empty: none */
-    struct buffer cluster_key_also; /* likewise */
+    struct buffer cluster_key;      /* empty if there is no key */
+    struct buffer cluster_key_also; /* empty if there is no second key */
     struct listener *listener;
     bool joined;
     uint8_t cluster_id[16];
-    uint64_t connections; /* number of the last one dialled */
+    uint64_t connections; /* the connection number of the latest dial */
     struct peer *peers;
     struct stream *streams; /* oldest first */
     struct stream *last_stream;
     size_t half_open;
-    struct arena arena;    /* of the frame that is being delivered */
-    struct buffer scratch; /* a frame of the handshake or of the founding on its way out */
+    struct arena arena;    /* memory for the decoded frame that is being delivered */
+    struct buffer scratch; /* a handshake or bootstrap frame while it is being sent */
     struct note_window notes[NOTE_CAUSES];
     struct peer_hint hints[LIMIT_MEMBERS];
     size_t hints_added;
 
-    unsigned depth; /* of set_enter */
+    unsigned depth; /* the nesting depth of set_enter */
     bool closed;
     struct stream *dead_streams;
     struct peer *dead_peers;
@@ -168,33 +171,36 @@ static inline bool set_is_keyed(const struct peer_set *set)
 
 /* ---- peer.c ---- */
 
-/* Dials, if there is a reason to and no connection yet. */
+/* Dials the peer unless `outbound` exists. Needs a founding question or, after peer_set_join, a known incarnation. */
 void peer_dial(struct peer *peer);
-/* The outbound stream is gone: says when the next dial comes. */
+/* Schedules the next dial, with back-off, after the outbound stream has closed or a dial has failed. */
 void peer_outbound_ended(struct peer *peer, bool was_up);
-/* The founding question is answered: asks again in a while. */
+/* Schedules the next founding question, after the peer has answered one. */
 void peer_outbound_answered(struct peer *peer);
-/* The process `run_id` of this member has reached us. If we are waiting out a back-off, that is over; and a stream to another
- * process of it is dead, as is a handshake that stands still, though nobody could say so: a machine that lost its power
- * closes no connection. */
+/* Call this when a process of the peer, identified by `run_id`, has connected to this node. It ends any back-off. It
+ * also closes an outbound stream that leads to a different process of the peer, and shortens the timeout of an
+ * unfinished outbound handshake. Such connections can be dead without any sign, because a machine that loses power
+ * doesn't close them. */
 void peer_seen_alive(struct peer *peer, const uint8_t run_id[16]);
 
 /* ---- peer_stream.c ---- */
 
 struct stream *stream_dial(struct peer *peer);
 void stream_accepted(void *arg, struct connection *connection, const char *remote);
-/* Calls nobody. */
+/* Closes the stream, without calling a handler or scheduling a dial. */
 void stream_close(struct stream *stream);
-/* Closes, and tells the handlers if it had been somebody's. */
+/* Closes the stream. If it was a peer's `inbound` or `outbound`, calls `inbound_down` or `outbound_down`, except for a
+ * bootstrap stream. For an outbound stream, it also schedules the next dial. */
 void stream_fail(struct stream *stream, enum peer_end end);
-/* The same with a note. */
+/* Logs the reason, and then calls stream_fail with PEER_END_BROKEN. */
 void stream_refuse(struct stream *stream, enum note_cause cause, const char *format, ...) PRINTF_LIKE(3, 4);
-/* Sends a frame of the handshake or of the founding, before all others. */
+/* Both send a handshake or bootstrap frame at once, bypassing the send queue. */
 void stream_send(struct stream *stream, enum frame_kind kind, struct slice body);
 void stream_send_frame(struct stream *stream, const struct frame *frame);
-/* The handshake is over: the stream becomes its member's, and the handlers hear of it. */
+/* Puts the stream into use after its handshake, and calls `inbound_up` or `outbound_up` unless it is for bootstrap. An
+ * accepted stream replaces the peer's previous one. */
 void stream_come_up(struct stream *stream);
-/* Shortens the patience with a handshake. */
+/* Restarts the handshake's timeout with the shorter PEER_HURRIED_MS. */
 void stream_hurry(struct stream *stream);
 void stream_ask(struct stream *stream);
 void stream_free(struct stream *stream);
@@ -204,25 +210,26 @@ void stream_free(struct stream *stream);
 void handshake_begin(struct stream *stream);
 void handshake_take_hello(struct stream *stream, struct slice body);
 void handshake_take_proof(struct stream *stream, struct slice body);
-/* Is this connection older than the newest of its member? */
+/* Whether a connection with the same or a higher number was already accepted from the same process of the peer. */
 bool handshake_is_outdated(const struct stream *stream);
-/* Of HOST:PORT; without the brackets of an IPv6 address. */
+/* Returns the HOST of HOST:PORT, without the brackets of an IPv6 address. */
 struct slice address_host(struct slice address);
 
 /* ---- peer_hint.c ---- */
 
-/* From a stream that has just passed its handshake. */
+/* Records hints after a handshake: an accepted stream's source address, or the hints in a dialled peer's hello. */
 void hints_learn(const struct stream *stream);
-/* For the hello that answers `stream`: the other members that are connected to this node. Returns their number. */
+/* Fills `hints` with the addresses of the other peers that have an inbound stream, and returns their number. They are
+ * sent in the hello that accepts `stream`. */
 size_t hints_collect(const struct stream *stream, struct frame_hint hints[LIMIT_MEMBERS]);
-/* Called once for each dial. NULL: this one goes to the member's name. */
+/* Returns the IP address for this dial, or NULL to use the host name. Call it once per dial, as the two alternate. */
 const char *hint_for_dial(struct peer *peer);
 
 /* ---- peer_send.c ---- */
 
 void sending_init(struct peer *peer);
 void sending_close(struct peer *peer);
-void sending_reset(struct peer *peer); /* forgets what is queued */
+void sending_reset(struct peer *peer); /* discards the queued frames, and stops the send timers */
 void sending_flush(struct peer *peer);
 
 /* ---- peer_note.c ---- */

@@ -1,5 +1,6 @@
-/* Strangers and broken peers make notes as fast as they like, so each cause says a few sentences a second and counts the
- * rest; the next sentence that is said carries the count. */
+/* peer_note: rate-limits the peer module's log messages, which an unknown or broken node can trigger at any rate. Each
+ * cause may log LIMIT_PEER_NOTES_PER_SECOND messages a second. Further ones are counted, and the next message of that
+ * cause reports the count. */
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -25,7 +26,7 @@ void set_note(struct peer_set *set, enum note_cause cause, struct slice about, c
     if (set->closed || !note_is_due(window, loop_mono_ms(set->options.loop))) {
         return;
     }
-    char text[1024]; /* names are bounded; what is longer is cut */
+    char text[1024]; /* enough, because the length of names is limited; a longer message is truncated */
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);

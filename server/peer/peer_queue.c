@@ -7,7 +7,8 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-/* Left bytes are moved away, and memory is given back, only past this: a queue that comes and goes keeps its memory. */
+/* A lane is compacted only once more than this many sent bytes lie at its front, and an empty lane is freed only if its
+ * capacity exceeds this. So a small queue that keeps filling and emptying reuses its memory. */
 #define LANE_KEPT_BYTES (1024u * 1024u)
 
 static const size_t lane_limit_bytes[QUEUE_CLASSES] = {
@@ -38,8 +39,8 @@ enum queue_class queue_class_of(enum frame_kind kind)
     case FRAME_APPEND_ENTRIES_RESULT:
     case FRAME_INSTALL_SNAPSHOT:
     case FRAME_TIMEOUT_NOW:
-    case FRAME_WATERMARK: /* must not be overtaken by them */
-    case FRAME_CLOCK:     /* a delay makes the sample less exact */
+    case FRAME_WATERMARK: /* must arrive before later Raft messages (replica/cluster/rollback.c) */
+    case FRAME_CLOCK:     /* a delay would make the clock sample less precise */
     case FRAME_CONFIRM:
     case FRAME_ZONES:
     case FRAME_SEEN:
@@ -74,7 +75,7 @@ bool queue_add(struct queue *queue, const struct frame *frame)
     enum queue_class class = queue_class_of(frame->kind);
     struct queue_lane *lane = &queue->lanes[class];
     if (lane_bytes(lane) >= lane_limit_bytes[class]) {
-        return false; /* without encoding first: this is the path of a peer that has stopped reading */
+        return false; /* checked before encoding, to save that work while the peer isn't reading */
     }
     size_t before = lane->bytes.len;
     framing_append(frame, queue->tagged, &lane->bytes);
@@ -113,8 +114,8 @@ struct slice queue_next(struct queue *queue, size_t room, struct framing_seal *s
     if (lane == NULL || room == 0) {
         return (struct slice){0};
     }
-    /* What is sealed now leaves now, but for the end of the last frame. That end goes alone: behind it a higher class may
-     * have its turn. */
+    /* Seal only the frames that begin within `room`, so at most the tail of the last one stays behind. A later call
+     * returns that tail without sealing more frames, so that a higher class can go next. */
     while (queue->current == NULL && lane->sealed - lane->head < room && lane->sealed < lane->bytes.len) {
         uint8_t *frame = lane->bytes.base + lane->sealed;
         framing_seal_next(frame, seal);
@@ -125,7 +126,8 @@ struct slice queue_next(struct queue *queue, size_t room, struct framing_seal *s
     return (struct slice){.base = lane->bytes.base + lane->head, .len = len < room ? len : room};
 }
 
-/* Each move of the rest is paid for by at least as many bytes that left since the last one. */
+/* Removes sent bytes from the front of the lane. The unsent rest is moved only if at least as many bytes were sent
+ * since the last move, so the cost of moving is amortized. */
 static void lane_compact(struct queue_lane *lane)
 {
     size_t rest = lane_bytes(lane);

@@ -16,9 +16,11 @@
 
 enum queue_class { QUEUE_RAFT, QUEUE_OPERATIONS, QUEUE_CHUNKS, QUEUE_CLASSES };
 
-/*   base … head     left
- *   head … sealed   sealed, must be the next bytes on the wire (a frame that left in part, or nothing)
- *   sealed … len    whole frames without seal                                                          */
+/* The frames of one priority class. The offsets `head` and `sealed` divide `bytes` into three parts:
+ *
+ *   0 … head        already passed to the network
+ *   head … sealed   sealed, so these must be the next bytes on the wire (the rest of a partly sent frame, or nothing)
+ *   sealed … len    whole frames that have no seal yet */
 struct queue_lane {
     struct buffer bytes;
     size_t head;
@@ -28,18 +30,20 @@ struct queue_lane {
 struct queue {
     bool tagged;
     struct queue_lane lanes[QUEUE_CLASSES];
-    struct queue_lane *current; /* has sealed bytes: nothing else may go before them. NULL: none */
+    struct queue_lane *current; /* the lane with sealed bytes, which must be sent first; NULL if there is none */
 };
 
 void queue_init(struct queue *queue, bool tagged);
-void queue_close(struct queue *queue); /* frees; leaves it empty */
+void queue_close(struct queue *queue); /* frees the memory; the queue is then empty, and can be used again */
 
-/* Which class a kind belongs to; the kind is one that goes after the handshake. */
+/* Returns the priority class of a frame kind, which must not be a handshake or bootstrap kind. */
 enum queue_class queue_class_of(enum frame_kind kind);
-/* False: the class is full, and nothing was added. */
+/* Encodes `frame` into the queue. Returns false, and adds nothing, if the frame would exceed the size limit of its
+ * class. */
 bool queue_add(struct queue *queue, const struct frame *frame) MUST_CHECK;
 size_t queue_bytes(const struct queue *queue);
-/* Up to `room` bytes that go next; empty when nothing waits. queue_left must follow with their length. */
+/* Returns up to `room` bytes to send next, and seals their frames. The result is empty if nothing is queued. After
+ * sending the bytes, the caller must pass their length to queue_left, which removes them. */
 struct slice queue_next(struct queue *queue, size_t room, struct framing_seal *seal);
 void queue_left(struct queue *queue, size_t len);
 

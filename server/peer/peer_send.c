@@ -36,8 +36,10 @@ static void stall_arm(struct peer *peer)
     }
 }
 
-/* Looked at four times in stall_ms, so that a send costs no timer: a stall is noticed at most a quarter late. It takes
- * all four, because nothing is sent while this node's own loop is blocked. */
+/* The stall timer's callback: closes the stream if the kernel has accepted no bytes for `stall_ms`. The timer fires
+ * four times per `stall_ms`, so that a send needn't restart it, and a stall is noticed at most a quarter of `stall_ms`
+ * late. Four checks in a row must also have seen no progress. Elapsed time alone isn't enough, because nothing is sent
+ * while this node's own event loop is blocked. */
 static void stall_look(void *arg)
 {
     struct peer *peer = arg;
@@ -123,7 +125,7 @@ void sending_flush(struct peer *peer)
     const struct network *network = peer->set->options.network;
     struct stream *stream = peer->outbound;
     size_t unsent = network->unsent(stream->connection);
-    while (unsent < LIMIT_PEER_SEND_AHEAD_BYTES) { /* bounded by the queue, which only peer_send fills */
+    while (unsent < LIMIT_PEER_SEND_AHEAD_BYTES) { /* terminates, because nothing adds to the queue meanwhile */
         struct slice next = queue_next(&peer->queue, LIMIT_PEER_SEND_AHEAD_BYTES - unsent, &stream->sending);
         if (next.len == 0) {
             break;
@@ -151,7 +153,7 @@ bool peer_send(struct peer *peer, const struct frame *frame)
         return false;
     }
     if (frame->kind == FRAME_APPEND_ENTRIES && frame->append_entries.n_entries > 0) {
-        sending_flush(peer); /* the follower's disk is to start before ours */
+        sending_flush(peer); /* so that the follower's disk write needn't wait for the leader's */
     } else {
         loop_post(peer->set->options.loop, &peer->flush);
     }

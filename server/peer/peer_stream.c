@@ -14,7 +14,8 @@
 
 #include "peer/peer_internal.h"
 
-/* Memory kept between frames; more is given back at once. */
+/* The receive buffer and the decoding arena keep up to this much memory between frames. If larger, they are freed after
+ * the frame. */
 #define STREAM_KEPT_BYTES (1024u * 1024u)
 
 static const struct connection_handlers stream_handlers;
@@ -66,9 +67,9 @@ static void stream_leave_handshake(struct stream *stream)
     }
 }
 
-/* ---- the end ---- */
+/* ---- closing ---- */
 
-/* What it was for its member. */
+/* The role of a stream for its peer: which of `outbound`, `inbound` and `founding_inbound` points to it. */
 enum stream_part { PART_NONE, PART_OUTBOUND, PART_INBOUND, PART_FOUNDING };
 
 static enum stream_part stream_part(const struct stream *stream)
@@ -165,7 +166,7 @@ static void stream_note_dial(struct stream *stream, enum connection_end end)
                       : end == CONNECTION_UNRESOLVED ? "the host name doesn't resolve"
                       : end == CONNECTION_TIMED_OUT  ? "no response"
                                                      : "the network failed";
-    if (!stream->hinted && peer->last_dial_end != (int)end) { /* the next dials will most likely say the same */
+    if (!stream->hinted && peer->last_dial_end != (int)end) { /* a repeated failure is logged only once */
         peer->last_dial_end = (int)end;
         set_note(stream->set, NOTE_DIAL, slice_of(peer->name), "can't connect to %s at %s port %u: %s", peer->name,
                  peer->host, (unsigned)peer->port, why);
@@ -179,7 +180,7 @@ static void stream_note_untrusted(struct stream *stream, const char *why)
         set_note(stream->set, NOTE_REFUSED, slice_of(stream->remote), "rejected a connection from %s: %s",
                  stream->remote, why);
     } else if (!stream->hinted &&
-               peer->last_dial_end != CONNECTION_UNTRUSTED) { /* the next dials will most likely say the same */
+               peer->last_dial_end != CONNECTION_UNTRUSTED) { /* a repeated failure is logged only once */
         peer->last_dial_end = CONNECTION_UNTRUSTED;
         set_note(stream->set, NOTE_REFUSED, slice_of(peer->name), "can't trust %s at %s port %u: %s", peer->name,
                  peer->host, (unsigned)peer->port, why);
@@ -196,7 +197,8 @@ static void stream_closed(void *arg, enum connection_end end)
     } else if (stream->state == STREAM_OPENING) {
         stream_note_dial(stream, end);
     } else if (stream->state != STREAM_UP && stream->dialled && ++stream->peer->closed_handshakes == 2) {
-        /* Once is no news: it may not know its cluster yet, or have been stopped just then. */
+        /* Only the second close is logged. A single one is normal: the peer may not know its cluster yet, or may just
+         * have been stopped. */
         set_note(set, NOTE_REFUSED, slice_of(stream->peer->name),
                  "%s at %s port %u closed our connection during the handshake: see its log for the reason",
                  stream->peer->name, stream->peer->host, (unsigned)stream->peer->port);
@@ -207,7 +209,7 @@ static void stream_closed(void *arg, enum connection_end end)
     set_leave(set);
 }
 
-/* ---- the beginning ---- */
+/* ---- opening ---- */
 
 static void stream_timed_out(void *arg)
 {
@@ -258,7 +260,8 @@ static void stream_opened(void *arg)
     set_leave(stream->set);
 }
 
-/* A stranger who opens many connections pushes out his own: a member's handshake takes a round trip or two. */
+/* If LIMIT_PEER_HALF_OPEN accepted connections are in their handshake, closes the oldest. A client that opens many
+ * connections mostly displaces its own, because a member's handshake takes only a round trip or two. */
 static void set_make_room(struct peer_set *set)
 {
     for (struct stream *stream = set->streams; stream != NULL && set->half_open >= LIMIT_PEER_HALF_OPEN;
@@ -275,7 +278,7 @@ void stream_accepted(void *arg, struct connection *connection, const char *remot
     struct peer_set *set = arg;
     set_enter(set);
     set_make_room(set);
-    if (set->closed) { /* inside the note */
+    if (set->closed) { /* the `note` handler, called by set_make_room, has closed the set */
         set->options.network->close(connection);
     } else {
         struct stream *stream = stream_new(set);
@@ -319,7 +322,7 @@ void stream_come_up(struct stream *stream)
         if (*part != NULL) {
             stream_fail(*part, PEER_END_REPLACED);
         }
-        if (stream->state == STREAM_UP) { /* else the handler removed the member */
+        if (stream->state == STREAM_UP) { /* otherwise the `inbound_down` handler has removed the peer */
             *part = stream;
             if (!stream->founding) {
                 handlers->inbound_up(set->options.arg, peer, &stream->hello);
@@ -334,7 +337,7 @@ void stream_come_up(struct stream *stream)
     }
 }
 
-/* ---- sending what isn't queued ---- */
+/* ---- frames that bypass the send queue ---- */
 
 static void stream_send_scratch(struct stream *stream)
 {
@@ -378,7 +381,7 @@ static void stream_take_question(struct stream *stream, const struct frame_found
         return;
     }
     if (!known) {
-        stream_fail(stream, PEER_END_BROKEN); /* it asks again */
+        stream_fail(stream, PEER_END_BROKEN); /* the peer will reconnect and ask again */
     } else if (set->options.network->unsent(stream->connection) > LIMIT_PEER_ANSWERS_BYTES) {
         stream_refuse(stream, NOTE_FRAME, "it keeps sending requests without reading the responses");
     } else {
@@ -399,7 +402,7 @@ static void stream_take_answer(struct stream *stream, const struct frame_foundin
     set->options.handlers->founding_answer(set->options.arg, stream->peer, answer);
 }
 
-/* A frame of a stream that is up. */
+/* Decodes and delivers a frame that has arrived after the handshake. */
 static void stream_take_frame(struct stream *stream, enum frame_kind kind, struct slice body)
 {
     struct peer_set *set = stream->set;
@@ -423,8 +426,8 @@ static void stream_take_frame(struct stream *stream, enum frame_kind kind, struc
     }
 }
 
-/* May this kind come now? After the handshake a stream goes one way, from the dialler; only a founding question is
- * answered on its own connection. */
+/* Whether a frame of this kind is allowed in the stream's current state. After the handshake, frames go only from the
+ * dialler to the acceptor. The exception is a founding answer, which returns on the connection of its question. */
 static bool stream_expects(const struct stream *stream, enum frame_kind kind)
 {
     switch (stream->state) {
@@ -444,7 +447,8 @@ static bool stream_expects(const struct stream *stream, enum frame_kind kind)
     return false;
 }
 
-/* The length of the frame that begins here, as far as its bytes tell: at least a header's. 0: the stream was closed. */
+/* Returns the total length of the frame that begins at `bytes`, or only the length of a header while that is
+ * incomplete. If the header is invalid or its kind is unexpected, closes the stream and returns 0. */
 static size_t stream_frame_bytes(struct stream *stream, const uint8_t *bytes, size_t len)
 {
     struct framing_header header;
@@ -482,18 +486,21 @@ static void stream_take_whole(struct stream *stream, const uint8_t *bytes)
     }
 }
 
-/* Adds to a frame that was cut off, and takes it when it is whole. Returns how many bytes were used. */
+/* Appends received bytes to the incomplete frame in `partial`, and processes the frame once it is complete. Returns the
+ * number of bytes consumed. */
 static size_t stream_complete(struct stream *stream, const uint8_t *bytes, size_t len)
 {
     struct buffer *partial = &stream->partial;
     size_t wanted = stream_frame_bytes(stream, partial->base, partial->len);
-    size_t missing = wanted - partial->len; /* > 0: its header was looked at when it came */
+    /* `wanted` exceeds `partial->len`: an invalid header would already have closed the stream, and a complete frame
+     * would have been processed. */
+    size_t missing = wanted - partial->len;
     size_t used = missing < len ? missing : len;
     buffer_append(partial, bytes, used);
     if (used < missing) {
         return used;
     }
-    wanted = stream_frame_bytes(stream, partial->base, partial->len); /* the header may be whole only now */
+    wanted = stream_frame_bytes(stream, partial->base, partial->len); /* the header may have just been completed */
     if (wanted == partial->len) {
         stream_take_whole(stream, partial->base);
         buffer_clear(partial);
