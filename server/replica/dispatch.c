@@ -33,13 +33,16 @@ static void note_contact(const struct replica *replica, struct member *member)
     member->heard_ns = replica_now_ns(replica);
 }
 
-/* What a member asks of a leader, who knows all members: of a guest it would be a stranger's, and unchecked. */
+/* True for the requests that a follower sends to its leader. They are dropped if they come from a guest (a node that
+ * isn't in the local configuration, see cluster/unknown_peers.c): a leader's configuration lists all members, so the
+ * sender would be an unverified outsider. */
 static bool is_for_members(const struct frame *frame)
 {
     return frame->kind == FRAME_OPERATIONS || frame->kind == FRAME_CANCEL || frame->kind == FRAME_READ_INDEX;
 }
 
-/* Handles the frames that don't show that their sender takes part in Raft, and so are no contact. False: it is another one. */
+/* Handles the periodic reports, and returns false for any other frame. A report doesn't show that its sender takes part
+ * in Raft, so it doesn't count as contact with the member. */
 static bool on_report(struct replica *replica, struct member *member, const struct frame *frame)
 {
     switch (frame->kind) {
@@ -68,7 +71,7 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
         return;
     }
     note_contact(replica, member);
-    if (frame->kind == FRAME_WATERMARK) { /* also while the snapshot is being loaded */
+    if (frame->kind == FRAME_WATERMARK) { /* handled even while the snapshot is being loaded */
         rollback_take_watermark(replica, member, &frame->watermark);
         return;
     }
@@ -209,7 +212,7 @@ static void on_outbound_down(void *arg, struct peer *peer, bool refused)
     }
 }
 
-/* ---- who founded the cluster ---- */
+/* ---- bootstrap questions and responses ---- */
 
 static bool on_founding_question(void *arg, const struct frame_founding_question *question,
                                  struct frame_founding_answer *answer)
@@ -227,7 +230,8 @@ static bool on_founding_question(void *arg, const struct frame_founding_question
         replica_fatal(replica, REPLICA_EXIT_DATA, "the initial members in the identity file can't be read");
         return false;
     }
-    /* Without founders there is no SPEC that could differ from the asker's. */
+    /* A node that joined later or was restored has no founders, and no original SPEC to compare. It repeats the asker's
+     * SPEC, because the asker would disregard a response with a different one. */
     struct slice spec = identity->initialised && n_founders == 0 ? question->spec : identity->spec;
     founding_reply(spec, replica->options.name, identity->incarnation, founders, n_founders, !identity->initialised,
                    answer);
@@ -252,7 +256,8 @@ static void on_note(void *arg, struct slice about, const char *sentence)
     }
 }
 
-/* Where members reach this node, by its entry in --moved or else in SPEC. */
+/* Appends the address at which other members reach this node to `text`, with a terminating NUL. It comes from the
+ * node's entry in `--moved` if there is one, and otherwise from SPEC. */
 static void render_own_raft_address(const struct replica *replica, struct buffer *text)
 {
     const struct replica_member *own = members_find_moved(replica, replica->options.name);

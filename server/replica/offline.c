@@ -1,4 +1,5 @@
-/* A state without its cluster: read as a start would read it, and written as what a start will find. */
+/* offline: works on a data directory while no node runs. It loads the lock table as a starting node would, describes
+ * log entries, and writes a directory from which a new one-node cluster can start. */
 #include "replica/offline.h"
 
 #include <string.h>
@@ -87,7 +88,7 @@ enum error offline_load(struct storage *storage, struct lock_table *table, struc
     return error;
 }
 
-/* ---- in words ---- */
+/* ---- descriptions of members and entries ---- */
 
 static const char *role_name(int role)
 {
@@ -121,7 +122,7 @@ size_t offline_members(const struct storage *storage, struct offline_member memb
     return n;
 }
 
-/* What it does, to what, for whom; the latter two may be absent. */
+/* The parts of a command's description, which reads "VERB OBJECT for PERSON". `object` and `person` may be absent. */
 struct words {
     const char *verb;
     struct slice object;
@@ -202,7 +203,7 @@ static struct words words_of(const struct command *command)
     case COMMAND_DELETE_ACK:
         return (struct words){.verb = "delete the acknowledgement of", .object = command->delete_ack.schedule_id};
     }
-    return (struct words){.verb = "?"}; /* entry_decode lets no other kind through */
+    return (struct words){.verb = "?"}; /* not reached: entry_decode rejects other kinds */
 }
 
 static void describe_commands(const struct entry *entry, struct buffer *text)
@@ -283,7 +284,9 @@ static enum error write_table(struct offline_founding *founding, struct storage_
     return error == ERROR_NONE ? storage_snapshot_finish(writer, &founding->info, &founding->text) : error;
 }
 
-/* Entry 1 names the members, as in every cluster, and a snapshot stands above it. */
+/* Writes the identity, the first log entry and a snapshot of the table, which the caller must publish through
+ * `*writer`. As in every cluster, entry 1 holds the Raft configuration. The snapshot gets the index after the
+ * table's. */
 static enum error write_all(struct offline_founding *founding, struct slice configuration,
                             struct storage_snapshot_writer **writer)
 {

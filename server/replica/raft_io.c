@@ -26,8 +26,8 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-/* The versions of received messages. libraft's own transport derives them from the size of a message, and our frames
- * don't carry them. */
+/* The `version` fields that received messages get. libraft's own transport derives them from the size of a message, and
+ * baton's frames don't carry them. */
 #define VERSION_REQUEST_VOTE          2
 #define VERSION_REQUEST_VOTE_RESULT   2
 #define VERSION_APPEND_ENTRIES        0
@@ -35,7 +35,7 @@
 #define VERSION_TIMEOUT_NOW           0
 
 struct io_callback {
-    struct raft_io_send *send; /* NULL: a snapshot_get */
+    struct raft_io_send *send; /* NULL: this callback is for a snapshot_get */
     raft_io_send_cb send_done;
     struct raft_io_snapshot_get *get;
     raft_io_snapshot_get_cb get_done;
@@ -293,7 +293,7 @@ static void append_done(struct storage_append *storage, enum error error)
     struct io_append *append = storage->data;
     struct replica *replica = append->replica;
     if (replica->dead) {
-        return; /* freed by replica_crash */
+        return; /* replica_crash frees `append` */
     }
     append_unlink(append);
     bool canceled = error != ERROR_NONE || replica->stage == STAGE_ENDING;
@@ -449,7 +449,7 @@ static void send_message(struct replica *replica, const struct raft_message *ori
     bool is_deferred =
         message->type == RAFT_APPEND_ENTRIES && quorum_first_defers(replica, member, &original->append_entries);
     if (!(is_deferred ? peer_send_deferred(member->peer, &frame) : peer_send(member->peer, &frame))) {
-        guards_allow_resend(&replica->guards, member->id); /* no stream, or its queue is full */
+        guards_allow_resend(&replica->guards, member->id); /* the stream is down or its queue is full */
     }
 }
 
@@ -479,7 +479,7 @@ static void get_answer(struct replica *replica, const struct io_callback *callba
     if (!replica->side.refuse_send) {
         storage_snapshot_newest(replica->options.storage, &info);
         snapshot = snapshot_new(&info);
-        CHECK(snapshot != NULL); /* its configuration was valid when it was published */
+        CHECK(snapshot != NULL); /* the configuration was validated when the snapshot was published */
         replica->guards.snapshot_index = info.index;
         replica->guards.snapshot_term = info.term;
     } else {

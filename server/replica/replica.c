@@ -39,7 +39,7 @@
 #include "replica/timetables/zones.h"
 #include "replica/wait/queue.h"
 
-/* ---- what libraft changed ---- */
+/* ---- reactions to libraft's state changes ---- */
 
 static void leadership_gained(struct replica *replica)
 {
@@ -186,7 +186,7 @@ static void note_reserve(struct replica *replica)
     }
 }
 
-/* ---- the end, at once ---- */
+/* ---- freeing and simulated crashes ---- */
 
 static void replica_free(struct replica *replica, bool crash)
 {
@@ -212,7 +212,7 @@ static void replica_free(struct replica *replica, bool crash)
     arena_close(&replica->answer_arena);
     buffer_close(&replica->spec);
     const struct slice keys[] = {replica->options.cluster_key,
-                                 replica->options.cluster_key_also}; /* the copies in the arena */
+                                 replica->options.cluster_key_also}; /* the replica's own copies, in the arena */
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (slice_is_present(keys[i])) {
             explicit_bzero((void *)keys[i].base, keys[i].len);
@@ -231,13 +231,14 @@ void replica_crash(struct replica *replica)
     replica_free(replica, true);
 }
 
-/* ---- the end, in order ---- */
+/* ---- orderly shutdown ---- */
 
 static void close_hand_over(struct replica *replica)
 {
     bool over = !replica_running(replica) || replica_now_ns(replica) >= replica->leave_deadline_ns;
     if (over || !replica->leaving || failover_leave(replica)) {
-        replica->leaving = false; /* when it failed, what is pending is decided here */
+        /* If the transfer failed, this node still leads, and may propose the pending operations itself. */
+        replica->leaving = false;
         replica->closing = CLOSING_ANSWER;
     }
 }
@@ -270,7 +271,7 @@ static void close_raft(struct replica *replica)
     replica->closing = CLOSING_WORKS;
 }
 
-/* True when the replica is freed. */
+/* Advances the shutdown as far as it can. Returns true if it has finished and freed the replica. */
 static bool close_step(struct replica *replica)
 {
     if (replica->closing == CLOSING_HAND_OVER) {
@@ -283,8 +284,8 @@ static bool close_step(struct replica *replica)
     if (replica->closing == CLOSING_RAFT) {
         close_raft(replica);
     }
-    bool pending =
-        operations_pending(replica) || reads_pending(replica); /* submitted since: refused in the next turn */
+    /* A request submitted after close_answer is refused in the next turn, so the replica must live until then. */
+    bool pending = operations_pending(replica) || reads_pending(replica);
     if (replica->closing != CLOSING_WORKS || replica->works > 0 || pending || backup_view_pending(replica)) {
         return false;
     }
@@ -460,7 +461,7 @@ static void on_resigning(struct replica *replica)
     forward_refuse_foreign(replica, OPERATION_NO_LEADER);
 }
 
-/* Zeroed, and freed with the replica's arena. */
+/* Allocates a module's state, zeroed. It is freed with the replica's arena. */
 static void *module_state_new(struct replica *replica, size_t size)
 {
     void *state = arena_alloc(&replica->arena, size);

@@ -56,17 +56,17 @@ struct replica_options {
     const struct loop *loop;
     const struct log *log;
     const struct network *network;
-    struct storage *storage; /* open; outlives the replica */
+    struct storage *storage; /* must be open, and outlive the replica */
     const char *name;
     const struct replica_member *members; /* SPEC, sorted by name, copied; contains `name` */
     size_t n_members;
     const struct replica_member *moved; /* addresses that override SPEC and the configuration; copied */
     size_t n_moved;
-    const char *listen_host; /* where the other members connect */
+    const char *listen_host; /* the address on which this node listens for other members */
     uint16_t listen_port;
     const char *advertise_http;    /* the HTTP address that this node announces, as HOST:PORT */
-    const char *version;           /* of this build, announced to the other members; may be NULL */
-    const char *boot_id;           /* of the kernel, as an agent on this machine reports it; NULL: unknown */
+    const char *version;           /* this build's version, announced to the other members; may be NULL */
+    const char *boot_id;           /* the kernel's boot id, as an agent here reports it; NULL: unknown */
     struct slice cluster_key;      /* the shared secret that authenticates members; absent: none */
     struct slice cluster_key_also; /* a second key that is accepted during a key rotation; absent: none */
     /* Before a new single node bootstraps a cluster, it waits this long in case an existing cluster contacts it. */
@@ -76,12 +76,14 @@ struct replica_options {
     unsigned heartbeat_ms;
     unsigned commit_timeout_ms; /* an operation times out this long after replica_submit, or after its wait ends */
     /* Snapshot thresholds, which tests and the simulator lower. 0 selects the default: 16 MiB, 128 MiB and
-     * LIMIT_SNAPSHOT_TRAILING (docs/internals/libraft.md, "Settings"). */
-    uint64_t snapshot_entry_bytes; /* a snapshot is due when newer entries exceed this and half the last one's size */
-    uint64_t snapshot_log_bytes;   /* ... or when their WAL records exceed this */
-    unsigned snapshot_trailing;    /* how many entries that a snapshot covers stay in the log */
-    uint64_t state_hash_every;     /* log the table's digest at each index that this divides; 0: never */
-    unsigned test_guards_off;      /* tests only: bit N − 1 disables libraft workaround N */
+     * LIMIT_SNAPSHOT_TRAILING (docs/internals/libraft.md, "Settings"). A snapshot is due when the entries since the
+     * last snapshot exceed both `snapshot_entry_bytes` and half of that snapshot's size. It is also due when their WAL
+     * records exceed `snapshot_log_bytes`. */
+    uint64_t snapshot_entry_bytes;
+    uint64_t snapshot_log_bytes;
+    unsigned snapshot_trailing; /* how many of the entries that a snapshot covers stay in the log */
+    uint64_t state_hash_every;  /* log the table's digest at each multiple of this index; 0: never */
+    unsigned test_guards_off;   /* tests only: bit N − 1 disables libraft workaround N */
     /* Called when the node can't continue, for example after data loss or at an entry that it can't decode. `sentence`
      * is the message for the operator. batond exits. The simulator returns, and the replica then does nothing. */
     void (*fatal)(void *arg, enum replica_exit code, const char *sentence);
@@ -135,9 +137,9 @@ struct operation {
     /* What the client's API token allows; valid until `done`. NULL if this node requires no API tokens. The caller has
      * already checked it with permit_refuse, and the leader checks a forwarded one again. Needs feature version 2. */
     const struct permit *permit;
-    /* Only for an acquire without a wait, whose idempotency key makes a second copy harmless. If the outcome is unknown,
-     * the replica submits the command again, until the commit timeout of the first attempt. The operation then ends as
-     * OPERATION_APPLIED or OPERATION_UNKNOWN, and a grant from an earlier attempt has `repeated` set. */
+    /* Only for an acquire without a wait, whose idempotency key makes a second copy harmless. If the outcome is
+     * unknown, the replica submits the command again, until the commit timeout of the first attempt. The operation then
+     * ends as OPERATION_APPLIED or OPERATION_UNKNOWN, and a grant from an earlier attempt has `repeated` set. */
     bool repeats_if_unknown;
     /* Called once, never from inside replica_submit. `outcome` is set only with OPERATION_APPLIED, may be a refusal,
      * and is valid until the callback returns. */
@@ -165,7 +167,8 @@ void replica_submit(struct replica *replica, struct operation *operation);
  * still take effect. Call this only between replica_submit and `done`. A second call has no effect. */
 void replica_cancel(struct replica *replica, struct operation *operation);
 
-/* Counts the acquires that wait for this schedule: all on the leader, the forwarded ones on a follower. */
+/* Returns how many acquires wait for this schedule. The leader counts all of them, and a follower those that it has
+ * forwarded. */
 uint64_t replica_waiting(struct replica *replica, struct slice schedule_id);
 
 /* Estimates cluster time from the last applied entry and the time since. For display only, never for a decision. */
@@ -182,7 +185,8 @@ struct replica_wall_time {
     int64_t ms;     /* Unix time */
     bool is_agreed; /* false: `ms` is the best guess, and must not name or close a firing */
 };
-/* The wall clock on which a majority of the voters agree, whatever this node's own shows. It may go back. */
+/* Returns the wall-clock time on which a majority of the voters agree, even if this node's own clock differs. The time
+ * can jump backward. */
 struct replica_wall_time replica_wall_time(struct replica *replica);
 
 /* ---- health ---- */
@@ -217,7 +221,7 @@ void replica_read(struct replica *replica, struct replica_read *read);
  * loaded. */
 struct lock_table *replica_table(struct replica *replica);
 
-/* ---- the table as it is now, for a backup ---- */
+/* ---- a view of the table for backups ---- */
 
 /* Lends a point-in-time view of the table to a backup. Only one view can exist, so a backup and a Raft snapshot wait
  * for each other, and only one backup may ask at a time.
@@ -247,17 +251,17 @@ enum replica_agreement {
 
 struct replica_member_status {
     const char *name;
-    const char *http_address; /* advertised */
+    const char *http_address; /* the address that the member advertises */
     const char *raft_address;
     const char *role;     /* "voter", "standby", "spare" */
-    bool reachable;       /* this node, or both streams are up; a leader also requires recent contact */
-    uint64_t match_index; /* on the leader; 0 elsewhere */
-    bool rolled_back;     /* it restarted with less than it had stored, as far as this node knows */
+    bool reachable;       /* both streams are up (a leader also requires recent contact), or it is this node */
+    uint64_t match_index; /* the last entry that it is known to have stored; 0 unless this node leads */
+    bool rolled_back;     /* the member is known to have restarted with less than it had stored */
     bool is_self;
     bool has_contact;                  /* the member was heard from since startup; true for this node */
     uint64_t last_contact_ms;          /* the age of its last frame, ignoring periodic reports; 0 for this node */
     uint32_t rules_newest;             /* the newest feature version that its build supports; 0: not known yet */
-    const char *version;               /* of its build; NULL: not known, or 0.1.0 */
+    const char *version;               /* its build's version; NULL: not known, or 0.1.0 */
     int64_t clock_offset_ms;           /* how far its wall clock is ahead of the agreed time; 0: not known */
     const char *differing_zone;        /* a time zone in use whose rules differ from this node's; NULL: none known */
     const struct frame_health *health; /* its latest report; NULL if that has expired, and for this node */
@@ -265,33 +269,33 @@ struct replica_member_status {
 
 struct replica_status {
     enum replica_role role;
-    const char *leader;      /* its name; NULL: unknown */
-    const char *leader_http; /* its advertised address; NULL: unknown */
+    const char *leader;      /* the leader's name; NULL: unknown */
+    const char *leader_http; /* the leader's advertised HTTP address; NULL: unknown */
     uint64_t term;
     uint64_t commit_index;
     uint64_t applied_index;
-    bool caught_up;         /* has applied what was committed when it started */
-    bool ready;             /* knows a leader and has applied what was committed when it started */
+    bool caught_up;         /* this node has applied what was committed when it first knew a leader */
+    bool ready;             /* this node knows a leader and has caught up */
     const char *waiting;    /* what the node is waiting for, such as "for a leader"; or NULL */
     bool snapshot_busy;     /* a snapshot was due for a minute and could not be taken */
     bool reserve_ok;        /* the disk has room for the next WAL segment and a snapshot */
     bool space_low;         /* free space is low, so the reserve is at risk or gone */
     bool no_growth;         /* the last applied entry says that the leader has no reserve: the table may not grow */
-    uint64_t free_bytes;    /* of the disk */
+    uint64_t free_bytes;    /* free space on the disk */
     uint64_t slow_write_ms; /* how long a write takes while the disk counts as slow; otherwise 0 */
     const struct replica_member_status *members;
     size_t n_members;
-    uint64_t leader_changes; /* seen by this process */
+    uint64_t leader_changes; /* the number of leader changes that this process has seen */
     uint64_t leader_age_ms;  /* the time since the last leader change */
     uint64_t last_snapshot_index;
     uint64_t operations_queued;
     uint64_t waiters;          /* waiting acquires: all on the leader, the forwarded ones on a follower */
     uint64_t expirations;      /* locks that ended by their deadline in entries that this process proposed */
     uint32_t rules_version;    /* the cluster's feature version */
-    uint32_t snapshot_busy_ms; /* how long a snapshot has been due and couldn't be taken; 0: it isn't */
-    bool clock_is_agreed;      /* as replica_wall_time says */
-    /* Stays MAJORITY until a cluster with a leader has had no majority for some seconds, and before feature version
-     * 4. */
+    uint32_t snapshot_busy_ms; /* how long a due snapshot has been delayed; 0: none is delayed */
+    bool clock_is_agreed;      /* the `is_agreed` of replica_wall_time */
+    /* Whether the voters' wall clocks agree. It leaves REPLICA_CLOCK_MAJORITY only after a cluster with a leader has
+     * had no majority of agreeing clocks for some seconds, and never before feature version 4. */
     enum replica_agreement clock_agreement;
     struct slice unusable_timetable; /* a schedule whose timetable this leader can't evaluate; absent: none */
     const char *unusable_reason;
@@ -302,6 +306,6 @@ void replica_status(struct replica *replica, struct replica_status *status);
  * until the next call. Returns NULL if no member does, and also while this node has no leader or is catching up,
  * because the node can't know the cluster's version then. */
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version);
-const char *replica_role_name(enum replica_role role); /* "follower", … */
+const char *replica_role_name(enum replica_role role); /* such as "follower" */
 
 #endif

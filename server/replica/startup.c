@@ -365,7 +365,7 @@ bool configuration_on_disk(const struct storage *storage, struct raft_configurat
 static void meet_members(struct replica *replica)
 {
     struct raft_configuration configuration;
-    if (configuration_on_disk(replica->options.storage, &configuration)) { /* if not, io_load reports why */
+    if (configuration_on_disk(replica->options.storage, &configuration)) { /* io_load reports an invalid one */
         members_sync(replica, &configuration);
         raft_configuration_close(&configuration);
     }

@@ -1,4 +1,5 @@
-/* status: looking in. Nothing here changes anything. */
+/* status: reports the state of this node and its members (replica_status). It changes neither Raft's state nor the lock
+ * table. */
 #include <stdio.h>
 
 #include "core/model/feature_version.h"
@@ -58,7 +59,7 @@ static const char *member_role(const struct replica *replica, const struct membe
     const struct raft_server *server =
         replica->stage == STAGE_RUNNING ? guards_server(&replica->raft, member->id) : NULL;
     if (server == NULL) {
-        return "voter"; /* of SPEC: libraft isn't there to ask */
+        return "voter"; /* libraft isn't running, so assume a voter, as every member of SPEC is */
     }
     return server->role == RAFT_VOTER ? "voter" : server->role == RAFT_STANDBY ? "standby" : "spare";
 }
@@ -73,14 +74,16 @@ static void fill_contact(const struct replica *replica, const struct member *mem
     status->rules_newest = status->is_self ? rules_version_newest() : member->rules_newest;
 }
 
-/* Only the leader hears of everybody with each heartbeat. */
+/* True if the member's streams are up. A leader also requires that the member hasn't gone silent. Other nodes can't
+ * check that, because only the leader gets a response from each member to its heartbeats. */
 static bool seems_reachable(const struct replica *replica, const struct member *member)
 {
     bool leads = replica->stage == STAGE_RUNNING && replica->raft.state == RAFT_LEADER;
     return member_reachable(member) && !(leads && member_is_silent(replica, member));
 }
 
-/* A node that has joined, and hasn't heard of its joining yet, is nobody's member here. */
+/* While libraft runs, the status lists only the members in its configuration. That hides a node that has joined, if the
+ * entry that adds it hasn't arrived here yet. */
 static bool is_shown(const struct replica *replica, const struct member *member)
 {
     return replica->stage != STAGE_RUNNING || guards_server(&replica->raft, member->id) != NULL;
