@@ -1,15 +1,17 @@
-/* The decision of a first start. The verdict is a pure function of the newest answer of each member; in order of weight:
+/* bootstrap: decides what an empty node does at its first start (bootstrap.h). The verdict is a pure function of each
+ * member's newest response, which is "empty", a list of founders, or "no founders". The first rule that applies wins:
  *
- *   1. somebody has "no founder"                      → lost: the cluster went on without its founders' list (joined,
- *                                                       restored, recovered), so an empty node has no place in it
- *   2. lists differ, or one doesn't fit its SPEC      → wait, and say so: two clusters grew out of one SPEC
- *   3. a list with another incarnation for this node  → lost: it was a founder, and its data is gone
- *   4. a list with its own incarnation                → decided, with that list: it answered "empty" to the others
- *                                                       before, or was killed between the two
- *   5. all are empty                                  → decided, with the answers
- *   6. else                                           → wait, and say for whom
+ *   1. A member has no founders              → lost: that member joined later, or was restored or recovered. So the
+ *                                              cluster exists, and an empty node can't found it.
+ *   2. Lists differ, or one doesn't fit SPEC → wait, and report it: two clusters have grown out of one SPEC.
+ *   3. A list has another incarnation for    → lost: this node was a founder, and its data is gone.
+ *      this node
+ *   4. A list has this node's incarnation    → decided, with that list: this node responded "empty" earlier, and the
+ *                                              others bootstrapped first, perhaps while this node was down.
+ *   5. All members are empty                 → decided, with the incarnations from the responses.
+ *   6. Otherwise                             → wait, and report which members haven't responded.
  *
- * An answer with another SPEC is heard by none of 1 to 5, and said. */
+ * Rules 1 to 5 ignore a response with a different SPEC, but founding_waiting reports it. */
 #include "replica/cluster/bootstrap.h"
 
 #include <stdlib.h>
@@ -21,22 +23,22 @@
 
 #define INCARNATION_BYTES 16u
 
-/* One member of SPEC and its newest answer. */
+/* One member of SPEC, and its newest response to the question who founded the cluster. */
 struct seat {
     char *name;
     bool own;
     bool answered;
     bool same_spec;
-    bool list_fits; /* a list with exactly SPEC's names, and with the answerer's own incarnation */
+    bool list_fits; /* it sent a list of founders that has exactly SPEC's names, and its own incarnation */
     enum founding_state state;
     uint8_t incarnation[INCARNATION_BYTES];
-    /* FOUNDING_LIST that fits: by seat, like `seats`. */
+    /* If `list_fits`: the founders' incarnations in the member's list, in the order of `seats`. */
     uint8_t list[LIMIT_MEMBERS][INCARNATION_BYTES];
 };
 
 struct founding {
     struct buffer spec;
-    struct seat seats[LIMIT_MEMBERS]; /* by name */
+    struct seat seats[LIMIT_MEMBERS]; /* sorted by name */
     size_t n_seats;
     size_t own;
     enum founding_verdict verdict;
@@ -44,7 +46,7 @@ struct founding {
     struct buffer sentence;
 };
 
-/* ---- SPEC, founders, cluster id as bytes ---- */
+/* ---- encodings of SPEC, the founders and the cluster id ---- */
 
 static int member_compare(const void *a, const void *b)
 {
@@ -80,7 +82,8 @@ static int founder_compare(const void *a, const void *b)
     return slice_compare(((const struct frame_member *)a)->name, ((const struct frame_member *)b)->name);
 }
 
-/* u32 number, then for each founder, by name: u32 length, name, incarnation. */
+/* The encoding is a u32 count, and then for each founder, sorted by name: the name's length as a u32, the name, and the
+ * incarnation. */
 void founding_encode_founders(const struct frame_member *founders, size_t n_founders, struct buffer *bytes)
 {
     struct frame_member sorted[LIMIT_MEMBERS];
@@ -135,7 +138,8 @@ enum error founding_decode_founders(struct slice bytes, struct arena *arena, con
     if (n_decoded > LIMIT_MEMBERS) {
         return ERROR_INVALID;
     }
-    struct frame_member *decoded = arena_alloc(arena, (n_decoded + 1) * sizeof *decoded); /* never NULL for none */
+    /* The extra element keeps the allocation from being NULL for an empty list. */
+    struct frame_member *decoded = arena_alloc(arena, (n_decoded + 1) * sizeof *decoded);
     if (decoded == NULL) {
         return ERROR_INVALID;
     }
@@ -172,7 +176,8 @@ static bool incarnation_equal(const uint8_t *a, const uint8_t *b)
     return memcmp(a, b, INCARNATION_BYTES) == 0;
 }
 
-/* Is this an answer that counts, of this state? */
+/* True if the seat's member has responded with `state`, and the response is usable: it has the same SPEC as this node,
+ * and any list in it fits that SPEC. */
 static bool seat_says(const struct seat *seat, enum founding_state state)
 {
     return !seat->own && seat->answered && seat->same_spec && seat->state == state &&
@@ -209,7 +214,7 @@ static bool list_equal(const struct founding *founding, const struct seat *a, co
     return memcmp(a->list, b->list, founding->n_seats * sizeof a->list[0]) == 0;
 }
 
-/* One whose list differs from `first`'s; NULL: none. */
+/* Returns a seat whose list of founders differs from that of `first`, or NULL. */
 static const struct seat *founding_find_other_list(const struct founding *founding, const struct seat *first)
 {
     for (size_t i = 0; i < founding->n_seats; i++) {
@@ -307,7 +312,8 @@ enum founding_verdict founding_verdict(const struct founding *founding)
     return founding->verdict;
 }
 
-/* Puts a list in order of seats; false if its names aren't SPEC's, or it has another incarnation for who sent it. */
+/* Stores the response's list of founders in `seat`, in the order of the seats. Returns false if the names aren't those
+ * of SPEC, or if the list has a different incarnation for the member that sent it. */
 static bool seat_take_list(const struct founding *founding, struct seat *seat,
                            const struct frame_founding_answer *answer)
 {
@@ -351,9 +357,9 @@ void founding_result(const struct founding *founding, const struct frame_member 
     *n_founders = founding->n_seats;
 }
 
-/* ---- the sentence ---- */
+/* ---- the message for the operator ---- */
 
-/* "n1", "n1 and n2", "n1, n2 and n3": those that are `chosen`. */
+/* Appends the names of the `chosen` seats to the message, as "n1", "n1 and n2" or "n1, n2 and n3". */
 static void sentence_names(struct founding *founding, bool (*chosen)(const struct seat *seat))
 {
     size_t n_chosen = 0, n_said = 0;
@@ -449,7 +455,7 @@ const char *founding_waiting(struct founding *founding)
     return (const char *)founding->sentence.base;
 }
 
-/* ---- the other side ---- */
+/* ---- responses to other nodes ---- */
 
 void founding_reply(struct slice own_spec, const char *own_name, const uint8_t own_incarnation[16],
                     const struct frame_member *founders, size_t n_founders, bool empty,

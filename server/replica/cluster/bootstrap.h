@@ -1,13 +1,14 @@
 /* bootstrap: decides whether a node with an empty data directory may help to found the cluster. It does no I/O:
- * startup.c asks the other members of SPEC, and each response is passed to founding_take.
+ * startup.c asks the other members of SPEC (the list of members that the node was started with), and each response is
+ * passed to founding_take.
  *
  * The founders are the cluster's initial members, each with its incarnation (the random id of its data directory).
  * Among members with the same SPEC, the responses decide as follows:
  *
- *   - A member lists this node's incarnation as a founder: this node adopts that list.
- *   - All members are empty too: they are the founders.
- *   - A member lists another incarnation for this node, or has no founders because it joined later: the cluster
- *     already exists, so this node has lost its data and must join as a new member.
+ * - A member lists this node's incarnation as a founder: this node adopts that list.
+ * - All members are empty too: they are the founders.
+ * - A member lists another incarnation for this node, or has no founders because it joined later or was restored: the
+ *   cluster already exists, so this node has lost its data and must join as a new member.
  *
  * docs/internals/membership.md ("Identity and first start") gives the reasons. The other files of this folder maintain
  * the member list, change the membership, and speed up elections. */
@@ -27,7 +28,8 @@ struct founding;
  * form exactly if they have the same members. */
 void founding_render_spec(const struct replica_member *members, size_t n_members, struct buffer *spec);
 
-/* XXH3-128 of SPEC and founders (sorted by name): all members compute the same. */
+/* Computes the cluster id as the XXH3-128 hash of SPEC and the founders, sorted by name, so that every founder gets the
+ * same id. */
 void founding_compute_cluster_id(struct slice spec, const struct frame_member *founders, size_t n_founders,
                                  uint8_t cluster_id[16]);
 
@@ -53,11 +55,12 @@ enum founding_verdict founding_take(struct founding *founding, const char *from,
                                     const struct frame_founding_answer *answer);
 /* Explains the current verdict to the operator. The text is valid until the next call. */
 const char *founding_waiting(struct founding *founding);
-/* The founders in order of name; ids are 1 … n in that order. Valid until founding_close. */
+/* Returns the founders, sorted by name. Their member ids are 1 to n in that order. The verdict must be
+ * FOUNDING_DECIDED, and the result is valid until founding_close. */
 void founding_result(const struct founding *founding, const struct frame_member **founders, size_t *n_founders);
 
-/* Fills in this node's response to another node's question. A node that isn't `empty` and has no founders joined
- * later. */
+/* Fills in this node's response to another node's question about the founders. A node that isn't `empty` has no
+ * founders if it joined later or was restored. */
 void founding_reply(struct slice own_spec, const char *own_name, const uint8_t own_incarnation[16],
                     const struct frame_member *founders, size_t n_founders, bool empty,
                     struct frame_founding_answer *answer);

@@ -1,21 +1,27 @@
-/* A term or vote is durable before anything is sent that depends on it, and the write blocks the loop for two syncs. libraft
- * assumes that this takes no time: with a slow disk, every election would time out before its votes arrive. These rules
- * only delay, repeat or drop messages and time-outs, so they cannot affect Raft's safety:
+/* campaign: adapts libraft's elections to slow disks.
  *
- * - The election timer starts when a vote has been written. Writing only a term pauses the timer and doesn't restart it:
- *   a 0.3.0 candidate that can't win raises the term at each time-out, and would keep the others from campaigning.
- * - A voter that grants a pre-vote writes the vote at once, in parallel with the candidate.
- * - A candidate waits while the voters that answered its pre-vote can still complete a majority. It repeats its request
- *   meanwhile, which also keeps those that have voted from timing out.
- * - A waiting candidate and its voters ignore the pre-votes of others, as the followers of a leader do.
- * - A member that grants a pre-vote gives up its own round: a split vote would cost a round of writes.
- * - A new leader doesn't step down for want of a quorum while an expected vote is still being written.
+ * A term or vote must be durable before any message that depends on it is sent, and writing it blocks the loop for two
+ * syncs. libraft assumes that this takes no time, so with a slow disk every election would time out before its votes
+ * arrive. The following rules only delay, repeat or drop messages and time-outs, so they cannot affect Raft's safety:
+ *
+ * - The election timer restarts when a vote has been written. Writing only a term pauses the timer without restarting
+ *   it, because a candidate of release 0.3.0 that can't win raises the term at each time-out, and would keep the others
+ *   from ever campaigning.
+ * - A voter that grants a pre-vote writes its vote at once, in parallel with the candidate's write.
+ * - A candidate doesn't time out while the voters that responded to its pre-vote can still complete a majority. It
+ *   repeats its vote request meanwhile, which also keeps the voters that have already voted from timing out.
+ * - A waiting candidate and its voters ignore other nodes' pre-vote requests, as the followers of a leader do.
+ * - A member that grants a pre-vote gives up its own election round, because a split vote would cost a round of writes.
+ * - A new leader doesn't step down for lack of a quorum while an expected vote is still being written.
  * - A candidate that times out asks for pre-votes again. libraft would raise the term at once, and two slow candidates
- *   would split the vote in every term. */
+ *   would then split the vote in every term. */
 #include "replica/cluster/campaign.h"
 
-#define VOTE_WAIT_MS      5000u /* for the expected votes: two writes of two syncs of a second each, and a margin */
-#define VOTE_WAIT_DOUBLES 4u    /* at most, so that still slower disks elect a leader in the end */
+/* How long a candidate waits for the expected votes. That allows for two writes, each with two syncs of one second, and
+ * a margin. Each wait that runs out doubles the next, up to VOTE_WAIT_DOUBLES times, so that nodes with even slower
+ * disks eventually elect a leader. */
+#define VOTE_WAIT_MS      5000u
+#define VOTE_WAIT_DOUBLES 4u
 
 static bool is_voter(const struct raft *raft, raft_id id)
 {
@@ -103,7 +109,9 @@ static void keep_waiting(struct replica *replica, uint64_t now_ms)
     }
 }
 
-/* Its majority may have included the old leader, which exits after a transfer. */
+/* True if this node became the leader less than VOTE_WAIT_MS ago, and a reachable voter's expected vote hasn't arrived
+ * yet. The leader may need that voter for its quorum: the majority that elected it may have included the old leader,
+ * which exits after a transfer. */
 static bool leader_awaits_voter(const struct replica *replica)
 {
     if (replica_now_ns(replica) - replica->leader_since_ns >= VOTE_WAIT_MS * NS_PER_MS) {
@@ -120,7 +128,9 @@ static bool leader_awaits_voter(const struct replica *replica)
 
 /* ---- ticks ---- */
 
-/* A candidate's tick either does nothing or starts the next round, which restarts the timer. */
+/* Ticks libraft for a candidate that is asking for real votes, so that a time-out starts a pre-vote round instead of
+ * raising the term. The tick either starts that round, which restarts the election timer, or does nothing. If the timer
+ * is unchanged, the candidate's state is therefore restored. */
 static void tick_candidate(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
@@ -170,7 +180,8 @@ void campaign_tick(struct replica *replica)
 
 /* ---- messages ---- */
 
-/* Until it times out. A standby never does, so it backs nobody. */
+/* True if this follower has voted for a candidate other than `rival` in the current term, and knows no leader yet. That
+ * ends when its election timer expires. A standby never times out, so this is always false for a standby. */
 static bool backs_another(const struct replica *replica, raft_id rival)
 {
     const struct raft *raft = &replica->raft;
@@ -206,7 +217,9 @@ void campaign_received(struct replica *replica)
     replica->campaign->promised = 0;
     raft_term term = replica->raft.current_term + 1;
     if (promised != 0 && replica_running(replica) && replica->campaign->stored_term < term) {
-        peer_set_flush(replica->peers); /* the candidate starts its own write when it has the response */
+        /* Send the pre-vote before the write blocks the loop, because the candidate starts its own write when it has
+         * the response. */
+        peer_set_flush(replica->peers);
         campaign_store(replica, term, promised);
     }
 }
@@ -219,7 +232,7 @@ static void note_request(struct campaign *campaign, struct member *to, const str
         return;
     }
     if (request->disrupt_leader) {
-        to->ballot = BALLOT_EXPECTED; /* a transfer has no pre-vote */
+        to->ballot = BALLOT_EXPECTED; /* a leadership transfer has no pre-vote round */
     }
     campaign->waited_since_ms = 0;
     campaign->request = (struct frame_request_vote){
@@ -237,7 +250,8 @@ static void note_grant(struct replica *replica, const struct member *to, const s
     if (!result->pre_vote) {
         campaign->voted_term = result->term;
         if (replica->raft.state == RAFT_FOLLOWER && replica_leader_id(replica) != to->id) {
-            /* After a transfer libraft still names the old leader, whose exit would start another election. */
+            /* After a leadership transfer, libraft still has the old leader as the current one. Forget it, or its exit
+             * would trigger another election (failover.c). */
             replica->raft.follower_state.current_leader.id = 0;
         }
         return;

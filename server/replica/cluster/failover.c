@@ -1,13 +1,14 @@
-/* failover: a new leader soon after the old one is gone, and a leader that leaves in order.
+/* failover: elects a new leader soon after the old one has died, and lets a leader transfer leadership before it stops.
  *
- * The end of the leader's stream is a hint only; that its host refuses a new connection is the proof. Each voter then
- * forces a time-out, but sends nothing: as a silent candidate it grants pre-votes at once, where a follower that knows a
- * leader would refuse. After 4 ms and 20 ms for each voter with a smaller id, whoever is still a candidate asks for votes.
- * So usually the first one wins before the second begins. Living leaders are safe, for a pre-vote deposes nobody.
+ * When the leader's stream ends, a follower redials it. Only a refused connection proves that the leader is gone. Each
+ * voter then forces an election time-out, but sends no requests. As such a "silent" candidate it grants pre-votes at
+ * once, which a follower that knows a leader would refuse. A voter that is still a candidate after 4 ms, plus 20 ms for
+ * each voter with a lower id, asks for votes. So the first usually wins before the second begins. A live leader is not
+ * at risk, because a pre-vote can't depose it.
  *
- * A term and a vote take two durable writes each, one after the other, on two members: most of the time without a leader.
- * But who will win is known before, so both are written as one, and earlier: while the silent candidate waits, or while
- * leadership is handed over. */
+ * Most of the time without a leader goes into storing the term and then the vote, with two durable writes each, first
+ * on the candidate and then on a voter. But the likely winner is known in advance, so term and vote are stored
+ * together, and early: while the silent candidate waits, or while leadership is being transferred. */
 #include "replica/cluster/failover.h"
 
 #include "replica/cluster/campaign.h"
@@ -15,13 +16,16 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-#define FORCE_ATTEMPTS     20u /* while entries are on their way to the disk, one each ms */
+/* How many times a follower tries to force a time-out, about 2 ms apart. libraft doesn't let it become a candidate
+ * while entries are still being written. */
+#define FORCE_ATTEMPTS     20u
 #define REDIAL_ATTEMPTS    3u
 #define REDIAL_PATIENCE_MS 100u
 #define SILENT_MS          4u
 #define RANK_MS            20u
 
-/* libraft triples a time-out of 150 ms with heartbeats of 15: a leftover of somebody's tests. */
+/* Sets the election time-out. libraft triples a time-out of 150 ms if the heartbeat is 15 ms, as a workaround for
+ * another project's tests, so the heartbeat is 0 during the call. */
 void failover_set_timeout(struct raft *raft, unsigned timeout_ms)
 {
     unsigned heartbeat_ms = raft->heartbeat_timeout;
@@ -68,11 +72,12 @@ void failover_stream_up(struct replica *replica, struct member *member)
 {
     struct failover *failover = replica->failover;
     if (failover->stage != ELECTION_QUIET && failover->leader_id == member->id) {
-        quiet(replica); /* it lives */
+        quiet(replica); /* the leader is alive */
     }
 }
 
-/* How many voters ask before this one, and who asks first. */
+/* Returns how many voters ask for votes before this one: those with a lower id, except the lost leader. Sets `*first`
+ * to the voter that asks first, which may be this one. */
 static unsigned rank(const struct replica *replica, raft_id *first)
 {
     const struct raft *raft = &replica->raft;
@@ -93,7 +98,8 @@ static void foresee(struct replica *replica, raft_id winner)
     campaign_store(replica, replica->raft.current_term + 1, winner);
 }
 
-/* One tick with a time-out that is over. */
+/* Forces an election time-out, by ticking libraft once with a time-out of 1 ms. With `silent`, the resulting vote
+ * requests aren't sent. */
 static void force(struct replica *replica, bool silent)
 {
     failover_set_timeout(&replica->raft, 1);
@@ -138,7 +144,8 @@ void failover_dial_failed(struct replica *replica, struct member *member, bool r
         return;
     }
     if (!refused) {
-        /* The stream to it ended after the one from it did, or the dial failed otherwise. */
+        /* Without a refusal, the leader may be alive. Either the outbound stream has only just ended, after the inbound
+         * one, or the dial failed for another reason. */
         if (failover->attempts++ < REDIAL_ATTEMPTS) {
             peer_redial(member->peer);
         }
@@ -155,13 +162,15 @@ static void ask_for_votes(struct replica *replica)
     struct raft *raft = &replica->raft;
     quiet(replica);
     if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote) {
-        raft->election_timer_start = 0; /* the foreseen vote may just have restarted it */
+        raft->election_timer_start = 0; /* the early write of the vote may have restarted the timer */
         force(replica, false);
     }
 }
 
-/* The foreseen vote is written. Voters that ask at the same moment yield to each other, and their writes probably take about
- * as long as this one's, so the gap between two turns grows with it. After a very slow write, the time-outs decide. */
+/* Called when the silent candidate has stored its vote in advance. Asks for votes if this voter is first, and otherwise
+ * sets the timer for its turn. Voters that ask at the same moment would yield to each other (campaign.c). Their writes
+ * probably take about as long as this node's, so the gap between turns grows with that duration. If the write took a
+ * whole election time-out, libraft's own time-outs take over. */
 static void wait_for_turn(struct replica *replica)
 {
     struct failover *failover = replica->failover;
@@ -189,7 +198,7 @@ void failover_timer(void *arg)
     case ELECTION_QUIET:
         return;
     case ELECTION_REDIALLING:
-        quiet(replica); /* neither refused nor accepted: libraft's own time-out decides */
+        quiet(replica); /* the redial was neither refused nor accepted: wait for libraft's own time-out */
         return;
     case ELECTION_FORCING:
         force_silently(replica);
@@ -204,7 +213,7 @@ void failover_timer(void *arg)
     replica_after_step(replica);
 }
 
-/* ---- leaving ---- */
+/* ---- leadership transfer ---- */
 
 bool failover_can_leave(struct replica *replica)
 {
@@ -219,8 +228,10 @@ bool failover_can_leave(struct replica *replica)
     return false;
 }
 
-/* The fittest voter that has the whole log: one that lags ignores the call, and proposals are refused for an election
- * timeout. An unfit one is chosen only when the others have had half of that time to catch up. */
+/* Returns the fittest voter (full_disk.h) that has the whole log, or NULL if there is none yet. A voter that lags would
+ * ignore the transfer, and proposals would be refused for an election time-out. An unfit voter is chosen only if no
+ * fitter one responds, or if at most half an election time-out is left for the transfer. Until then, a fitter voter may
+ * still catch up. */
 static struct member *choose_successor(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
@@ -260,14 +271,16 @@ bool failover_leave(struct replica *replica)
         if (rv != 0) {
             log_warning(replica->options.log, "leadership transfer failed", LOG_TEXT("reason", raft_strerror(rv)));
         } else {
-            peer_set_flush(replica->peers); /* the heir writes its vote while this node does */
+            /* Send the request before the write blocks the loop, so that the successor stores its vote at the same
+             * time. */
+            peer_set_flush(replica->peers);
             foresee(replica, member->id);
         }
     }
     return false;
 }
 
-/* ---- resigning: as leaving, but this node stays ---- */
+/* ---- leadership transfer without a shutdown ---- */
 
 void failover_resign(struct replica *replica, uint64_t heir_id)
 {
@@ -290,7 +303,8 @@ void failover_tick(struct replica *replica)
     if (!failover->resigning) {
         return;
     }
-    bool closes = replica->closing != CLOSING_NOT; /* which has its own way, with any heir */
+    /* A shutdown takes over from the resignation. It makes its own transfer, to any successor. */
+    bool closes = replica->closing != CLOSING_NOT;
     if (!closes && !failover_leave(replica) && replica_now_ns(replica) < replica->leave_deadline_ns) {
         return;
     }

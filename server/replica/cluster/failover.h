@@ -14,13 +14,13 @@ enum election_stage {
 
 struct failover {
     enum election_stage stage;
-    uint64_t leader_id; /* the one that is gone */
+    uint64_t leader_id; /* the leader whose stream has ended */
     unsigned attempts;
     uint64_t silent_since_ns;
     struct timer *timer;
-    bool transferring; /* leaving: raft_transfer was called */
-    bool resigning;    /* leadership goes to another, and this node stays */
-    uint64_t heir_id;  /* to this one only; 0: to whoever is fit */
+    bool transferring; /* raft_transfer was called for the current handover */
+    bool resigning;    /* this node is handing leadership over, and keeps running */
+    uint64_t heir_id;  /* the only member that may succeed it; 0: any suitable voter */
     struct raft_transfer transfer;
 };
 
@@ -29,11 +29,13 @@ void failover_dial_failed(struct replica *replica, struct member *member, bool r
 void failover_stream_up(struct replica *replica, struct member *member);
 void failover_timer(void *arg);
 void failover_set_timeout(struct raft *raft, unsigned timeout_ms);
-/* One step of handing leadership over; true when there is nothing (more) to hand over. */
+/* Takes the next step of a leadership transfer. Call it repeatedly. Returns true once this node follows another
+ * leader. */
 bool failover_leave(struct replica *replica);
-/* Lets another voter lead, if one can within an election time-out; nothing is proposed meanwhile. */
+/* Starts a leadership transfer after which this node keeps running. The successor is `heir_id`, or any suitable voter
+ * if that is 0. Nothing is proposed meanwhile, and the attempt ends after one election time-out. */
 void failover_resign(struct replica *replica, uint64_t heir_id);
 void failover_tick(struct replica *replica);
-bool failover_can_leave(struct replica *replica); /* another voter could take over */
+bool failover_can_leave(struct replica *replica); /* true if this node leads and another voter responds */
 
 #endif

@@ -3,16 +3,20 @@
 #include "replica/cluster/failover.h"
 #include "replica/state/member.h"
 
-/* Releases up to 0.3.0 always send 0xffff, and ignore what they receive. */
+/* The values of the `capacity` field of an AppendEntries result. Releases up to 0.3.0 always send 0xffff, and ignore
+ * what they receive. */
 enum { CAPACITY_UNFIT = 0, CAPACITY_RECOVERING = 1, CAPACITY_FIT = 2 };
 
-/* How long the reserve must be back before leadership is moved here unasked. Free space near the threshold comes and goes
- * with each snapshot, and leadership must not follow it. */
+/* How long the disk reserve must have been back before this node reports itself as fit, so that a full leader hands
+ * over to it. Free space near the threshold comes and goes with each snapshot, and leadership must not move each
+ * time. */
 #define RECOVERY_NS       (5000ull * NS_PER_MS)
-/* The backoff after a handover doubles from 1 s to 32 s: the successor may be unable to win, and each try delays requests. */
+/* The backoff between handovers doubles from 1 s to 32 s, because the successor may be unable to win, and each attempt
+ * delays requests. */
 #define BACKOFF_NS        (1000ull * NS_PER_MS)
 #define BACKOFF_DOUBLINGS 5u
-/* Election timeouts that a full node leaves to the others. They time out within two, and may split one vote. */
+/* For how many election timeouts a full node doesn't campaign. The other voters time out within two, and the third
+ * allows for one split vote. */
 #define DEFERRED_TIMEOUTS 3u
 
 static uint64_t election_timeout_ns(const struct replica *replica)
@@ -24,7 +28,8 @@ static uint64_t election_timeout_ns(const struct replica *replica)
 
 uint32_t full_disk_encode_fitness(const struct replica *replica)
 {
-    /* A leader that is stopping may have handed over to a full node, which must not hand back. */
+    /* A node that is stopping reports itself as unfit too. It may just have transferred leadership to a full node,
+     * which must not hand it back. */
     if (!replica->seen_reserve || replica->closing != CLOSING_NOT) {
         return CAPACITY_UNFIT;
     }
@@ -58,16 +63,18 @@ bool full_disk_defers_campaign(const struct replica *replica)
         return false;
     }
     if (replica->seen_leader != 0) {
-        return true; /* the leader was lost in this very step */
+        return true; /* libraft has just lost the leader, and replica.c hasn't recorded that yet */
     }
-    uint64_t term_since_ns = replica->full_disk->term_since_ns; /* the election that it voted in may still succeed */
+    /* The delay also restarts when this node votes, because that election may still succeed. */
+    uint64_t term_since_ns = replica->full_disk->term_since_ns;
     uint64_t since_ns = term_since_ns > replica->leader_since_ns ? term_since_ns : replica->leader_since_ns;
     return replica_now_ns(replica) - since_ns < DEFERRED_TIMEOUTS * election_timeout_ns(replica);
 }
 
-/* ---- handing over ---- */
+/* ---- handover ---- */
 
-/* It would hand leadership back in order to be removed. */
+/* True if the current membership change removes or replaces member `id`. Such a member is no use as a successor,
+ * because it would have to transfer leadership again in order to be removed. */
 static bool is_being_removed(const struct replica *replica, uint64_t id)
 {
     const struct member_change *change = lock_table_member_change(replica->table);
@@ -75,7 +82,8 @@ static bool is_being_removed(const struct replica *replica, uint64_t id)
            (change->kind == MEMBER_CHANGE_ADD && change->replaced_id == id);
 }
 
-/* Each attempt starts at another server, so that one that can't win doesn't hide the rest. NULL: there is none. */
+/* Returns a responding voter that has stored the entry at `mark` and has at least the fitness `least`, or NULL. Each
+ * attempt starts the search at another server, so that a voter that can't win isn't chosen every time. */
 static const struct member *find_successor(struct replica *replica, enum member_fitness least)
 {
     const struct raft *raft = &replica->raft;
@@ -104,8 +112,9 @@ static void back_off(struct full_disk *full_disk, uint64_t now_ns)
     full_disk->attempts++;
 }
 
-/* A handover stops proposals until the successor has the whole log, for an election timeout at most. So it starts only for
- * a voter that has just stored the end of the log within that time. */
+/* Starts a handover if there is a suitable successor. A handover stops proposals until the successor has the whole log,
+ * for at most an election timeout. So a voter qualifies only if it has just shown that it keeps up: it must store the
+ * log's last entry (`mark`) within an election timeout. */
 static void hand_over(struct replica *replica, uint64_t now_ns)
 {
     struct full_disk *full_disk = replica->full_disk;

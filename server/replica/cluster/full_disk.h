@@ -1,21 +1,21 @@
 /* full_disk: moves leadership away from nodes without a disk reserve, because such a leader refuses every new lock.
  *
- * Followers report their fitness in each AppendEntries result. A leader without its reserve hands over to a fit voter that
- * keeps up, and a node without its reserve campaigns late. Both are only preferences: when no fit voter can lead, a full
- * one does, so that renewals and releases continue. */
+ * Followers report their fitness in each AppendEntries result. A leader without its reserve hands over to a fit voter
+ * that keeps up, and a node without its reserve campaigns late. Both are only preferences: when no fit voter can lead,
+ * a full one does, so that renewals and releases continue. */
 #ifndef BATON_REPLICA_CLUSTER_FULL_DISK_H
 #define BATON_REPLICA_CLUSTER_FULL_DISK_H
 
 #include "replica/state/state.h"
 
 struct full_disk {
-    uint64_t recovered_ns;    /* when the reserve will have been back for long enough */
-    raft_term term;           /* the newest term in which this node voted ... */
-    uint64_t term_since_ns;   /* ... and when it did */
-    raft_index mark;          /* a successor must have stored this entry; 0: none is wanted */
-    uint64_t mark_since_ns;   /* when `mark` was the last entry */
+    uint64_t recovered_ns;    /* when the reserve will have been back long enough for this node to count as fit */
+    raft_term term;           /* the newest term in which this node voted */
+    uint64_t term_since_ns;   /* when it voted in that term */
+    raft_index mark;          /* a successor must have stored this entry; 0: no successor is being sought */
+    uint64_t mark_since_ns;   /* when `mark` was set to the log's last index */
     uint64_t next_attempt_ns; /* no handover starts before this */
-    unsigned attempts;        /* recent handovers, successful or not */
+    unsigned attempts;        /* the number of recent handovers, successful or not */
 };
 
 void full_disk_tick(struct replica *replica);
@@ -24,7 +24,7 @@ bool full_disk_defers_campaign(const struct replica *replica);
 /* True when a transfer to `member` would be undone at once, because it is unfit and this leader is not. */
 bool full_disk_rejects_successor(const struct replica *replica, const struct member *member);
 
-/* The `capacity` field of an AppendEntries result: what this node sends, and what a received one means. */
+/* Convert between a member's fitness and the `capacity` field of an AppendEntries result, which carries it. */
 uint32_t full_disk_encode_fitness(const struct replica *replica);
 enum member_fitness full_disk_decode_fitness(uint32_t capacity);
 

@@ -1,9 +1,10 @@
-/* join: the identity of a node that comes to a cluster which is there already.
+/* join: stores the identity of a node that joins an existing cluster.
  *
- * It has no founders ("no founder" is what it answers when it is asked who founded the cluster), and of SPEC its own entry
- * only: who the others are it hears from them. Its incarnation is on the disk before the cluster is asked, so that a node
- * that is stopped in between asks again as the same one; until the answer is there, a mark in the place of the founders
- * keeps it from founding a cluster of its own. */
+ * Such a node has no list of founders, and says so when an empty node asks for it (bootstrap.h). Its stored SPEC has
+ * only its own entry, and it learns of the other members from the cluster. Its incarnation is stored before the join
+ * request is sent, so that a node that is stopped in between repeats the request under the same identity. Until the
+ * response arrives, the identity has JOINING_MARK in place of the founders, which keeps the node from founding a
+ * cluster of its own. */
 #include <stdio.h>
 #include <string.h>
 

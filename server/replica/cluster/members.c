@@ -1,9 +1,9 @@
-/* members: keeps the list of members, and their streams, equal to the configuration.
+/* members: keeps the replica's list of members, and their streams, in line with libraft's configuration. Until the
+ * founders are known (bootstrap.h), the list has the members of SPEC instead, each with id 0.
  *
- * Before the founders are known the members are those of SPEC, with id 0; from then on they are libraft's configuration.
- *
- * The configuration keeps the address that a member joined with. --moved overrides it, and the member's own hello overrides both.
- * A move thus needs no quorum: a member that has moved dials the others, and they dial back. */
+ * The configuration keeps the address that a member joined with. `--moved` overrides it, and the address in the
+ * member's own hello (the first frame of a stream) overrides both. Changing an address therefore needs no quorum: the
+ * member that has moved dials the others, and they dial back. */
 #include "replica/cluster/members.h"
 
 #include <stdlib.h>
@@ -84,8 +84,9 @@ static void member_free(struct replica *replica, struct member *member, bool cra
     free(member);
 }
 
-/* Streams are kept by name. While a member is replaced under its name there are two of them: the newer one has the stream,
- * and the older one, whose data is gone, has none. The same goes for one that was this node once. */
+/* True if the member should have streams. The peer module identifies streams by name. While a member is being replaced,
+ * two members have the same name: the newer one gets the streams, and the older one, whose data is gone, gets none. A
+ * member with this node's name gets none either, whether it is this node or the member that this node replaces. */
 static bool member_has_stream(const struct replica *replica, const struct member *member)
 {
     if (strcmp(member->address.name, replica->options.name) == 0) {
@@ -134,7 +135,9 @@ void members_add_founding(struct replica *replica)
     members_settle_streams(replica);
 }
 
-/* Whom the configuration means; NULL: somebody new. An id that got another name is another member. */
+/* Returns the existing member that a server of the configuration stands for, or NULL if the server is new. The name
+ * must match, and so must the id unless the member has none yet. The same id under another name is a different
+ * member. */
 static struct member *member_meant(struct replica *replica, uint64_t id, const char *name)
 {
     for (size_t i = 0; i < replica->members.n; i++) {
@@ -184,14 +187,15 @@ void members_drop(struct replica *replica, bool (*keeps)(const struct member *me
             dropped[n_dropped++] = member;
         }
     }
-    replica->members.n =
-        kept; /* before any of them parts: those whose requests are answered then may look at the list */
+    /* Shorten the list first. Freeing a member ends its requests, and their callbacks may read the list. */
+    replica->members.n = kept;
     for (size_t i = 0; i < n_dropped; i++) {
         member_free(replica, dropped[i], false);
     }
 }
 
-/* Those of SPEC alone, whose ids are not known, are kept at first: the configuration gives them their ids. */
+/* The filter for the first pass of members_sync. It also keeps the members of SPEC that have no id yet, because the
+ * configuration is about to give them one. */
 static bool is_kept_at_first(const struct member *member, const void *configuration)
 {
     return member->is_self || member->id == 0 || member->is_guest || configuration_has(configuration, member);
@@ -202,7 +206,8 @@ static bool is_kept(const struct member *member, const void *configuration)
     return member->is_self || member->is_guest || configuration_has(configuration, member);
 }
 
-/* Makes the list of members that of libraft's configuration, and of those who are ahead of it (unknown_peers.c). */
+/* Updates the list of members to match `configuration`. This node stays in the list, and so do guests, which the local
+ * configuration doesn't list yet (unknown_peers.c). */
 void members_sync(struct replica *replica, const struct raft_configuration *configuration)
 {
     members_drop(replica, is_kept_at_first, configuration);
@@ -228,7 +233,7 @@ void members_sync(struct replica *replica, const struct raft_configuration *conf
 void members_close(struct replica *replica)
 {
     for (size_t i = 0; i < replica->members.n; i++) {
-        member_free(replica, replica->members.list[i], true); /* the set frees the peers */
+        member_free(replica, replica->members.list[i], true); /* peer_set_close frees the peers */
     }
     replica->members.n = 0;
     if (replica->peers != NULL) {

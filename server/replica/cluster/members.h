@@ -7,12 +7,14 @@
 void members_close(struct replica *replica);
 void members_add_founding(struct replica *replica);
 void members_sync(struct replica *replica, const struct raft_configuration *configuration);
-struct member *member_add(struct replica *replica, uint64_t id, const struct address *address); /* without a stream */
-/* The entry of --moved; NULL: there is none. */
+/* Adds a member to the list. It has no streams until members_settle_streams is called. */
+struct member *member_add(struct replica *replica, uint64_t id, const struct address *address);
+/* Returns the entry of `--moved` for the member `name`, or NULL. */
 const struct replica_member *members_find_moved(const struct replica *replica, const char *name);
-/* From now on the member is dialled at the address that its authenticated hello gives. */
+/* Takes the Raft address from a member's authenticated hello, and uses it for all later dials. */
 void member_follow(struct member *member, struct slice raft_address);
-void members_settle_streams(struct replica *replica); /* after the list has changed */
+/* Opens and closes streams to match the list of members. Call this after the list has changed. */
+void members_settle_streams(struct replica *replica);
 void members_drop(struct replica *replica, bool (*keeps)(const struct member *member, const void *arg),
                   const void *arg);
 

@@ -1,6 +1,6 @@
-/* outbox: copies each response, because an outcome points into the table, and sends a turn's responses to a member in
- * one frame if they fit. If the stream is down or full, they are dropped, and the follower reports
- * OPERATION_UNKNOWN. */
+/* outbox: copies each response, because an outcome points into the table. The responses that one iteration of the event
+ * loop produces for a member are sent in one frame, if they fit. If the stream is down or full, they are dropped, and
+ * the follower reports OPERATION_UNKNOWN. */
 #include "replica/cluster/outbox.h"
 
 #include <stdlib.h>
@@ -55,7 +55,8 @@ static void outbox_flush(struct replica *replica, struct member *member)
     outbox_clear(outbox);
 }
 
-/* The result in the outbox that has the same holders, counted from 1; 0: none that is still looked at. */
+/* Looks for a recent result in the outbox that lists the same holders as `outcome`. Returns its position, counted from
+ * 1, or 0 if there is none. Only the last OUTBOX_LISTS lists with several holders are compared. */
 static uint32_t outbox_find_holders(const struct outbox *outbox, const struct outcome *outcome)
 {
     size_t n = outcome->n_holders < 2 ? 0 : outbox->n_lists < OUTBOX_LISTS ? outbox->n_lists : OUTBOX_LISTS;
@@ -79,7 +80,7 @@ void outbox_add(struct replica *replica, struct member *member, const uint8_t ru
         outbox->bytes + size > LIMIT_FRAME_OUTCOMES_BYTES - REPLICA_FRAME_HEAD_BYTES) {
         outbox_flush(replica, member);
         memcpy(outbox->run_id, run_id, sizeof outbox->run_id);
-        item.holders_of = 0; /* nothing of another frame's */
+        item.holders_of = 0; /* a result can't refer to the holders in an earlier frame */
         size = frame_operation_result_size(&item);
     }
     if (outbox->n_results == outbox->capacity) {

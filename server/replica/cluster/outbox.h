@@ -6,16 +6,17 @@
 #include "codec/frame.h"
 #include "replica/state/state.h"
 
-/* The responses for one member's next FRAME_OUTCOMES. Responses that list the same holders, as all refusals of one full
- * schedule do, share that list if it has more than one holder. */
+/* An outbox has the responses for one member's next FRAME_OUTCOMES. Responses that list the same holders, as all
+ * refusals for a schedule without a free slot do, share that list if it has more than one holder. The last OUTBOX_LISTS
+ * lists are remembered for sharing. */
 #define OUTBOX_LISTS 8u
 struct outbox {
     struct arena arena; /* copies of outcomes */
-    uint8_t run_id[16]; /* of the process that asked */
+    uint8_t run_id[16]; /* identifies the process that forwarded the operations */
     struct frame_operation_result *results;
     size_t n_results, capacity;
-    uint32_t lists[OUTBOX_LISTS]; /* the newest results with several holders of their own, counted from 1, in a ring */
-    size_t n_lists;               /* ever, in this frame */
+    uint32_t lists[OUTBOX_LISTS]; /* a ring of the results whose holders can be shared; positions count from 1 */
+    size_t n_lists;               /* how many were added to the ring since the last flush */
     size_t bytes;
 };
 

@@ -11,7 +11,8 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-/* Called for each AppendEntries that is about to be sent to `member`. */
+/* Call this for each AppendEntries that is about to be sent to `member`. Returns true if the message may be
+ * deferred. */
 bool quorum_first_defers(struct replica *replica, struct member *member, const struct raft_append_entries *append);
 /* Called when libraft has handled an AppendEntries result of `member`. */
 void quorum_first_note_result(struct replica *replica, struct member *member);

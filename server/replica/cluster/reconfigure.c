@@ -1,13 +1,14 @@
-/* reconfigure: from the configuration as it is to the one that is wanted.
+/* reconfigure: carries out a membership change, step by step, on libraft's configuration.
  *
- * What is wanted stands in the replicated state (core/commands/member.c), one change at a time. Whoever leads compares it with
- * libraft's configuration and takes the next step: add as a spare, make it a stand-by, promote it when it has caught up,
- * remove whom it replaces. Nothing else is remembered, so that a new leader goes on where the old one was. A leader that is
- * to be removed lets another one lead, which then removes it.
+ * The requested change is part of the replicated state (core/commands/member.c), and there is one at a time. The leader
+ * compares it with libraft's configuration and takes the next step: add the new member as a spare, make it a standby,
+ * promote it to voter when it has caught up, and remove the member that it replaces. The step depends on nothing else,
+ * so a new leader continues where the old one stopped. A leader that is to be removed transfers leadership, and its
+ * successor removes it.
  *
- * When the last step is committed, an empty entry is proposed behind it: whoever has stored that knows that the change is
- * committed. Only when this is so for every voter that can be reached is the change over, and its end proposed: until then
- * a member that is gone might still be counted by somebody. */
+ * When the last step is committed, the leader proposes an empty entry. A member that has stored this entry knows that
+ * the change is committed. The leader proposes the end of the change only when every reachable voter has stored it,
+ * because until then some voter might still count a removed member. */
 #include "replica/cluster/reconfigure.h"
 
 #include <string.h>
@@ -20,10 +21,10 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-#define VOTERS_TO_KEEP 3u /* once there are as many */
+#define VOTERS_TO_KEEP 3u /* a cluster with exactly this many voters refuses to remove one */
 #define NAME_KEPT_MS   10000u
 
-/* ---- who can be counted on ---- */
+/* ---- checks on voters and names ---- */
 
 struct voters {
     unsigned n;
@@ -63,7 +64,9 @@ static enum member_objection removal_objection(struct replica *replica, uint64_t
     return is_quorum(left) ? OBJECTION_NONE : OBJECTION_QUORUM;
 }
 
-/* Asked for once: who was let go before it became the third voter must not stay because it did so meanwhile. */
+/* Returns the objection to a new request to remove member `id`. Unlike removal_objection, it also enforces
+ * VOTERS_TO_KEEP. That rule is checked only when the removal is requested: a member whose removal was accepted must
+ * still go if it has become the third voter in the meantime. */
 static enum member_objection wish_objection(struct replica *replica, uint64_t id)
 {
     const struct raft_server *server = guards_server(&replica->raft, id);
@@ -72,7 +75,7 @@ static enum member_objection wish_objection(struct replica *replica, uint64_t id
                                                                                  : removal_objection(replica, id);
 }
 
-/* The newest one of this name in the configuration; NULL: none. */
+/* Returns the newest member with this name in the configuration, or NULL. */
 static const struct member *member_named(const struct replica *replica, struct slice name)
 {
     const struct member *newest = NULL;
@@ -86,7 +89,8 @@ static const struct member *member_named(const struct replica *replica, struct s
     return newest;
 }
 
-/* Its name is its own while it may only be starting again: another one that takes it ends it for good. */
+/* True if the member has been unreachable for NAME_KEPT_MS, so that a new node may take its name. Until then it may
+ * only be restarting, and a replacement would remove it for good. */
 static bool is_missed(const struct replica *replica, const struct member *member)
 {
     uint64_t since_ns = replica->leader_since_ns;
@@ -94,7 +98,7 @@ static bool is_missed(const struct replica *replica, const struct member *member
     return !member_reachable(member) && replica_now_ns(replica) - since_ns >= NAME_KEPT_MS * NS_PER_MS;
 }
 
-/* ---- facts ---- */
+/* ---- facts for membership commands ---- */
 
 static void complete_add(struct replica *replica, struct add_member_command *add)
 {
@@ -188,7 +192,8 @@ static void log_step(const struct replica *replica, const struct raft_server *se
              LOG_U64("id", id), LOG_TEXT("role", role));
 }
 
-/* What libraft refuses now it is asked again with the next tick. */
+/* Handles the result `rv` of a call that changes libraft's configuration. If libraft can't make the change now, the
+ * next tick tries again. Any other error is fatal. */
 static void step_taken(struct replica *replica, int rv)
 {
     struct raft *raft = &replica->raft;
@@ -214,8 +219,9 @@ static void add_spare(struct replica *replica, const struct member_change *chang
     buffer_printf(&address, " %s %s", change->raft, change->http);
     buffer_append(&address, "", 1);
     struct address parsed;
-    if (address_parse((const char *)address.base,
-                      &parsed)) { /* api and codec have looked; a spare that isn't added waits */
+    /* api and codec have validated the parts of the address. If it is invalid anyway, no spare is added, and the change
+     * stays pending. */
+    if (address_parse((const char *)address.base, &parsed)) {
         int rv = raft_add(&replica->raft, &replica->reconfigure->request, change->id, (const char *)address.base, NULL);
         step_taken(replica, rv);
         log_step(replica, guards_server(&replica->raft, change->id), change->id, "spare");
@@ -247,7 +253,8 @@ static void tell_too_old(struct replica *replica, const struct member *member)
               LOG_U64("rules", in_force));
 }
 
-/* A build that doesn't know the rules in force would end with the first entry that it can't apply. */
+/* True if the member is reachable and its build supports the cluster's feature version. An older build would exit at
+ * the first entry that it can't apply. */
 static bool can_follow(const struct replica *replica, const struct member *member)
 {
     return member != NULL && member_reachable(member) && member->rules_newest >= feature_version_in_force(replica);
@@ -262,7 +269,7 @@ static bool can_vote(struct replica *replica, const struct raft_server *server)
     return can_follow(replica, member) && is_quorum(voters) && member_has_caught_up(replica, member);
 }
 
-/* True when it is no member any more. */
+/* Takes the next step to remove member `id`. Returns true once it has left the configuration. */
 static bool remove_step(struct replica *replica, uint64_t id)
 {
     struct raft *raft = &replica->raft;
@@ -271,7 +278,7 @@ static bool remove_step(struct replica *replica, uint64_t id)
         return true;
     }
     if (removal_objection(replica, id) != OBJECTION_NONE) {
-        return false; /* not now: who was there when it was wanted is away */
+        return false; /* wait: voters that were reachable when the removal was requested are down */
     }
     if (id == raft->id) {
         failover_resign(replica, 0);
@@ -282,7 +289,8 @@ static bool remove_step(struct replica *replica, uint64_t id)
     return false;
 }
 
-/* True when it is a voter, and nobody else has its name. */
+/* Takes the next step to add a member. Returns true once it is a voter, and any member that it replaces has been
+ * removed. */
 static bool add_step(struct replica *replica, const struct member_change *change)
 {
     const struct raft_server *server = guards_server(&replica->raft, change->id);
@@ -376,9 +384,10 @@ bool reconfigure_due(struct replica *replica, struct command *command)
     return reconfigure->ended;
 }
 
-/* ---- another leader ---- */
+/* ---- leadership transfer on request ---- */
 
-/* Inside apply, of an entry that this process proposed. */
+/* Called during apply, for each command that this process proposed. If a COMMAND_TRANSFER succeeded, reconfigure_turn
+ * starts the transfer, because apply must not call into libraft. */
 void reconfigure_noted(struct replica *replica, const struct command *command, const struct outcome *outcome)
 {
     if (command->kind == COMMAND_TRANSFER && outcome->code == OUTCOME_DONE && outcome->member.id != replica->raft.id) {

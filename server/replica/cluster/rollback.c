@@ -1,13 +1,15 @@
-/* Raft assumes that a member keeps what it has stored. A directory cannot show that it is an old copy of itself, so the other
- * members remember, in memory, a watermark for it: its stored term, and the highest committed entry that it has stored.
- * No crash and no truncation lowers either. A process that started below the watermark of an earlier one was rolled back.
+/* rollback: Raft assumes that a member keeps what it has stored, but a node can't tell that its data directory is an
+ * old copy. So the other members keep a "watermark" for it in memory: its stored term, and the highest committed entry
+ * that it has stored. No crash or log truncation lowers either. A process that starts below the watermark of an earlier
+ * process of the same member was therefore rolled back.
  *
- * Each member sends its watermark to all others, and hands theirs back. That frame is the first on every stream, so a
- * rolled-back member hears of it before any Raft message of a member that knows. It then takes no further part, and exits
- * once the others have had time to hear from it, too. They name it until it is replaced or has its data again.
+ * Each member sends every other member its own watermark, and the one that it keeps for the recipient. That frame is
+ * the first on every stream, so a rolled-back node learns of the rollback before it gets any Raft message from a member
+ * that knows. It then stops taking part in Raft, and exits once the others have had time to receive its own frame. They
+ * report it as rolled back until it is replaced or has its data again.
  *
- * The leader also notices a member that rejects entries that it acknowledged in this term. That covers entries that are
- * not committed, and members whose build sends no watermarks. */
+ * The leader also notices when a member rejects entries that it has acknowledged in this term. That covers uncommitted
+ * entries, and members whose build sends no watermarks. */
 #include "replica/cluster/rollback.h"
 
 #include <inttypes.h>
@@ -16,8 +18,9 @@
 
 #include "core/model/feature_version.h"
 
-#define WATERMARK_VERSION 4u   /* a build that knows this feature version takes the frame, whichever is in force */
-#define REPORT_MS         250u /* between two reports of a growing index */
+/* A build that supports this feature version accepts FRAME_WATERMARK, whichever version the cluster has in force. */
+#define WATERMARK_VERSION 4u
+#define REPORT_MS         250u /* the least time between two reports, unless the term has risen */
 #define EXIT_DELAY_MS     1000u
 
 static uint64_t larger(uint64_t a, uint64_t b)
@@ -86,7 +89,7 @@ static void report_to(struct replica *replica, struct member *member)
     };
     memcpy(frame.watermark.your_run_id, member->watermark.run_id, sizeof frame.watermark.your_run_id);
     if (!peer_send(member->peer, &frame)) {
-        return; /* the next stream, or the next report, says it */
+        return; /* the watermark is sent again with the next report, or on the next stream */
     }
 }
 
@@ -117,7 +120,8 @@ static bool is_same_run(const struct member *member)
     return memcmp(member->watermark.run_id, member->run_id, sizeof member->run_id) == 0;
 }
 
-/* A violated watermark stays that of the earlier process, so that each later one is held to it. */
+/* Checks whether the member's current process started below its watermark, and raises the watermark if not. A violated
+ * watermark keeps the values of the earlier process, so that every later process is checked against them too. */
 static void judge_member(const struct replica *replica, struct member *member, const struct frame_watermark *frame)
 {
     struct member_watermark *watermark = &member->watermark;
@@ -133,7 +137,9 @@ static void judge_member(const struct replica *replica, struct member *member, c
     }
 }
 
-/* libraft would probe below the match index and never send an entry again, not even once the member has its data back. */
+/* A rejection that reports a log shorter than the member's match index is not passed to libraft. Otherwise libraft
+ * would probe below the match index and never send the member an entry again, even after the member has its data
+ * back. */
 bool rollback_admits_result(struct replica *replica, struct member *member,
                             const struct frame_append_entries_result *result)
 {
@@ -157,7 +163,8 @@ bool rollback_admits_result(struct replica *replica, struct member *member,
     return true;
 }
 
-/* The leader knows sooner than a follower what that has stored and what is committed. */
+/* On the leader, raises the members' watermarks from their match indexes. The leader knows earlier than a follower
+ * which of the follower's stored entries are committed. */
 static void note_matches(struct replica *replica)
 {
     const struct raft *raft = &replica->raft;

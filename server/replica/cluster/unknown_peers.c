@@ -1,12 +1,14 @@
-/* unknown_peers: members that the configuration here doesn't know, and those that it doesn't know any more.
+/* unknown_peers: handles connections from nodes that the local configuration doesn't list yet, or has dropped.
  *
- * A member may have been away while others were added, one of whom leads now; and a new one begins with an empty log. Whoever
- * proves to be of this cluster is therefore heard, as a guest, until the log here has come as far as its own joining.
+ * This node may have been down while members were added, and one of those may be the leader. A new node even begins
+ * with an empty log. So any node that proves that it belongs to this cluster is accepted as a "guest", until the local
+ * log reaches the entry that added it.
  *
- * Who was removed is told so, and then stops for good. That must never be said to one who is only ahead of us. Ids come
- * from a counter in the replicated state and are never used again, so it is certain when the counter is past an id that
- * isn't in the configuration and isn't just being added: the configuration is that of the log, which is never behind the
- * state, and one that isn't committed yet proves nothing. */
+ * A node that was removed is told so, and then stops for good. That must never happen to a member that this node merely
+ * hasn't heard of yet. Member ids come from a counter in the replicated state, and are never reused. So a removal is
+ * certain if the counter has passed the id, and the id is neither in the configuration nor being added. This holds
+ * because the configuration comes from the log, which is never behind the state. An uncommitted configuration proves
+ * nothing. */
 #include "replica/cluster/unknown_peers.h"
 
 #include <stdio.h>
@@ -29,7 +31,8 @@ static bool was_removed(const struct replica *replica, uint64_t id)
            guards_server(raft, id) == NULL && !is_coming;
 }
 
-/* A newer member has its name: it hears more as soon as its removal is certain. */
+/* True if a member with the same or a higher id has this name. The connecting node is then only refused. It is told of
+ * its removal on a later attempt, once that is certain. */
 static bool is_outdated(const struct replica *replica, uint64_t id, struct slice name)
 {
     for (size_t i = 0; i < replica->members.n; i++) {
@@ -80,7 +83,7 @@ struct peer *unknown_peers_welcome(void *arg, const struct frame_hello *hello)
     struct replica *replica = arg;
     struct address address;
     if (unknown_peers_judge(replica, hello) != PEER_STRANGER_WELCOME || !address_of_hello(hello, &address)) {
-        return NULL; /* since it said hello, things have changed */
+        return NULL; /* the situation may have changed while the node was authenticating */
     }
     if (replica->members.n == MEMBERS_ROOM) {
         members_drop(replica, is_present, NULL);
@@ -111,8 +114,10 @@ void unknown_peers_tell_removed(void *arg, struct peer *peer)
     replica_fatal(replica, REPLICA_EXIT_DATA, "%s reports that " REPLICA_REMOVED_SENTENCE, peer_name(peer));
 }
 
-/* Who founds its cluster alone has nobody to ask whether there is one: only those who have joined it since know. A liar can
- * no more than keep an empty node from starting. */
+/* Called when a member of an existing cluster dials this node before this node has bootstrapped. A node that is the
+ * only member of its SPEC has no peer to ask whether its cluster already exists. So a connection from a member that
+ * joined later is the only sign that the node has lost its data, and the node then exits. The hello may be
+ * unauthenticated, but a forged one can do no more than keep an empty node from starting. */
 void unknown_peers_miss_us(void *arg, const struct frame_hello *hello)
 {
     struct replica *replica = arg;
@@ -129,7 +134,8 @@ static bool still_counts(const struct member *member, const void *arg)
     return !member->is_guest || !was_removed(arg, member->id);
 }
 
-/* Once its stream is gone it asks again, and is told. */
+/* Drops the guests that turn out to have been removed. Such a node loses its streams and dials again, and is then told
+ * of its removal. */
 void unknown_peers_tick(struct replica *replica)
 {
     size_t n = replica->members.n;

@@ -1,10 +1,12 @@
-/* voter_facts: the leader tells the lock table which voters are up, so that no reboot costs the majority. */
+/* voter_facts: the leader tells the lock table which voters are up, so that the table can hold back a host's reboot
+ * that would leave the cluster without a majority. */
 #ifndef BATON_REPLICA_CLUSTER_VOTER_FACTS_H
 #define BATON_REPLICA_CLUSTER_VOTER_FACTS_H
 
 #include "replica/state/state.h"
 
-/* For a renewal to PHASE_REBOOTING. `request` then points to `voters`. */
+/* Lists the voters, and whether each is up, in the `request` of a renewal to PHASE_REBOOTING. The list is empty below
+ * RULES_VERSION_REBOOT_WAIT. The caller provides the array `voters`, to which `request` then points. */
 void voter_facts_resolve(struct replica *replica, struct reboot_request *request,
                          struct voter_fact voters[LIMIT_MEMBERS]);
 
