@@ -1,9 +1,12 @@
-/* deferred_free: what libraft frees all at once is freed a little in each turn. When a snapshot is published the log behind it
- * goes, and when one is received all of the log, and with it ten thousand blocks and more: 3 ms and more of a loop that has
- * locks to renew.
+/* deferred_free: collects the memory that libraft frees in one call, and frees a little of it in each "turn", at the
+ * end of an iteration of the event loop.
  *
- * libraft has one allocator for the whole process. So it is replaced for the length of one call, by one that does all as
- * the usual one, but keeps what is to be freed. */
+ * libraft frees the compacted part of its log when a snapshot is published, and the whole log when one is received.
+ * That can be more than ten thousand blocks, which would block the event loop, and with it lock renewals, for 3 ms or
+ * more.
+ *
+ * libraft has one allocator for the whole process. For the duration of such a call, it is replaced by one whose `free`
+ * only records the block. All other functions are passed on to the usual allocator. */
 #include "replica/libraft/deferred_free.h"
 
 #include <raft.h>
@@ -12,10 +15,12 @@
 
 #include "base/check.h"
 
-/* A block may be an entry of half a megabyte. Of many they are more, so that a node that catches up frees what it gets. */
+/* Each turn frees FREED_PER_TURN blocks, plus one for every FREED_SHARE blocks that are waiting. The fixed number is
+ * small because a block may be an entry of half a megabyte. The share lets freeing keep pace on a node that is catching
+ * up. */
 #define FREED_PER_TURN 16u
 #define FREED_SHARE    512u
-#define PART_BLOCKS    100u /* a larger part would be a large request to glibc, see core/store/table.h */
+#define PART_BLOCKS    100u /* small, because a large allocation can stall glibc (core/store/table.h) */
 
 struct deferred_free_part {
     struct deferred_free_part *next;
@@ -25,7 +30,7 @@ struct deferred_free_part {
 
 static struct raft_heap usual;
 
-/* Whoever uses a kept block is found as if it had been freed. */
+/* A block that waits to be freed is poisoned, so that AddressSanitizer still detects a use after free. */
 #ifdef __SANITIZE_ADDRESS__
 #include <malloc.h>
 #include <sanitizer/asan_interface.h>

@@ -10,7 +10,7 @@
 #include "base/limits.h"
 #include "base/slice.h"
 
-/* Of a member, as a text of four words. */
+/* The buffer size for a member's address in libraft, which is a text of four words (state/address.h). */
 #define ADDRESS_BYTES (LIMIT_NAME_BYTES + 32u + 2u * LIMIT_ADDRESS_BYTES + 8u)
 
 static bool guard_on(const struct guards *guards, unsigned number)
@@ -37,7 +37,7 @@ void guards_close(struct guards *guards)
     }
 }
 
-/* ---- reading libraft ---- */
+/* ---- access to libraft's state ---- */
 
 #if RAFT_VERSION_NUMBER != 2201
 #error "the guards are about libraft 0.22.1"
@@ -69,7 +69,8 @@ raft_term guards_term_of(const struct raft *raft, raft_index index)
     if (index <= trail->offset || index > last) {
         return index != 0 && index == trail->snapshot.index ? trail->snapshot.term : 0;
     }
-    /* Each record holds the last index of its term; the newest terms are asked for most. */
+    /* The trail has one record per term, with that term's last index. The search starts at the end, because most
+     * lookups are for recent terms. */
     while (n > 1 && trail->records[(trail->front + n - 2) % trail->size].index >= index) {
         n--;
     }
@@ -86,7 +87,7 @@ const struct raft_server *guards_server(const struct raft *raft, raft_id id)
     return NULL;
 }
 
-struct encoded_server { /* in an encoded configuration */
+struct encoded_server { /* one server of an encoded configuration */
     raft_id id;
     const char *address;
 };
@@ -106,8 +107,8 @@ static bool encoded_server_take(const uint8_t **at, const uint8_t *end, struct e
     return true;
 }
 
-/* libraft doesn't decode one that has an id or an address twice; and an entry that it can't decode it frees twice. (A name
- * may stand there twice: that of a member which is being replaced.) */
+/* Duplicate ids and addresses are invalid too, because libraft refuses to decode them, and frees an entry twice if it
+ * can't decode it. A name may appear twice, which happens while a member is being replaced. */
 bool guards_configuration_valid(const void *bytes, size_t len)
 {
     struct encoded_server servers[LIMIT_MEMBERS];
@@ -160,8 +161,12 @@ static void deliver(struct guards *guards, struct raft_message *message)
 
 /* ---- receiving ---- */
 
-/* AppendEntries of a term below ours: libraft frees nothing of it and answers with prev, which must not be 0, or the
- * rejection reads as a success. Delivered empty, so that the reply carries our term. */
+/* Handles an InstallSnapshot or AppendEntries from an older term, and returns true if the message was one. libraft's
+ * response to either would carry an uninitialized index.
+ *
+ * An InstallSnapshot is dropped. An AppendEntries is delivered without its entries, so that the response tells the
+ * sender this node's term, and guards_send zeroes the index in that response. libraft reports `prev_log_index` as the
+ * rejected index, so it must not be 0, which would mean success. */
 static bool guard_01_stale_term(struct guards *guards, struct raft_message *message)
 {
     if (!guard_on(guards, 1)) {
@@ -186,7 +191,9 @@ static bool guard_01_stale_term(struct guards *guards, struct raft_message *mess
     return true;
 }
 
-/* libraft forgets the terms of entries below its snapshot, and rejects what it can't compare. */
+/* libraft forgets the terms of the entries before its snapshot, so it rejects an AppendEntries whose `prev_log_index`
+ * lies there. This guard removes the entries that the snapshot covers, and makes the message continue from the
+ * snapshot. Returns false after a fatal error. */
 static bool guard_02_stale_prev(struct guards *guards, struct raft_append_entries *append)
 {
     const struct raft_trail *trail = &guards->raft->trail;
@@ -214,7 +221,8 @@ static bool guard_02_stale_prev(struct guards *guards, struct raft_append_entrie
     return true;
 }
 
-/* libraft would lower its commit index to prev + n. */
+/* If the message ends below this node's commit index and has a higher `leader_commit`, libraft would lower the commit
+ * index to the end of the message. Clamping `leader_commit` prevents that. */
 static void guard_05_clamp(const struct guards *guards, struct raft_append_entries *append)
 {
     raft_index commit = guards->raft->commit_index;
@@ -223,8 +231,10 @@ static void guard_05_clamp(const struct guards *guards, struct raft_append_entri
     }
 }
 
-/* A follower applies what the others have committed before it has stored it, and guard 11 allows no snapshot then: under a steady
- * load the one with the slowest disk would never take one. To hear of a commit later is always safe. */
+/* A follower can apply entries that the others have committed before it has stored them, and guard 11 allows no
+ * snapshot in that state. Under steady load, the follower with the slowest disk would never take one. So while a
+ * snapshot waits for the disk, `leader_commit` is capped at the last stored entry. Learning of a commit later is always
+ * safe. */
 static void guard_17_commit_stored(const struct guards *guards, struct raft_append_entries *append)
 {
     raft_index stored = guards->raft->last_stored;
@@ -233,7 +243,9 @@ static void guard_17_commit_stored(const struct guards *guards, struct raft_appe
     }
 }
 
-/* A new RAFT_CHANGE means that the one before is committed; libraft must know before it forgets the older one's index. */
+/* Called for a message that begins with a configuration change (RAFT_CHANGE). A new change implies that the previous
+ * one is committed, but libraft would overwrite the previous change's index without recording that. So this guard first
+ * delivers an empty AppendEntries that commits the previous change. */
 static void guard_04_commit_first(struct guards *guards, const struct raft_message *message)
 {
     const struct raft *raft = guards->raft;
@@ -292,7 +304,9 @@ static void copy_part(const struct raft_append_entries *whole, unsigned from, un
     }
 }
 
-/* libraft files every RAFT_CHANGE of a message under the index of the first new entry. */
+/* libraft records every configuration change (RAFT_CHANGE) in a message under the index of the message's first new
+ * entry. This guard splits the message before each change, and delivers the parts. Returns false, without delivering
+ * anything, if no split is needed. */
 static bool guard_03_split(struct guards *guards, struct raft_message *message)
 {
     struct raft_append_entries *whole = &message->append_entries;
@@ -318,7 +332,8 @@ static bool guard_03_split(struct guards *guards, struct raft_message *message)
     return true;
 }
 
-/* What libraft asserts (and in Debian's build doesn't check) about entries. */
+/* Validates the indexes, terms and entries of an AppendEntries. libraft only asserts these conditions, and Debian's
+ * build has no assertions. */
 static bool append_is_well_formed(const struct raft_append_entries *append)
 {
     if ((append->prev_log_index == 0) != (append->prev_log_term == 0) || append->prev_log_term > append->term ||
@@ -340,7 +355,8 @@ static bool append_is_well_formed(const struct raft_append_entries *append)
     return true;
 }
 
-/* A committed entry that the leader has otherwise: libraft only returns an error that nobody sees. */
+/* True if the message has a different term for an entry that this node knows to be committed. libraft would only return
+ * an error that never reaches its caller. */
 static bool append_contradicts(const struct raft *raft, const struct raft_append_entries *append)
 {
     raft_term own = append->prev_log_index <= raft->commit_index ? guards_term_of(raft, append->prev_log_index) : 0;
@@ -365,7 +381,8 @@ static void receive_append_entries(struct guards *guards, struct raft_message *m
     struct raft *raft = guards->raft;
     struct raft_append_entries *append = &message->append_entries;
     if (!append_is_well_formed(append) || (raft->state == RAFT_LEADER && append->term == raft->current_term)) {
-        guards_free_message(message); /* a term has one leader: who claims to be another isn't believed */
+        /* The message is malformed, or claims a second leader for the term that this node leads. */
+        guards_free_message(message);
         return;
     }
     if (guard_01_stale_term(guards, message)) {
@@ -388,7 +405,9 @@ static void receive_append_entries(struct guards *guards, struct raft_message *m
     }
 }
 
-/* libraft takes a second install for the first one, and loses one that comes while it takes a snapshot of its own. */
+/* libraft mishandles an InstallSnapshot that arrives while it is installing another snapshot or taking its own. This
+ * guard drops the message in the first case, and holds it for guards_release_held in the second. Returns false if the
+ * message can be delivered now. */
 static bool guard_06_install(struct guards *guards, struct raft_message *message)
 {
     if (!guard_on(guards, 6)) {
@@ -401,7 +420,7 @@ static bool guard_06_install(struct guards *guards, struct raft_message *message
     if (!guards->raft->legacy.snapshot_taking) {
         return false;
     }
-    guards_close(guards); /* the newest is the one to keep */
+    guards_close(guards); /* replaces an older held message */
     guards->held = *message;
     guards->held.server_address = NULL;
     guards->has_held = true;
@@ -435,8 +454,10 @@ bool guards_release_held(struct guards *guards)
     guards->has_held = false;
     struct raft_message message = guards->held;
     const struct raft_server *server = guards_server(guards->raft, message.server_id);
-    message.server_address = server != NULL ? server->address : "?"; /* not in our log yet; nobody dials it */
-    receive_install_snapshot(guards, &message); /* the term may have moved on meanwhile: guard 1 looks again */
+    /* The sender may not be in the local configuration yet. A placeholder will do, because libraft's addresses are
+     * never dialled. */
+    message.server_address = server != NULL ? server->address : "?";
+    receive_install_snapshot(guards, &message); /* checks again with guard 1, as the term may have risen */
     return true;
 }
 
@@ -449,13 +470,15 @@ bool guards_stream_ended(struct guards *guards, raft_id id)
     return true;
 }
 
-/* Outside an election libraft reads the wrong member of a union to judge a vote. */
+/* True if a RequestVote result must be dropped. When this node isn't a candidate, libraft would read the wrong member
+ * of a union to handle it. */
 static bool guard_07_late_votes(const struct guards *guards)
 {
     return guard_on(guards, 7) && guards->raft->state != RAFT_CANDIDATE;
 }
 
-/* While a snapshot is on its way each heartbeat is rejected, and each rejection would have the snapshot sent again. */
+/* While a snapshot is being sent to a follower, the follower rejects every heartbeat, and libraft would send the
+ * snapshot again for each rejection. This guard turns such a rejection into a result that acknowledges nothing. */
 static void guard_08_storm(const struct guards *guards, raft_id id, struct raft_append_entries_result *result)
 {
     const struct raft *raft = guards->raft;
@@ -466,7 +489,9 @@ static void guard_08_storm(const struct guards *guards, raft_id id, struct raft_
     }
 }
 
-/* A standby that hasn't heard of its own promotion must vote like the voter it is. */
+/* Delivers a RequestVote. A standby may have been promoted without having learned of it, and its vote may be needed, so
+ * libraft is made to treat this node as a voter during the call. A standby also never times out, so this guard makes it
+ * forget a leader that is silent or is itself the candidate. */
 static void guard_16_promotion(struct guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;
@@ -518,7 +543,8 @@ static void receive_by_type(struct guards *guards, struct raft_message *message)
     deliver(guards, message);
 }
 
-/* A part may replace the configuration that the sender's address is read from, while the next one still points to it. */
+/* The sender's address is copied, because it points into libraft's configuration. If a guard delivers the message in
+ * several parts, one part may replace that configuration while the next part still needs the address. */
 void guards_receive(struct guards *guards, struct raft_message *message)
 {
     char address[ADDRESS_BYTES];
@@ -534,8 +560,9 @@ void guards_receive(struct guards *guards, struct raft_message *message)
 
 /* ---- sending ---- */
 
-/* libraft raises the index of an InstallSnapshot to that of the snapshot that it was given, and leaves the term; the
- * address it kept may be freed by now. */
+/* Repairs an outgoing InstallSnapshot. If snapshot_get returned a newer snapshot than libraft expected, libraft updates
+ * the message's index but not its term. The address that libraft saved may also have been freed meanwhile. Returns
+ * false if the message must be dropped, because this node doesn't lead that term any more or the member is gone. */
 static bool guard_09_snapshot_term(const struct guards *guards, struct raft_message *message)
 {
     const struct raft *raft = guards->raft;
@@ -550,7 +577,8 @@ static bool guard_09_snapshot_term(const struct guards *guards, struct raft_mess
     return true;
 }
 
-/* A refusal repeats the candidate's term, so that a candidate that is behind never learns of ours. */
+/* When libraft rejects a pre-vote, it repeats the candidate's term, so a candidate that is behind would never learn of
+ * this node's higher term. This guard puts that term into the response. */
 static void guard_10_pre_vote_term(const struct guards *guards, struct raft_request_vote_result *result)
 {
     if (guard_on(guards, 10) && result->pre_vote && !result->vote_granted &&
@@ -559,8 +587,9 @@ static void guard_10_pre_vote_term(const struct guards *guards, struct raft_requ
     }
 }
 
-/* libraft probes a peer that was silent for one tick, and each probe repeats the unacknowledged entries. Without those that
- * were already sent, the message is what pipelining would send: a peer that lacks them rejects it. */
+/* libraft probes a peer that was silent for one tick, and each probe repeats the unacknowledged entries. This guard
+ * removes the entries that were already sent in this term. The rest is what pipelining would send: a peer that lacks
+ * the earlier entries rejects the message, and they may then be sent again. */
 static void guard_18_resend(struct guards *guards, raft_id id, struct raft_append_entries *append)
 {
     const struct raft_server *server = guards_server(guards->raft, id);
@@ -614,7 +643,7 @@ bool guards_send(struct guards *guards, struct raft_message *message)
     }
 }
 
-/* ---- around the state machine ---- */
+/* ---- snapshots, appends and loading ---- */
 
 static const char *guard_11_snapshot_settled(const struct guards *guards)
 {

@@ -18,21 +18,24 @@
 #include "base/limits.h"
 
 struct guards_world {
-    /* Hands a message to libraft (its recv callback), which takes the payload. */
+    /* Passes a message to libraft's receive callback, which takes ownership of the payload. */
     void (*deliver)(void *arg, struct raft_message *message);
-    /* A snapshot goes to this peer, or went until less than GUARD_AFTER_TRANSFER_MS ago; id 0: to any peer. */
+    /* True if a snapshot is being sent to member `id`, or was until less than GUARD_AFTER_TRANSFER_MS ago. An `id` of 0
+     * stands for any member, except one that is too full to accept the snapshot. */
     bool (*install_recent)(void *arg, raft_id id);
-    bool (*answers)(void *arg, raft_id id); /* both streams are up, and it responds */
-    uint64_t (*log_bytes)(void *arg);       /* since the newest snapshot; UINT64_MAX: the disk is full */
+    bool (*answers)(void *arg, raft_id id); /* true if the member's streams are up and it responds */
+    uint64_t (*log_bytes)(void *arg);       /* the log's size since the last snapshot; UINT64_MAX: disk full */
     uint64_t (*now_ms)(void *arg);
     /* Called when libraft or a peer violates an invariant. batond exits; in the simulator it returns. */
     void (*fatal)(void *arg, const char *sentence);
 };
 
 #define GUARD_AFTER_TRANSFER_MS 1000u
-#define GUARD_LOG_BYTES         (256ull * 1024u * 1024u) /* past it guard 12 lets a snapshot be taken all the same */
+/* Once the log has grown by more than this since the last snapshot, guard 12 stops delaying the next one. */
+#define GUARD_LOG_BYTES         (256ull * 1024u * 1024u)
 
-/* Guard 18: the last entry that was sent to a member in this term; 0 after guards_allow_resend. */
+/* For guard 18: `index` is the last entry that was sent to member `id` in `term`. guards_allow_resend resets it to
+ * 0. */
 struct guards_sent {
     raft_id id;
     raft_term term;
@@ -47,22 +50,24 @@ struct guards {
     unsigned election_timeout_ms;
     unsigned trailing;
     bool dead;
-    bool waits_for_disk;       /* guard 17; set while a due snapshot waits only for the disk */
-    bool stale_reply;          /* the reply that libraft sends now carries an uninitialised index */
-    uint64_t heard_ms;         /* when the last AppendEntries or InstallSnapshot of a current term came */
-    bool has_held;             /* guard 6 */
-    struct raft_message held;  /* its server_address is not kept */
-    raft_index leader_commit;  /* of the last AppendEntries of a current term */
-    raft_index snapshot_index; /* guard 9: of the last snapshot that snapshot_get gave */
+    bool waits_for_disk;       /* for guard 17: a due snapshot waits only for the disk */
+    bool stale_reply;          /* for guard 1: the response being sent has an uninitialized index */
+    uint64_t heard_ms;         /* when the last non-stale AppendEntries or InstallSnapshot arrived */
+    bool has_held;             /* guard 6 is holding an InstallSnapshot in `held` */
+    struct raft_message held;  /* its `server_address` is NULL */
+    raft_index leader_commit;  /* from the last AppendEntries that wasn't from an older term */
+    raft_index snapshot_index; /* for guard 9: the last snapshot that snapshot_get returned */
     raft_term snapshot_term;
-    struct guards_sent sent[LIMIT_MEMBERS]; /* by position in the configuration */
+    struct guards_sent sent[LIMIT_MEMBERS]; /* indexed by the member's position in the configuration */
 };
 
 void guards_init(struct guards *guards, struct raft *raft, const struct guards_world *world, void *arg);
 /* Frees the message that guard 6 is holding, if any. */
 void guards_close(struct guards *guards);
 
-/* ---- receiving ---- Passes a message through the guards to libraft, or drops it. Always takes its payload. */
+/* ---- receiving ---- */
+
+/* Passes a message through the guards to libraft, or drops it. Always takes ownership of its payload. */
 void guards_receive(struct guards *guards, struct raft_message *message);
 /* Delivers the InstallSnapshot that guard 6 is holding, if libraft can take it now. Must not be called from inside
  * libraft. Returns true if the message was delivered or dropped. */
@@ -71,20 +76,25 @@ bool guards_release_held(struct guards *guards);
  * so. */
 bool guards_stream_ended(struct guards *guards, raft_id id);
 
-/* ---- sending ---- may change `message` (a copy of libraft's). False: drop it. */
+/* ---- sending ---- */
+
+/* Applies the guards to an outgoing message. They may change `message`, so it must be a copy of libraft's. Returns
+ * false if the message must be dropped. */
 bool guards_send(struct guards *guards, struct raft_message *message);
 /* Guard 18: a message to `id` was lost or rejected, so its unacknowledged entries may be sent again. */
 void guards_allow_resend(struct guards *guards, raft_id id);
 
-/* ---- around the state machine ---- */
-/* Guards 11 and 12: NULL when a snapshot may be taken now, else the reason why not. */
+/* ---- snapshots, appends and loading ---- */
+
+/* Guards 11 and 12: returns NULL if a snapshot may be taken now, and otherwise the reason why not. */
 const char *guards_snapshot_busy(const struct guards *guards);
 /* True if a snapshot has to wait only for this node's disk to store the entries that are already applied. */
 bool guards_snapshot_lacks_disk(const struct guards *guards);
-/* Guard 13: `next_index` is what storage appends at next. False after `fatal`. */
+/* Guard 13: checks that libraft and storage agree on where the log ends. `next_index` is the index that storage will
+ * give to the entry after the current append. On a mismatch, this calls `fatal` and returns false. */
 bool guards_check_append(struct guards *guards, raft_index next_index);
 
-/* What `load` is about to give to libraft. */
+/* The stored snapshot and log that the `load` function of struct raft_io is about to pass to libraft. */
 struct guards_log {
     raft_index snapshot_index; /* 0: no snapshot */
     raft_term snapshot_term;
@@ -93,20 +103,24 @@ struct guards_log {
     const struct raft_entry *entries;
     size_t n_entries;
 };
-/* Guard 15: drops (n_entries = 0, start_index = after the snapshot) a log that contradicts the snapshot. True when it did. */
+/* Guard 15: if the log contradicts the snapshot, this empties `log`, makes it start after the snapshot, and returns
+ * true. The caller must then free the entries. */
 bool guards_load(const struct guards *guards, struct guards_log *log);
-/* Guard 14: we are the only voter of the newest configuration: `load` must store term + 1 without a vote first. */
+/* Guard 14: true if node `id` is the only voter of the newest configuration. `load` must then store the next term,
+ * without a vote, before it returns. */
 bool guards_sole_voter(const struct guards *guards, raft_id id, const struct guards_log *log);
 
-/* ---- reading libraft ---- */
+/* ---- access to libraft's state ---- */
 
-/* Between raft_init and raft_start: true when the fields that the guards read are where this build's header has them.
- * (The shared library doesn't export raft_version_number, so that its behaviour has to tell.) Changes nothing. */
+/* True if the loaded libraft has the fields that the guards read at the offsets that this build's header gives. The
+ * shared library doesn't export raft_version_number, so this sets some options, reads the fields back and restores
+ * them. Call it between raft_init and raft_start. */
 bool guards_layout_known(struct raft *raft);
 /* The term of the entry at `index`, or of the snapshot that ends there; 0 when neither is known. */
 raft_term guards_term_of(const struct raft *raft, raft_index index);
 const struct raft_server *guards_server(const struct raft *raft, raft_id id);
-/* True when `bytes` are a configuration in libraft's encoding, which it decodes without looking at the bounds. */
+/* True if `bytes` are a valid configuration in libraft's encoding. Call this before decoding one, because libraft's
+ * decoder doesn't check bounds. */
 bool guards_configuration_valid(const void *bytes, size_t len);
 
 /* Frees a message's payload. */
