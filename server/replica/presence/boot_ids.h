@@ -1,10 +1,12 @@
-/* boot_ids: the leader's commands that store the boot id of each member, which it knows from their health reports. */
+/* boot_ids: the leader learns each member's kernel boot id from its health reports, and proposes commands that store
+ * the ids in the lock table. */
 #ifndef BATON_REPLICA_PRESENCE_BOOT_IDS_H
 #define BATON_REPLICA_PRESENCE_BOOT_IDS_H
 
 #include "replica/state/state.h"
 
-/* A command for the next entry, which the caller must then propose. False: none is needed, or the last one is still in flight. */
+/* Fills in a command that stores one member's changed boot id. The caller must propose it in the next entry. Returns
+ * false if no command is needed, or the previous one is still in flight. */
 bool boot_ids_collect(struct replica *replica, struct command *command);
 
 #endif

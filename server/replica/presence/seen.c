@@ -8,7 +8,7 @@
 
 #define TELL_EVERY_NS (1000u * NS_PER_MS)
 #define KEEP_NS       (4ull * LIMIT_HEARTBEAT_MS * NS_PER_MS)
-#define KEEP_MOST     (2 * (size_t)LIMIT_AGENTS) /* agents that were forgotten since take room too */
+#define KEEP_MOST     (2 * (size_t)LIMIT_AGENTS) /* leaves room for agents that the table has since forgotten */
 
 static uint64_t key_of(struct slice host, struct slice agent)
 {
@@ -77,7 +77,8 @@ int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_i
     return sighting != NULL && sighting->wall_ms > agent->seen_wall_ms ? sighting->wall_ms : agent->seen_wall_ms;
 }
 
-/* A frame that is lost only leaves a member with an older time. */
+/* Sends the other members the keys of the agents whose heartbeats this node has recorded since the last call. A lost
+ * frame isn't repeated, because it only leaves a member with an older time. */
 static void tell_members(struct replica *replica)
 {
     struct buffer keys;

@@ -23,7 +23,8 @@ struct sighting {
 
 void seen_note(struct replica *replica, struct slice host, struct slice agent);
 void seen_take(struct replica *replica, const struct frame_seen *frame);
-const struct sighting *seen_find(const struct replica *replica, const struct agent_image *agent); /* NULL: not lately */
+/* Returns the agent's last heartbeat, or NULL if this node knows of no recent one. */
+const struct sighting *seen_find(const struct replica *replica, const struct agent_image *agent);
 void seen_tick(struct replica *replica);
 void seen_close(struct replica *replica);
 

@@ -1,5 +1,7 @@
-/* The leader makes a pass over all agents, in steps, when the last pass expects one to be due: at most once a second, and at least
- * every PASS_LATEST_NS. Only one entry with time-outs is in flight, so the table always reflects the earlier ones. */
+/* timeouts: the leader checks all agents in a "pass", which it splits into bounded steps. Each pass works out the
+ * earliest time at which an agent may be due, and the next pass starts then. But passes start at most once a second,
+ * and at least every PASS_LATEST_NS. Only one entry with time-outs is in flight, so the table always reflects the
+ * earlier ones. */
 #include "replica/presence/timeouts.h"
 
 #include <string.h>
@@ -10,7 +12,9 @@
 #define PASS_EVERY_NS  (1000u * NS_PER_MS)
 #define PASS_LATEST_NS (5000u * NS_PER_MS)
 #define STALL_NS       (2000u * NS_PER_MS)
-#define STEP_WORK      1024u /* a look at an agent is one unit, and so is each job of an agent that is forgotten */
+/* The limit on the work of one step. Each host and each agent that is checked costs one unit, and so does each job of
+ * an agent that is to be forgotten. */
+#define STEP_WORK      1024u
 
 struct step {
     struct replica *replica;
