@@ -1,5 +1,5 @@
-/* backup_view: lends the table's copy-on-write snapshot to a backup. The table has one such snapshot at a time, so a backup waits
- * until a Raft snapshot is written, and a Raft snapshot waits until the backup has ended. */
+/* backup_view: lends the table's copy-on-write snapshot to a backup. The table has one such snapshot at a time, so a
+ * backup waits until a Raft snapshot is written, and a Raft snapshot waits until the backup has ended. */
 #include "replica/snapshot/backup_view.h"
 
 #include "replica/snapshot/snapshot.h"
@@ -34,7 +34,7 @@ void replica_image_give_back(struct replica *replica, struct replica_image *imag
     struct backup_view *backup_view = replica->backup_view;
     CHECK(backup_view->image == image && backup_view->table != NULL);
     lock_table_release_snapshot(backup_view->table, backup_view->table_snapshot);
-    if (backup_view->table != replica->table) { /* a snapshot was installed meanwhile */
+    if (backup_view->table != replica->table) { /* a snapshot from the leader has replaced the table meanwhile */
         snapshots_discard_table(replica, backup_view->table);
     }
     *backup_view = (struct backup_view){.image = NULL};
@@ -50,7 +50,8 @@ bool backup_view_refuses_snapshot(struct replica *replica)
     return backup_view->table != NULL;
 }
 
-/* On a full disk the log stands still without the segments that a snapshot gives back, and then the process ends. */
+/* Recalls the view from a backup that has delayed a Raft snapshot for LIMIT_BACKUP_HOLD_MS. On a full disk it does so
+ * at once: the log needs the segments that the snapshot frees, and without them it stalls and the process exits. */
 void backup_view_tick(struct replica *replica)
 {
     struct backup_view *backup_view = replica->backup_view;

@@ -1,15 +1,17 @@
-/* backup_view: the lock table's snapshot for a backup. */
+/* backup_view: lends a point-in-time view of the lock table to a backup (struct replica_image in replica.h). */
 #ifndef BATON_REPLICA_SNAPSHOT_BACKUP_VIEW_H
 #define BATON_REPLICA_SNAPSHOT_BACKUP_VIEW_H
 
 #include "replica/state/state.h"
 
-/* The table stands still for one reader at a time: a snapshot, or whoever it was lent to. */
+/* The table has only one copy-on-write view at a time. Either a Raft snapshot uses it, or a backup. */
 struct backup_view {
-    struct replica_image *image;                /* wants it, or has it; NULL: nobody */
-    struct lock_table *table;                   /* lent; the replica may have another one since. NULL: none */
-    struct lock_table_snapshot *table_snapshot; /* of it */
-    uint64_t refused_ns;                        /* since when a snapshot has waited for its return; 0: none does */
+    struct replica_image *image; /* the backup that waits for the view or has it; NULL: none */
+    /* The table whose view is lent, or NULL. A snapshot from the leader may since have replaced it as the replica's
+     * table. */
+    struct lock_table *table;
+    struct lock_table_snapshot *table_snapshot; /* the lent view */
+    uint64_t refused_ns;                        /* since when a Raft snapshot has waited for the view; 0: none waits */
     bool is_recalled;
 };
 void backup_view_turn(struct replica *replica);

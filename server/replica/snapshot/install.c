@@ -1,12 +1,13 @@
-/* install: a snapshot on its way from the leader to a member that needs entries which are no longer in the log.
+/* install: transfers a snapshot from the leader to a member that needs entries which the log has already dropped.
  *
- * The leader offers a descriptor (FRAME_INSTALL_SNAPSHOT); the receiver answers with the chunk that it wants next, which
- * is how a transfer begins, resumes after a reconnect, and is repeated when something got lost. Up to TRANSFER_WINDOW
- * chunks are on their way at once. The receiver writes them to a temporary file, and when all are there verifies and
- * decodes them on the pool; only then libraft hears of an InstallSnapshot, and takes the file (snapshot_put) and the
- * decoded table (restore) by a handle. The last acknowledgement follows that.
+ * The leader sends an "offer", a FRAME_INSTALL_SNAPSHOT that describes the snapshot. The receiver responds with the
+ * number of the chunk that it wants next. The same exchange starts a transfer, resumes it after a reconnect, and
+ * recovers from a lost frame. Up to TRANSFER_WINDOW chunks are in flight. The receiver writes them to a temporary file,
+ * and when it has all of them, verifies and decodes the file on the thread pool. Only then does libraft get an
+ * InstallSnapshot, whose data is just a handle. With that handle, its snapshot_put takes the file and its restore takes
+ * the decoded table. The last acknowledgement is sent after libraft has got the message.
  *
- * One transfer to a member at a time, and one from anybody. */
+ * A leader runs one transfer per member at a time, and a node receives only one snapshot at a time. */
 #include "replica/snapshot/install.h"
 
 #include <stdlib.h>
@@ -20,21 +21,22 @@
 
 #define TRANSFER_WINDOW     4u
 #define TRANSFER_REPEAT_NS  (500ull * NS_PER_MS)
-#define TRANSFER_GIVE_UP_NS (REPLICA_INSTALL_TIMEOUT_MS * NS_PER_MS) /* without a sign of the member */
+/* A transfer ends if the member hasn't responded for this long. */
+#define TRANSFER_GIVE_UP_NS (REPLICA_INSTALL_TIMEOUT_MS * NS_PER_MS)
 
-/* ---- the side that sends ---- */
+/* ---- the sender ---- */
 
 struct sending {
     struct replica *replica;
-    struct member *member; /* NULL: it was removed, free this when the pool is done */
+    struct member *member; /* NULL: the member was removed, so free this struct when the pending read ends */
     bool active;
-    bool answered;     /* since the last offer: chunks may go out */
-    uint64_t ended_ns; /* when the last transfer ended; 0: none did */
+    bool answered;     /* the member has responded to the last offer, so chunks may be sent */
+    uint64_t ended_ns; /* when the last transfer ended; 0: none has ended */
     uint64_t heard_ns, offered_ns;
     struct storage_snapshot_reader *reader;
     struct storage_snapshot_info info;
     struct buffer configuration;
-    uint64_t acked, next; /* chunks the member has; chunk to read next */
+    uint64_t acked, next; /* how many chunks the member has acknowledged; the next chunk to send */
     bool reading;
     uint64_t reading_number;
     struct work work;
@@ -92,7 +94,7 @@ static void sending_offer(struct sending *sending)
     sending->answered = false;
     sending->offered_ns = replica_now_ns(replica);
     if (!peer_send(sending->member->peer, &frame)) {
-        return; /* again when the stream is up */
+        return; /* the offer is repeated later, or when the stream is up again */
     }
 }
 
@@ -144,12 +146,12 @@ static void sending_read_done(struct work *work)
             },
     };
     if (!sending->answered || sending->reading_number != sending->next) {
-        sending_pump(sending); /* a new offer was made meanwhile */
+        sending_pump(sending); /* a new offer was made during the read, so this chunk isn't sent */
     } else if (peer_send(sending->member->peer, &frame)) {
         sending->next++;
         sending_pump(sending);
     } else {
-        sending->answered = false; /* the next offer begins where the member is */
+        sending->answered = false; /* pause until the next offer, which resumes where the member is */
     }
 }
 
@@ -164,7 +166,7 @@ static bool sending_start(struct sending *sending)
     storage_snapshot_reader_info(sending->reader, &sending->info);
     buffer_clear(&sending->configuration);
     buffer_append_slice(&sending->configuration, sending->info.configuration);
-    sending->info.configuration = (struct slice){0}; /* storage's; the copy is ours */
+    sending->info.configuration = (struct slice){0}; /* the slice points into storage, so only the copy is used */
     sending->active = true;
     sending->acked = sending->next = 0;
     sending->heard_ns = replica_now_ns(replica);
@@ -173,7 +175,8 @@ static bool sending_start(struct sending *sending)
     return true;
 }
 
-/* `install` names what libraft asked for; the newest snapshot is what goes out, and it is the same or newer. */
+/* `install`, which names the snapshot that libraft wants sent, is ignored. The newest snapshot is sent, which is that
+ * one or a later one. */
 void install_send(struct replica *replica, struct member *member, const struct raft_install_snapshot *install)
 {
     (void)install;
@@ -186,7 +189,7 @@ void install_send(struct replica *replica, struct member *member, const struct r
         member->sending = sending;
     }
     if (sending->active || sending->reading || !member_reachable(member) || !sending_start(sending)) {
-        return; /* libraft asks again */
+        return; /* libraft repeats its request later */
     }
     sending_offer(sending);
 }
@@ -218,7 +221,8 @@ void install_take_ack(struct replica *replica, struct member *member, const stru
 
 void install_stream_up(struct replica *replica, struct member *member)
 {
-    /* Who leads no more mustn't make anybody believe so until the next tick ends the transfer. */
+    /* A node that has lost leadership keeps its transfers until the next tick. It must not send an offer meanwhile,
+     * because the receiver would take it for the leader. */
     if (replica_running(replica) && replica->raft.state == RAFT_LEADER && member->sending != NULL &&
         member->sending->active) {
         sending_offer(member->sending);
@@ -234,9 +238,11 @@ static void sending_tick(struct sending *sending, uint64_t now_ns)
     uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
     bool gone = !member_reachable(sending->member) && now_ns - sending->heard_ns >= patience_ns;
     if (replica->raft.state != RAFT_LEADER || gone) {
-        sending_end(sending, "snapshot transfer abandoned"); /* no longer a reason to put snapshots off */
+        /* Ending the transfer lets this node take snapshots again (guard 12 in docs/internals/libraft.md). */
+        sending_end(sending, "snapshot transfer abandoned");
     } else if (now_ns - sending->heard_ns >= TRANSFER_GIVE_UP_NS) {
-        sending_end(sending, "snapshot transfer timed out"); /* libraft asks again, and it resumes */
+        /* When libraft repeats its request, the transfer resumes where it stopped. */
+        sending_end(sending, "snapshot transfer timed out");
     } else if (now_ns - sending->heard_ns >= TRANSFER_REPEAT_NS && now_ns - sending->offered_ns >= TRANSFER_REPEAT_NS &&
                peer_is_up(sending->member->peer)) {
         sending_offer(sending);
@@ -274,7 +280,7 @@ void install_member_removed(struct replica *replica, struct member *member)
     }
 }
 
-/* ---- the side that receives ---- */
+/* ---- the receiver ---- */
 
 enum receiving_stage { RECEIVING_BEGIN, RECEIVING_CHUNKS, RECEIVING_VERIFY, RECEIVING_STAGED };
 
@@ -282,15 +288,15 @@ struct receiving {
     struct replica *replica;
     uint64_t from;
     enum receiving_stage stage;
-    uint64_t term;                     /* of the newest offer */
-    struct storage_snapshot_info info; /* as offered, until the file's own is known */
+    uint64_t term;                     /* the leader's term in the newest offer */
+    struct storage_snapshot_info info; /* as offered, but without the configuration */
     struct buffer configuration;
     struct storage_snapshot_writer *writer;
     struct lock_table *table;
-    uint64_t taken, written; /* chunks that arrived in order; chunks in the file */
+    uint64_t taken, written; /* how many chunks have arrived in order; how many of those are in the file */
     struct buffer queue[TRANSFER_WINDOW];
     bool working;
-    bool unwanted; /* nobody's any more; freed when the pool is done with it */
+    bool unwanted; /* the transfer was dropped; this struct is freed when the pool is done with it */
     struct work work;
     enum error error;
     struct error_text text;
@@ -309,7 +315,7 @@ static void receiving_free(struct receiving *receiving, bool crash)
     free(receiving);
 }
 
-/* On the pool: a large file and a large table take long to go. */
+/* Deletes the temporary file and frees the table. Runs on the pool, because both take long for a large snapshot. */
 static void receiving_discard(struct work *work)
 {
     struct receiving *receiving = work->data;
@@ -330,7 +336,8 @@ static void receiving_discarded(struct work *work)
     replica_work_done(replica);
 }
 
-/* It may stay for a while, unwanted; nothing else is received meanwhile. */
+/* Abandons the snapshot that is being received, if any. `replica->receiving` may stay set, marked `unwanted`, until the
+ * pool has cleaned up. No other snapshot is accepted until then. */
 static void receiving_drop(struct replica *replica)
 {
     struct receiving *receiving = replica->receiving;
@@ -338,7 +345,8 @@ static void receiving_drop(struct replica *replica)
         return;
     }
     receiving->unwanted = true;
-    guards_close(&replica->guards); /* what guard 6 holds names this file and this table */
+    /* Drop any InstallSnapshot that guard 6 (docs/internals/libraft.md) holds: it refers to this file and table. */
+    guards_close(&replica->guards);
     if (receiving->working) {
         return;
     }
@@ -359,11 +367,13 @@ static void send_ack(struct member *member, uint64_t index, uint64_t term, uint6
         .snapshot_ack = {.last_index = index, .last_term = term, .next = next, .refused = refused},
     };
     if (member != NULL && member->peer != NULL && !peer_send(member->peer, &frame)) {
-        return; /* the offer is repeated */
+        return; /* the leader repeats its offer */
     }
 }
 
-/* While the last chunk is not yet with libraft, it is asked for again: an acknowledgement of all ends the transfer. */
+/* Tells the leader which chunk to send next. Even when all chunks are written, this asks for the last one again,
+ * because acknowledging them all ends the transfer. receiving_staged does that, after passing the snapshot to
+ * libraft. */
 static void receiving_ack(struct receiving *receiving)
 {
     struct replica *replica = receiving->replica;
@@ -379,7 +389,8 @@ static void deliver_install(struct replica *replica, struct member *member, uint
     struct raft_message message = {
         .type = RAFT_INSTALL_SNAPSHOT,
         .server_id = member->id,
-        .server_address = server != NULL ? server->address : member->address.raft, /* it may be ahead of our log */
+        /* The leader may not be in the local configuration yet. */
+        .server_address = server != NULL ? server->address : member->address.raft,
         .install_snapshot =
             {
                 .term = message_term,
@@ -389,7 +400,8 @@ static void deliver_install(struct replica *replica, struct member *member, uint
                 .data = snapshot_handle_new(info->index, info->term),
             },
     };
-    CHECK(raft_configuration_decode(&encoded, &message.install_snapshot.conf) == 0); /* valid since it was offered */
+    /* install_take_descriptor has validated the configuration. */
+    CHECK(raft_configuration_decode(&encoded, &message.install_snapshot.conf) == 0);
     guards_receive(&replica->guards, &message);
     install_settle(replica);
 }
@@ -399,7 +411,7 @@ void install_settle(struct replica *replica)
     struct receiving *receiving = replica->receiving;
     if (receiving != NULL && !receiving->unwanted && receiving->stage == RECEIVING_STAGED &&
         !replica->raft.snapshot.installing && !replica->guards.has_held) {
-        receiving_drop(replica); /* libraft has no use for it */
+        receiving_drop(replica); /* libraft didn't install the snapshot */
     }
 }
 
@@ -415,11 +427,12 @@ static void receiving_staged(struct receiving *receiving)
     uint64_t term = receiving->info.term;
     uint64_t chunks = receiving->info.chunks;
     struct storage_snapshot_info info = receiving->info;
-    struct buffer configuration = receiving->configuration; /* `receiving` may be gone when libraft has had it */
+    /* Take the configuration out of `receiving`, which may be freed during deliver_install. */
+    struct buffer configuration = receiving->configuration;
     buffer_init(&receiving->configuration);
     deliver_install(replica, member, receiving->term, &info, buffer_slice(&configuration));
     if (replica->receiving == receiving) {
-        receiving->configuration = configuration; /* held: it may be offered again */
+        receiving->configuration = configuration; /* `receiving` still exists, and a repeated offer needs this */
     } else {
         buffer_close(&configuration);
     }
@@ -449,7 +462,8 @@ static enum error verify_file(struct receiving *receiving)
     return ERROR_NONE;
 }
 
-/* On the pool: reads the file back, so that what is decoded is what is on the disk. */
+/* Finishes the file, verifies it and decodes it into a new table. Runs on the pool. The chunks are read back from the
+ * file, so that the table matches what is on the disk. */
 static void receiving_verify(struct work *work)
 {
     struct receiving *receiving = work->data;
@@ -479,7 +493,8 @@ static void receiving_verify(struct work *work)
 
 static void receiving_work(struct receiving *receiving);
 
-/* True when the receiving goes on. */
+/* Handles the end of a task on the pool, including any error. Returns true if the transfer continues. Otherwise
+ * `receiving` may have been freed. */
 static bool receiving_check(struct receiving *receiving)
 {
     struct replica *replica = receiving->replica;
@@ -558,7 +573,7 @@ static bool receiving_is(const struct receiving *receiving, const struct frame_i
            receiving->info.chunks == frame->chunks && receiving->info.size == frame->size;
 }
 
-/* On the pool: what an earlier attempt left is unlinked. */
+/* Opens the temporary file. Runs on the pool, because this also unlinks any file that an earlier attempt left. */
 static void receiving_begin(struct work *work)
 {
     struct receiving *receiving = work->data;
@@ -587,7 +602,7 @@ static void receiving_start(struct replica *replica, struct member *member, cons
         .checksum = frame->checksum,
     };
     if (!snapshot_space_admit(replica, &replica->snapshots->space, &offered)) {
-        return; /* the offer is repeated */
+        return; /* the leader repeats its offer */
     }
     struct receiving *receiving = calloc(1, sizeof *receiving);
     CHECK(receiving != NULL);
@@ -595,7 +610,7 @@ static void receiving_start(struct replica *replica, struct member *member, cons
     receiving->from = member->id;
     receiving->term = frame->term;
     receiving->info = offered;
-    receiving->info.configuration = (struct slice){0}; /* the frame's; the copy is ours */
+    receiving->info.configuration = (struct slice){0}; /* the slice points into the frame, so a copy is kept */
     buffer_append_slice(&receiving->configuration, frame->configuration);
     replica->receiving = receiving;
     log_info(replica->options.log, "snapshot announced", LOG_TEXT("peer", member->address.name),
@@ -606,7 +621,8 @@ static void receiving_start(struct replica *replica, struct member *member, cons
     replica_work(replica, &receiving->work);
 }
 
-/* libraft answers such an InstallSnapshot without looking at its data. */
+/* True if this node already has everything that the offered snapshot covers. libraft then responds to the
+ * InstallSnapshot without looking at its data, so no transfer is needed. */
 static bool has_all(const struct raft *raft, const struct frame_install_snapshot *frame)
 {
     return raft->trail.snapshot.index >= frame->last_index ||
@@ -637,7 +653,7 @@ void install_take_descriptor(struct replica *replica, struct member *member, con
     }
     if (!receiving_is(receiving, frame)) {
         receiving_drop(replica);
-        if (replica->receiving == NULL) { /* else the pool has it still: the offer is repeated */
+        if (replica->receiving == NULL) { /* otherwise the pool is still cleaning up: wait for the next offer */
             receiving_start(replica, member, frame);
         }
         return;
@@ -674,7 +690,7 @@ void install_stream_lost(struct replica *replica, struct member *member)
 {
     struct receiving *receiving = replica->receiving;
     if (receiving != NULL && receiving->from == member->id && receiving->stage == RECEIVING_CHUNKS) {
-        /* What was written stays; the next offer resumes behind it. */
+        /* The chunks that are written, or being written, are kept. The next offer resumes after them. */
         receiving->taken = receiving->working ? receiving->written + 1 : receiving->written;
     }
 }
@@ -710,7 +726,8 @@ struct lock_table *install_take_table(struct replica *replica, struct snapshot_h
     return table;
 }
 
-/* Entries came all the same, and nobody will offer it again. */
+/* Drops a transfer if this node has caught up with the snapshot through log entries. The leader won't offer that
+ * snapshot again, so nothing else would end the transfer. */
 static void receiving_tick(struct replica *replica)
 {
     const struct receiving *receiving = replica->receiving;
@@ -719,7 +736,7 @@ static void receiving_tick(struct replica *replica)
     }
 }
 
-/* ---- both ---- */
+/* ---- ticks and shutdown ---- */
 
 void install_tick(struct replica *replica)
 {
@@ -732,7 +749,7 @@ void install_tick(struct replica *replica)
     }
 }
 
-/* No work is on the pool any more, or (crash) nobody will hear of it. */
+/* Frees all transfers. No task may be on the pool, unless `crash` is set, in which case its completion never runs. */
 void install_close(struct replica *replica, bool crash)
 {
     for (size_t i = 0; i < replica->members.n; i++) {

@@ -5,7 +5,8 @@
 #include "replica/snapshot/snapshot.h"
 #include "replica/state/state.h"
 
-/* libraft wants a snapshot sent; a second wish while a transfer to that member runs does nothing. */
+/* Starts sending a snapshot to `member`, at libraft's request. Does nothing while a transfer to that member is
+ * running. */
 void install_send(struct replica *replica, struct member *member, const struct raft_install_snapshot *install);
 void install_take_ack(struct replica *replica, struct member *member, const struct frame_snapshot_ack *frame);
 void install_take_descriptor(struct replica *replica, struct member *member,
@@ -15,15 +16,20 @@ void install_stream_up(struct replica *replica, struct member *member);
 void install_stream_lost(struct replica *replica, struct member *member);
 void install_tick(struct replica *replica);
 bool install_recent(struct replica *replica, const struct member *member);
-/* The member's disk is full and it hasn't accepted the offer, so the transfer is no reason to put snapshots off. */
+/* True if the member's disk is full and it hasn't accepted the offered snapshot. The leader doesn't delay its own
+ * snapshots for such a transfer. */
 bool install_lacks_space(const struct member *member);
-/* The snapshot that was received and verified under this handle: its table goes to the caller. NULL: there is none. */
+/* Returns the decoded table of the received and verified snapshot that `handle` names, or NULL if there is no such
+ * snapshot. The caller takes ownership of the table. */
 struct lock_table *install_take_table(struct replica *replica, struct snapshot_handle handle);
-/* … and its file. */
+/* Returns the writer of the received and verified snapshot that `handle` names, and fills in `info`. Returns NULL if
+ * there is no such snapshot. The caller takes ownership of the writer. */
 struct storage_snapshot_writer *install_take_writer(struct replica *replica, struct snapshot_handle handle,
                                                     struct storage_snapshot_info *info);
 void install_member_removed(struct replica *replica, struct member *member);
 void install_close(struct replica *replica, bool crash);
-void install_settle(struct replica *replica); /* after libraft had an InstallSnapshot: drops what it did not take */
+/* Call this after passing an InstallSnapshot to libraft. It drops the received snapshot, unless libraft is installing
+ * it or guard 6 (docs/internals/libraft.md) is holding the message. */
+void install_settle(struct replica *replica);
 
 #endif

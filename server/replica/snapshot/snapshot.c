@@ -1,9 +1,12 @@
-/* snapshot: taking one, writing it, loading it at start, and letting libraft install one that was received.
+/* snapshot: takes and writes snapshots, loads one at startup, and lets libraft install one that was received.
  *
- * libraft decides when a step is a good moment; that one is due it is told by a threshold of 1 instead of never. On a full
- * disk one is due as soon as it gives the log a segment back: the log lives on those. The table's snapshot
- * is taken inside fsm->snapshot, encoded and written on the pool, and released on the loop. In libraft's hands a snapshot
- * is a handle of 16 bytes: the bytes stay in storage, the decoded table with install.c until restore swaps it in. */
+ * This file decides when a snapshot is due, and libraft picks the moment. libraft's snapshot threshold is normally out
+ * of reach, and is lowered to 1 while a snapshot is due. On a full disk the log runs on recycled segments, so a
+ * snapshot is due as soon as it would free one.
+ *
+ * The table's copy-on-write view is taken inside `fsm->snapshot`, encoded and written on the thread pool, and released
+ * on the loop. libraft sees a snapshot only as a handle of 16 bytes. The data stays in storage, and the decoded table
+ * of a received snapshot stays in install.c until snapshots_fsm_restore swaps it in. */
 #include "replica/snapshot/snapshot.h"
 
 #include <stdlib.h>
@@ -19,8 +22,9 @@
 #include "replica/snapshot/install.h"
 #include "replica/state/state.h"
 
-/* libraft keeps the entries since the last snapshot in memory. So a large state gets its next snapshot when they reach half the
- * size of the last one. */
+/* The default thresholds for a snapshot. libraft keeps the entries since the last snapshot in memory, so the next one
+ * is due when they exceed SNAPSHOT_ENTRY_BYTES or, for a large state, half the size of the last snapshot. It is also
+ * due when their WAL records exceed SNAPSHOT_LOG_BYTES. */
 #define SNAPSHOT_ENTRY_BYTES (16ull * 1024u * 1024u)
 #define SNAPSHOT_LOG_BYTES   (128ull * 1024u * 1024u)
 
@@ -41,15 +45,16 @@ struct put {
     struct error_text text;
 };
 
-/* ---- when one is due ---- */
+/* ---- the decision that a snapshot is due ---- */
 
 static bool is_space_wanted(const struct replica *replica)
 {
     return snapshot_space_wanted(replica, &replica->snapshots->space);
 }
 
-/* How many entries a snapshot that is taken now keeps. Without its reserve the log may have only two segments, and can
- * recycle one only if the trailing entries fit into the other. */
+/* Returns the number of "trailing" entries for a snapshot that is taken now: entries that the snapshot covers, but that
+ * stay in the log. Without the disk reserve, the log may have only two segments, and can recycle one only if the
+ * trailing entries fit into the other. */
 static unsigned trailing_entries(const struct replica *replica, const struct storage_figures *figures)
 {
     struct storage_trailing most = {.entries = replica->options.snapshot_trailing,
@@ -65,7 +70,8 @@ static unsigned trailing_entries(const struct replica *replica, const struct sto
     return storage_snapshot_trailing(replica->options.storage, replica->raft.last_applied, most);
 }
 
-/* libraft reads the setting when it starts a snapshot and again when that is stored, so it must not change in between. */
+/* Sets the number of trailing entries for the next snapshot. libraft reads the setting when it starts a snapshot and
+ * again when that is stored, so it must not change in between. */
 static void set_trailing(struct replica *replica)
 {
     struct storage_figures figures;
@@ -75,8 +81,9 @@ static void set_trailing(struct replica *replica)
     raft_set_snapshot_trailing(&replica->raft, replica->guards.trailing);
 }
 
-/* Without its reserve the log gets no new segments, so that old ones have to be freed for it: one for each that it fills,
- * or when it has none to go on with, or when the leader's snapshot needs their space. */
+/* True if a snapshot is due because it would free a WAL segment that is needed. Without the disk reserve, the log gets
+ * no new segments and must recycle old ones. One is then needed for each segment that the log has filled, and whenever
+ * no next segment is ready. Segments are also freed to make room for the leader's snapshot (space.h). */
 static bool is_due_to_recycle(const struct replica *replica, const struct storage_figures *figures)
 {
     const struct raft *raft = &replica->raft;
@@ -102,7 +109,7 @@ static bool is_due(const struct replica *replica)
     uint64_t full_ns = replica->snapshots->full_ns;
     if ((!figures.reserve_ok && figures.free_bytes <= newest.size) ||
         (full_ns != 0 && replica_now_ns(replica) - full_ns < SNAPSHOT_BUSY_NS)) {
-        return false; /* it would take the room that the log can live on */
+        return false; /* the disk is too full: a snapshot would use up the space that the log needs */
     }
     return figures.entry_bytes_since_snapshot > (entries > newest.size / 2 ? entries : newest.size / 2) ||
            figures.log_bytes_since_snapshot > log || is_due_to_recycle(replica, &figures);
@@ -112,10 +119,13 @@ void snapshots_check_due(struct replica *replica)
 {
     struct snapshots *snapshots = replica->snapshots;
     if (snapshots->put != NULL || (!replica->seen_ready && !is_space_wanted(replica))) {
-        return; /* just started: of a long log only the beginning is known to be committed */
+        /* A snapshot is being written, or the node isn't ready. Just after startup, only the beginning of a long log is
+         * known to be committed, so a snapshot would cover little. */
+        return;
     }
     if (is_due(replica)) {
-        raft_set_snapshot_threshold(&replica->raft, 1); /* libraft asks at the end of its next step */
+        /* libraft calls snapshots_fsm_snapshot at the end of its next step. */
+        raft_set_snapshot_threshold(&replica->raft, 1);
     } else if (snapshots->busy_since_ns == 0) {
         return;
     }
@@ -153,7 +163,7 @@ static void note_none_due(struct replica *replica)
     replica->guards.waits_for_disk = false;
 }
 
-/* ---- taking ---- */
+/* ---- taking and storing ---- */
 
 struct raft_buffer snapshot_handle_new(uint64_t index, uint64_t term)
 {
@@ -169,7 +179,9 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
     struct snapshots *snapshots = replica->snapshots;
     bool is_idle = !replica->dead && snapshots->put == NULL;
     if (is_idle) {
-        set_trailing(replica); /* guard 12 goes by it */
+        /* Guard 12 (docs/internals/libraft.md) needs the number of trailing entries to see whether a follower would be
+         * left behind. */
+        set_trailing(replica);
     }
     if (!is_idle || guards_snapshot_busy(&replica->guards) != NULL || backup_view_refuses_snapshot(replica)) {
         note_refused(replica);
@@ -191,14 +203,15 @@ static void put_free(struct put *put)
     free(put);
 }
 
-/* Ends the put; libraft goes on, or is closing and cancels. */
+/* Frees the put and reports `status` to libraft: 0, or RAFT_CANCELED, which libraft accepts only while it is
+ * closing. */
 static void put_end(struct put *put, int status)
 {
     struct raft_io_snapshot_put *request = put->request;
     raft_io_snapshot_put_cb done = put->done;
     struct replica *replica = put->replica;
     put_free(put);
-    deferred_free_begin(&replica->deferred_free); /* the log drops what is behind the snapshot */
+    deferred_free_begin(&replica->deferred_free); /* libraft frees the entries that the snapshot covers */
     done(request, status);
     deferred_free_end();
 }
@@ -229,7 +242,8 @@ static void put_publish(struct put *put)
     storage_snapshot_publish(put->replica->options.storage, &put->publish, writer, &put->info, put->trailing);
 }
 
-/* On the pool: reads the table's snapshot and the file only. */
+/* Encodes the table's view and writes it to the temporary file. Runs on the pool, so it must touch nothing but that
+ * view and the file. */
 static void put_write(struct work *work)
 {
     struct put *put = work->data;
@@ -251,8 +265,8 @@ static void put_write(struct work *work)
     }
 }
 
-/* The log goes on without, for as long as it has room. libraft has no word for that: a snapshot fails for it only while it is
- * closing, which it is made to believe until its callback returns. */
+/* Abandons a snapshot that doesn't fit on the disk. The log continues without it for as long as it has room. libraft
+ * accepts a failed snapshot only while it is closing, so its `closing` flag is set until its callback returns. */
 static void put_give_up(struct put *put)
 {
     struct replica *replica = put->replica;
@@ -327,7 +341,7 @@ int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot
     put->info.configuration_index = snapshot->configuration_index;
     put->info.configuration = (struct slice){.base = put->configuration.base, .len = put->configuration.len};
     if (put->install) {
-        replica->side.next_index = snapshot->index + 1; /* the log is empty from here on */
+        replica->side.next_index = snapshot->index + 1; /* installing a snapshot empties the log */
         put_publish(put);
     } else {
         replica_work(replica, &put->work);
@@ -335,7 +349,7 @@ int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot
     return 0;
 }
 
-/* ---- loading at start ---- */
+/* ---- loading at startup ---- */
 
 enum error snapshots_check_index(const struct lock_table *table, const struct storage_snapshot_info *info,
                                  struct error_text *text)
@@ -426,7 +440,7 @@ void snapshots_load(struct replica *replica, void (*done)(struct replica *replic
 
 struct discarded {
     struct replica *replica;
-    struct lock_table *table; /* NULL: freed */
+    struct lock_table *table; /* NULL once the table is freed */
     struct work work;
     struct discarded *next;
 };
@@ -471,14 +485,14 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
     if (replica->dead) {
         return 0;
     }
-    if (replica->stage != STAGE_LOADING) { /* else the table was loaded before libraft was started */
+    if (replica->stage != STAGE_LOADING) { /* at startup, the table was loaded before libraft started */
         struct lock_table *table = install_take_table(replica, handle);
         if (table == NULL) {
             replica_fatal(replica, REPLICA_EXIT_FAILURE, "snapshot %llu was installed but is missing",
                           (unsigned long long)handle.index);
             return 0;
         }
-        if (replica->table != replica->backup_view->table) { /* else whoever reads it gives it back */
+        if (replica->table != replica->backup_view->table) { /* otherwise replica_image_give_back frees it */
             snapshots_discard_table(replica, replica->table);
         }
         replica->table = table;
@@ -496,9 +510,9 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
     return 0;
 }
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
-/* libraft is closing: its put is cancelled, whatever the pool and the disk make of it. */
+/* Cancels the pending put in a simulated crash, without waiting for the pool or the disk. libraft must be closing. */
 void snapshots_crash(struct replica *replica)
 {
     if (replica->snapshots->put != NULL) {
@@ -517,7 +531,7 @@ void snapshots_free(struct replica *replica, bool crash)
         storage_snapshot_reader_close(snapshots->loading.reader);
     }
     lock_table_close(snapshots->loading.table);
-    while (snapshots->discarded != NULL) { /* after a crash: the pool has forgotten them */
+    while (snapshots->discarded != NULL) { /* only after a crash, which discards the pool's tasks */
         struct discarded *discarded = snapshots->discarded;
         snapshots->discarded = discarded->next;
         lock_table_close(discarded->table);

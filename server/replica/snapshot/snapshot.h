@@ -28,19 +28,20 @@ struct loading {
 };
 
 struct snapshots {
-    struct lock_table_snapshot *table_snapshot; /* from fsm->snapshot until its bytes are written */
+    struct lock_table_snapshot *table_snapshot; /* the table's view, from `fsm->snapshot` until it is written */
     struct put *put;                            /* the snapshot that is being written; NULL: none */
-    uint64_t busy_since_ns;                     /* since when the guards have refused a due snapshot; 0: they don't */
+    uint64_t busy_since_ns;                     /* since when a due snapshot has been refused; 0: none is refused */
     bool busy_reported;
-    uint64_t full_ns; /* when the last one found no room on the disk; 0: never */
+    uint64_t full_ns; /* when a snapshot last failed for lack of disk space; 0: never */
     struct snapshot_space space;
     struct loading loading;
-    struct discarded *discarded; /* old tables, being freed on the pool */
+    struct discarded *discarded; /* old tables that are being freed on the pool */
 };
 
 /* Frees a table on the thread pool, because a large one would block the loop. */
 void snapshots_discard_table(struct replica *replica, struct lock_table *table);
-/* Loads the newest snapshot into `loading` on the pool. Calls `done` unless that fails, never before this returns. */
+/* Loads the newest snapshot into `loading` on the pool, and then calls `done`, never before this function returns. A
+ * failure is fatal, and `done` isn't called then. */
 void snapshots_load(struct replica *replica, void (*done)(struct replica *replica));
 void snapshots_check_due(struct replica *replica);
 /* Checks that the table's index isn't above the snapshot's. It may be below, because libraft's own entries (barriers

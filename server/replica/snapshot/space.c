@@ -1,8 +1,10 @@
 #include "replica/snapshot/space.h"
 
-/* Longer than the leader ever pauses between two offers. */
+/* How long this node keeps making room after an offered snapshot didn't fit. This is longer than the leader's longest
+ * pause between two offers. */
 #define WANTED_NS (2ull * REPLICA_INSTALL_TIMEOUT_MS * NS_PER_MS)
-/* Longer than the free space that storage reports can be out of date. */
+/* How long offers are refused after a write ran out of space. The free space that storage reports can be out of date,
+ * but for less than this. */
 #define RETRY_NS  (2000ull * NS_PER_MS)
 
 bool snapshot_space_wanted(const struct replica *replica, const struct snapshot_space *space)
@@ -20,7 +22,8 @@ static void make_room(struct replica *replica, struct snapshot_space *space,
     }
     space->wanted_until_ns = replica_now_ns(replica) + WANTED_NS;
     storage_release_spares(replica->options.storage);
-    /* Reads would time out here, so /health sends clients elsewhere. */
+    /* Report this node as not ready until it has caught up with the offered snapshot. Reads on it would time out, and
+     * /health then sends clients to other nodes. */
     if (replica->ready_index < offered->index) {
         replica->ready_index = offered->index;
     }
