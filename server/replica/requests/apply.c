@@ -36,8 +36,8 @@ static void note_changes(struct replica *replica, const struct entry *entry, con
     }
 }
 
-/* libraft doesn't pass its own entries (barriers and configurations) to apply_entry, so no node logs a hash at their
- * indexes. */
+/* Logs a hash of the lock table at every log index that is a multiple of `state_hash_every`. libraft doesn't pass its
+ * own entries (barriers and configurations) to `apply_entry`, so no node logs a hash at their indexes. */
 static void log_state_hash(const struct replica *replica, raft_index index)
 {
     uint64_t every = replica->options.state_hash_every;
@@ -66,7 +66,8 @@ void apply_observe_table(struct replica *replica)
     replica->applied_ns = replica_now_ns(replica);
 }
 
-/* Must run before the next command is applied, because the outcome points into table memory that may then change. */
+/* Passes a command's outcome to the modules that react to it. This must run before the next command is applied, because
+ * the outcome points into table memory that may then change. */
 static void note_outcome(struct replica *replica, const struct command *command, const struct outcome *outcome,
                          bool is_own)
 {

@@ -36,7 +36,8 @@
 
 /* ---- the time of an entry ---- */
 
-/* The leader's first entry repeats an old cluster time, so its wall-clock time must not count as agreed. */
+/* The wall-clock time doesn't count as agreed until the leader's clock is ready, because the leader's first entry
+ * repeats an old cluster time. Nor does it count as agreed below RULES_VERSION_FIRINGS. */
 struct stamp stamp_now(struct replica *replica)
 {
     struct stamp stamp = {.now_ms = clock_now_ms(replica), .wall = replica_wall_time(replica)};
@@ -51,7 +52,7 @@ struct packing {
     struct batch *batch;
     struct stamp stamp;
     struct entry_commands commands;
-    size_t capacity; /* of the batch's items */
+    size_t capacity; /* the allocated length of `batch->items` */
 };
 
 static bool packing_append(struct packing *packing, const struct command *command, const struct item *item)
@@ -139,7 +140,7 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
     }
     struct waiter *waiter = OWNER_OF(called->first, struct waiter, turn);
     const struct command command = {.kind = COMMAND_ACQUIRE, .acquire = waiter->command};
-    if (!feature_version_allows(replica, &command)) { /* a waiter bypasses the queues that check this */
+    if (!feature_version_allows(replica, &command)) { /* waiters skip the queues in which other commands are checked */
         wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
         return true;
     }
@@ -254,8 +255,10 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
     return buffer;
 }
 
-/* Proposes the entry, and takes ownership of the batch. libraft sends a follower that hasn't responded lately only one
- * message per heartbeat timeout. That timeout is 0 during raft_apply, so that every follower is sent the entry now. */
+/* Proposes the entry, and takes ownership of the batch.
+ *
+ * To a follower that hasn't responded lately, libraft sends only one message per heartbeat timeout. The timeout is
+ * therefore set to 0 during `raft_apply`, so that every follower is sent the entry now. */
 static void batch_propose(struct replica *replica, struct batch *batch, const struct entry_commands *commands,
                           struct stamp stamp)
 {
@@ -322,8 +325,8 @@ static void pack_requests(struct replica *replica, struct packing *packing)
     if (!pack_overturned(replica, packing)) {
         return;
     }
-    /* A source drops out once its next command doesn't fit. Trying again in each round would encode that command each
-     * time, and it may hold a thousand renewals. */
+    /* A source drops out once its next command doesn't fit. Trying it again in each iteration would encode that command
+     * every time, and one command may hold a thousand renewals. */
     for (bool own = true, foreign = true, called = true; own || foreign || called;) {
         own = own && pack_own(replica, packing);
         foreign = foreign && pack_foreign(replica, packing);
@@ -339,8 +342,9 @@ static bool has_requests(const struct replica *replica)
            operations->foreign.first != NULL || refusals_first_overturned(replica) != NULL;
 }
 
-/* A pause or drain that is due by the wall clock begins or ends only when an entry is applied. An entry in flight may
- * already do that, so a new one is needed only when the whole log is applied. */
+/* True if an entry is needed because a pause or drain is due to begin or end by the wall clock, which takes effect only
+ * when an entry is applied. An entry in flight may already do that, so a new one is needed only when the whole log is
+ * applied. */
 static bool wall_needs_entry(struct replica *replica, int64_t wall_ms)
 {
     return lock_table_is_due_by_wall(replica->table, wall_ms) &&
@@ -526,10 +530,11 @@ void batches_leadership_lost(struct replica *replica)
     operations->rules_proposed = 0;
 }
 
-/* ---- time-outs ---- */
+/* ---- timeouts ---- */
 
-/* Each local operation has its own deadline. For a forwarded operation, the follower keeps that deadline; this node
- * times it out only with a batch that is no longer in flight, in batches_tick. */
+/* Ends the batch's local operations whose own deadlines have passed, as OPERATION_UNKNOWN. The deadline of a forwarded
+ * operation is kept by its follower. This node times such an operation out only in `batches_tick`, together with a
+ * batch that is no longer in flight. */
 static void expire_own(struct replica *replica, struct batch *batch, uint64_t now_ns)
 {
     for (size_t i = 0; i < batch->n_items; i++) {
@@ -579,7 +584,7 @@ void batches_answer_all(struct replica *replica)
     }
 }
 
-/* Does not free the waiters, which the wait queue owns. */
+/* Frees a list of batches, but not their waiters, which the wait queue owns. */
 static void free_batches(struct batch *batch)
 {
     while (batch != NULL) {

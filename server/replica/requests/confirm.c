@@ -9,7 +9,7 @@ uint64_t confirm_next_round(const struct replica *replica)
     return replica->confirm->started + 1;
 }
 
-/* NULL: that server of the configuration has no vote. */
+/* Returns the member at position `i` of the Raft configuration, or NULL if that server is not a voter. */
 static struct member *voter_at(struct replica *replica, unsigned i)
 {
     const struct raft_server *server = &replica->raft.configuration.servers[i];
@@ -52,7 +52,7 @@ static void send_frame(const struct member *member, struct frame_confirm confirm
 {
     const struct frame frame = {.kind = FRAME_CONFIRM, .confirm = confirm};
     if (member->peer == NULL || member->rules_newest < RULES_VERSION_FIRINGS || !peer_send(member->peer, &frame)) {
-        return; /* a later round makes up for it */
+        return; /* a lost frame does no harm, because a later round replaces this one */
     }
 }
 
@@ -73,7 +73,7 @@ void confirm_start_round(struct replica *replica)
         }
     }
     if (has_majority(replica, confirm->started)) {
-        replica_want_turn(replica); /* the only voter */
+        replica_want_turn(replica); /* this node is the only voter, so no response will cause a turn */
     }
 }
 

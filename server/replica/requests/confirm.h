@@ -9,7 +9,7 @@
 #include "replica/state/state.h"
 
 struct confirm {
-    uint64_t started; /* the newest round; numbers are not reused within a process */
+    uint64_t started; /* the number of the newest round; a process never reuses a number */
     uint64_t started_ns;
 };
 

@@ -91,8 +91,9 @@ static bool send_frame(struct replica *replica, struct member *leader)
     return sent;
 }
 
-/* Idle agents send many heartbeats, none of them urgent, and a frame for each would wake the leader each time. So
- * heartbeats stay queued until REPLICA_TICK_MS after the last frame, or until another operation is queued. */
+/* True if forwarding may be delayed because only agents' short heartbeats, which carry no report, are queued. Idle
+ * agents send many heartbeats, none of them urgent, and a frame for each would wake the leader each time. So they stay
+ * queued until REPLICA_TICK_MS after the last frame, or until another operation is queued. */
 static bool may_linger(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;

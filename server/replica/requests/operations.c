@@ -1,7 +1,7 @@
-/* operations: the entry point of every write. replica_submit only queues the operation and asks for a turn. In that
- * turn, operations_turn has a leader pack the queue into log entries (batches.c), and a follower forward it to the
- * leader (forward.c). An acquire with a wait goes through the leader's wait queue first (wait_ops.c). Every path ends
- * in operation_answer, which calls the operation's `done`.
+/* operations: the entry point of every write. `replica_submit` only queues the operation, and asks for a "turn" at the
+ * end of the event loop's iteration. In that turn, `operations_turn` has a leader pack the queue into log entries
+ * (batches.c), and a follower forward it to the leader (forward.c). An acquire with a wait goes through the leader's
+ * wait queue first (wait_ops.c). Every path ends in `operation_answer`, which calls the operation's `done`.
  *
  * A command that needs a newer feature version than the cluster's is refused here, before it is proposed or forwarded.
  * The leader checks forwarded commands again. */
@@ -87,7 +87,7 @@ void operation_refuse(struct replica *replica, struct operation *operation, enum
     replica_want_turn(replica);
 }
 
-/* ---- submitting ---- */
+/* ---- submission ---- */
 
 void replica_submit(struct replica *replica, struct operation *operation)
 {
@@ -116,12 +116,12 @@ void replica_submit(struct replica *replica, struct operation *operation)
     chain_append(&operations->queued, &operation->link);
 }
 
-/* ---- turns ---- */
+/* ---- turns of the event loop ---- */
 
 static void answer_refused(struct replica *replica)
 {
     struct chain refused = {0};
-    chain_move_all(&replica->operations->refused, &refused); /* `done` may submit again */
+    chain_move_all(&replica->operations->refused, &refused); /* a `done` callback may add to the original list */
     while (refused.first != NULL) {
         struct operation *operation = operation_of(refused.first);
         chain_remove(&operation->link);
@@ -173,8 +173,8 @@ void operations_leadership_lost(struct replica *replica)
 /* ---- timeouts ---- */
 
 /* Ends queued operations at their commit timeout, or once they have waited two election timeouts for a leader, so that
- * their clients can try another node. A repeat gets its whole commit timeout, because its client would only be told
- * that the outcome is unknown. */
+ * their clients can try another node. An operation that was queued again after an unknown outcome (`was_unknown`) gets
+ * its whole commit timeout, because ending it early would only tell its client that the outcome is unknown. */
 static void expire_queued(struct replica *replica, uint64_t now_ns)
 {
     struct operations *operations = replica->operations;
@@ -270,7 +270,7 @@ void operations_free(struct replica *replica)
         struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
         chain_remove(&passed->link);
         for (size_t unpacked = passed->n_operations - passed->packed; unpacked > 0; unpacked--) {
-            forward_forget(passed); /* the last one frees, unless batches hold the rest */
+            forward_forget(passed); /* the last call frees `passed`, unless a batch or a refusal still refers to it */
         }
     }
     refusals_free(replica);

@@ -1,6 +1,6 @@
 /* operations: tracks each command from replica_submit until its `done` callback. It owns the lists of queued, forwarded
- * and refused operations; the callers own the operations themselves. replica.c calls operations_turn in every turn, and
- * operations_tick for timeouts.
+ * and refused operations; the callers own the operations themselves. replica.c calls operations_turn in every "turn",
+ * at the end of an iteration of the event loop, and operations_tick for timeouts.
  *
  * The other files of this folder are the steps of a request: forward, batches and apply for a write, refusals for an
  * acquire that needs no entry, wait_* for an acquire with a wait, and read_index for a read. In their names, "own"
@@ -14,18 +14,18 @@ enum operation_state {
     OPERATION_IDLE,
     OPERATION_QUEUED,   /* neither proposed nor forwarded, so this attempt has changed nothing */
     OPERATION_WAITING,  /* in this leader's wait queue; its waiter has the detailed state */
-    OPERATION_PROPOSED, /* in one of our batches, or held back as a refusal */
+    OPERATION_PROPOSED, /* in a batch of this process, or held back as a refusal (refusals.h) */
     OPERATION_PASSED,   /* forwarded to the leader `to`, which hasn't responded yet */
     OPERATION_REFUSED,  /* ends in the next turn, with the status that is stored in `number` */
 };
 
 struct operations {
-    struct chain queued, passed, refused; /* the first two by deadline; `passed` omits acquires with a wait */
+    struct chain queued, passed, refused; /* the first two are sorted by deadline; `passed` omits waiters */
     struct chain foreign;                 /* forwarded frames (struct passed) with operations left to pack */
     struct batch *batches;                /* oldest first */
-    struct batch *retired;                /* freed in the next turn, when libraft's step is over */
+    struct batch *retired;                /* finished batches; freed in the next turn, once libraft has returned */
     unsigned in_flight;
-    uint64_t undecided; /* own and forwarded operations, except acquires with a wait */
+    uint64_t undecided; /* the number of unfinished own and forwarded operations, except acquires with a wait */
     uint64_t next_batch, next_number, next_sequence;
     uint32_t rules_proposed; /* the feature version that this leader has proposed; 0: none */
     uint64_t leaderless_ns;  /* since when no leader has been available; 0: one is */
@@ -33,15 +33,15 @@ struct operations {
     uint64_t forwarded_ns;   /* when the last frame of operations went to the leader */
 };
 
-/* NULL for NULL, the end of a list. */
+/* Returns the operation that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
 static inline struct operation *operation_of(struct chain_link *link)
 {
     return link == NULL ? NULL : OWNER_OF(link, struct operation, link);
 }
 
 void operation_insert_by_deadline(struct chain *list, struct operation *operation);
-/* Queues an operation that is on no list for another attempt, with its original deadline. Returns false if its time is
- * up or this node is shutting down. */
+/* Queues an operation that is on no list for another attempt. An operation without a wait keeps its original deadline.
+ * Returns false if its time is up, its waiter is cancelled, or this node is shutting down. */
 bool operation_queue_again(struct replica *replica, struct operation *operation) MUST_CHECK;
 /* Ends an operation that is on no list, and calls its `done`. If the outcome is unknown and the operation has
  * `repeats_if_unknown`, it is queued again instead, while there is time. */
@@ -52,7 +52,8 @@ void operation_refuse(struct replica *replica, struct operation *operation, enum
 void operations_turn(struct replica *replica);
 void operations_tick(struct replica *replica);
 void operations_leadership_lost(struct replica *replica);
-void operations_answer_all(struct replica *replica); /* at the end of a close */
+/* Ends every remaining operation. Called when the replica is closing and can't wait for outcomes any longer. */
+void operations_answer_all(struct replica *replica);
 bool operations_pending(const struct replica *replica);
 void operations_free(struct replica *replica);
 

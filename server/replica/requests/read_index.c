@@ -1,10 +1,15 @@
 /* read_index: linearizable reads through barriers.
  *
- * A read waits for an entry that was proposed after it arrived and has been applied here: the quorum that committed the
- * entry proves that nobody led in between. One entry serves all reads that wait, and carries operations as well when there
- * are any. A follower asks the leader for what was committed before such an entry, waits until it has applied that much, and
- * reads its own copy. (Not for the entry's own index: a follower hears that the entry is committed with the next heartbeat
- * only, but of what was committed before with the entry itself.) Reads change nothing: what was lost on the way is simply asked for again until the time is over. */
+ * On the leader, a read waits until a "barrier" has been applied: any entry that was proposed after the read arrived.
+ * The majority that committed the barrier proves that no other node had become leader before it was proposed. One entry
+ * serves all waiting reads, and also carries operations if there are any.
+ *
+ * A follower sends the leader a FRAME_READ_INDEX. Once a barrier is applied, the leader responds with the index that
+ * was committed when it proposed that barrier. The follower waits until it has applied that index, and then reads its
+ * own table. It doesn't wait for the barrier's own index, because it would learn of that commit only with the next
+ * heartbeat, whereas the earlier commit index arrives with the barrier itself.
+ *
+ * Reads change nothing, so a request that is lost is simply sent again, until the read's deadline. */
 #include "replica/requests/read_index.h"
 
 #include <stdlib.h>
@@ -16,9 +21,11 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-#define READ_ASKS 2u /* FRAME_READ_INDEX in flight; the reads that arrive meanwhile wait for the next */
+/* The most FRAME_READ_INDEX requests that a follower has in flight. Reads that arrive meanwhile wait for the next
+ * one. */
+#define READ_ASKS 2u
 
-/* NULL for NULL, the end of a list. */
+/* Returns the read that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
 static struct replica_read *read_of(struct chain_link *link)
 {
     return link == NULL ? NULL : OWNER_OF(link, struct replica_read, link);
@@ -76,7 +83,8 @@ static void request_free(struct read_request *request)
     free(request);
 }
 
-/* How many wait for each of the schedules that it asks about, now. */
+/* Returns the current number of waiting acquires for each schedule in `request->waiting_of`, or NULL if the request
+ * names none. The array is in the request's arena. */
 static const uint64_t *count_waiting(struct replica *replica, struct read_request *request)
 {
     if (request->n_waiting_of == 0) {
@@ -131,7 +139,8 @@ void reads_detach(struct replica *replica, struct batch *batch)
     requests_answer(replica, &batch->read_requests, OPERATION_NO_LEADER, 0);
 }
 
-/* Inside apply. */
+/* Called during the apply of the batch's entry. Completes the local reads that waited for it, and responds to the
+ * followers' requests. */
 void reads_barrier_applied(struct replica *replica, struct batch *batch)
 {
     while (batch->reads.first != NULL) {
@@ -186,11 +195,12 @@ void reads_take_request(struct replica *replica, struct member *member, const st
 
 /* ---- on a follower ---- */
 
-/* As many of those that wait as go into one question, by the schedules that they ask about. `ids` has room for the most
- * that there may be. */
+/* Prepares one FRAME_READ_INDEX for the waiting reads, and returns how many of them, from the first on, it serves. A
+ * read may ask for the number of acquires that wait for a schedule. The frame has room for LIMIT_READ_COUNTS such
+ * schedule ids, which are stored in `ids`, an array of that length. */
 static size_t fill_question(const struct replica *replica, struct frame_read_index *question, struct slice *ids)
 {
-    bool may_ask = feature_version_allows_wait(replica); /* else nobody waits for anything */
+    bool may_ask = feature_version_allows_wait(replica); /* otherwise no acquire can be waiting */
     size_t n = 0;
     for (struct replica_read *read = read_of(replica->reads->waiting.first); read != NULL;
          read = read_of(read->link.next)) {
@@ -230,7 +240,8 @@ static void ask(struct replica *replica, struct member *leader)
     }
 }
 
-/* Back to the beginning; `number` 0: all that was asked for. */
+/* Moves the reads of request `number` back to the `waiting` list, so that a new request is sent for them. With `number`
+ * 0, does so for all outstanding requests. */
 static void ask_again(struct reads *reads, uint64_t number)
 {
     struct replica_read *read = read_of(reads->asked.first);
@@ -249,7 +260,7 @@ static void ask_again(struct reads *reads, uint64_t number)
 static void answer_refused(struct replica *replica)
 {
     struct chain refused = {0};
-    chain_move_all(&replica->reads->refused, &refused); /* `done` may ask again */
+    chain_move_all(&replica->reads->refused, &refused); /* a `done` callback may add to the original list */
     while (refused.first != NULL) {
         struct replica_read *read = read_of(refused.first);
         chain_remove(&read->link);
@@ -263,7 +274,7 @@ void reads_turn(struct replica *replica)
     answer_refused(replica);
     struct member *leader = replica_leader(replica);
     if (leader != NULL && reads->asks > 0 && reads->asked_id != leader->id) {
-        reads->asks = 0; /* the one that was asked leads no more */
+        reads->asks = 0; /* the requests went to a former leader */
         ask_again(reads, 0);
     }
     if (leader != NULL && member_reachable(leader) && reads->waiting.first != NULL && reads->asks < READ_ASKS &&
@@ -301,7 +312,8 @@ void reads_take_result(struct replica *replica, struct member *member, const str
     reads_applied(replica, replica->raft.last_applied);
 }
 
-/* The table shows everything up to `index`. Inside apply, or from the top of the loop. */
+/* Completes the reads that wait for an index up to `index`, which the table must have reached. Called during apply,
+ * after a snapshot is loaded, and when the leader's response arrives. */
 void reads_applied(struct replica *replica, raft_index index)
 {
     struct replica_read *read = read_of(replica->reads->indexed.first);
@@ -323,7 +335,7 @@ void reads_stream_lost(struct replica *replica, const struct member *member)
     }
 }
 
-/* ---- time, and the end ---- */
+/* ---- timeouts and shutdown ---- */
 
 static void answer_until(struct replica *replica, struct chain *list, uint64_t now_ns)
 {
@@ -342,14 +354,14 @@ void reads_tick(struct replica *replica)
     uint64_t leaderless_ns = replica->operations->leaderless_ns;
     uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
     if (leaderless_ns != 0 && now_ns - leaderless_ns >= patience_ns) {
-        /* Reads that came later wait as long from their own beginning. */
+        /* There has been no leader for two election timeouts. End the reads that have themselves waited that long. */
         answer_until(replica, &reads->waiting, now_ns + replica->options.commit_timeout_ms * NS_PER_MS - patience_ns);
     }
     answer_until(replica, &reads->waiting, now_ns);
     answer_until(replica, &reads->asked, now_ns);
     answer_until(replica, &reads->indexed, now_ns);
     if (reads->asked.first == NULL) {
-        reads->asks = 0; /* an answer that never came must not keep later reads waiting */
+        reads->asks = 0; /* a lost response must not keep later reads waiting */
     }
     for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
         while (batch->reads.first != NULL && read_of(batch->reads.first)->deadline_ns <= now_ns) {

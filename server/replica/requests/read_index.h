@@ -1,4 +1,5 @@
-/* read_index: linearizable reads. */
+/* read_index: implements `replica_read`, the linearizable read. A read waits until this node's lock table has every
+ * write that was acknowledged before the read began. read_index.c explains how. */
 #ifndef BATON_REPLICA_REQUESTS_READ_INDEX_H
 #define BATON_REPLICA_REQUESTS_READ_INDEX_H
 
@@ -7,7 +8,7 @@
 
 enum read_state { READ_WAITING = 1, READ_BARRIER, READ_ASKED, READ_INDEXED };
 
-struct read_request { /* a follower's FRAME_READ_INDEX */
+struct read_request { /* on the leader: a follower's FRAME_READ_INDEX that has no response yet */
     struct read_request *next;
     uint64_t member_id;
     uint8_t run_id[16];
@@ -18,21 +19,23 @@ struct read_request { /* a follower's FRAME_READ_INDEX */
 };
 
 struct reads {
-    struct chain waiting; /* for a barrier, or to be asked for */
-    struct chain asked;   /* FRAME_READ_INDEX was sent */
-    struct chain indexed; /* wait until `index` is applied */
-    struct chain refused; /* `number` is the status to answer with */
+    struct chain waiting; /* reads that need a barrier entry (on the leader) or a request to the leader */
+    struct chain asked;   /* reads for which a FRAME_READ_INDEX was sent to the leader */
+    struct chain indexed; /* reads that wait until this node has applied their `index` */
+    struct chain refused; /* reads that fail in the next turn, with the status that is stored in `number` */
     struct read_request *requests;
     size_t n_requests;
     uint64_t n_pending;
     uint64_t next_number;
-    unsigned asks; /* FRAME_READ_INDEX without an answer */
+    unsigned asks; /* the number of FRAME_READ_INDEX requests that have no response yet */
     uint64_t asked_id;
 };
 
 bool reads_want_barrier(const struct replica *replica);
 void reads_attach(struct replica *replica, struct batch *batch);
-void reads_detach(struct replica *replica, struct batch *batch); /* the batch was lost */
+/* Called when the batch can't serve as a barrier, because its entry or leadership was lost. Its local reads wait again,
+ * and the followers' requests end as OPERATION_NO_LEADER. */
+void reads_detach(struct replica *replica, struct batch *batch);
 void reads_barrier_applied(struct replica *replica, struct batch *batch);
 void reads_applied(struct replica *replica, raft_index index);
 void reads_turn(struct replica *replica);

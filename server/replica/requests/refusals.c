@@ -12,13 +12,13 @@
 #include "replica/state/feature_version.h"
 #include "replica/timetables/facts.h"
 
-/* NULL for NULL, the end of a list. */
+/* Returns the refusal that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
 static struct refusal *refusal_of(struct chain_link *link)
 {
     return link == NULL ? NULL : OWNER_OF(link, struct refusal, link);
 }
 
-/* ---- deciding ---- */
+/* ---- the decision to hold an acquire back ---- */
 
 static struct key_slot *slot_of(const struct replica *replica, const struct acquire_command *acquire)
 {
@@ -34,8 +34,8 @@ void refusals_note_packed(struct replica *replica, const struct command *command
     }
 }
 
-/* True if the table refuses the acquire without any change. The table can tell only if every committed entry is
- * applied, and no unapplied entry may hold an earlier copy of the acquire. */
+/* True if the table would refuse the acquire without changing any state. The table's prediction counts only if every
+ * committed entry is applied, and if no unapplied entry can hold an earlier copy of the same acquire. */
 static bool is_refused(struct replica *replica, struct stamp stamp, const struct acquire_command *acquire,
                        struct outcome *outcome)
 {
@@ -46,7 +46,8 @@ static bool is_refused(struct replica *replica, struct stamp stamp, const struct
            lock_table_refuses(replica->table, &context, acquire, outcome);
 }
 
-/* True if an earlier copy of the acquire may still be waiting for its round. A retry must stay behind that copy. */
+/* True if an earlier copy of the acquire may still be held back, waiting for its confirmation round. A retry must not
+ * overtake that copy. */
 static bool has_held_copy(const struct replica *replica, const struct acquire_command *acquire)
 {
     const struct refusal *oldest = refusal_of(replica->refusals->unconfirmed.first);
@@ -79,7 +80,7 @@ bool refusals_take(struct replica *replica, struct stamp stamp, const struct com
     return true;
 }
 
-/* ---- answering ---- */
+/* ---- responses ---- */
 
 struct refusal *refusals_first_overturned(const struct replica *replica)
 {
@@ -141,7 +142,7 @@ void refusals_request_round(struct replica *replica)
     }
 }
 
-/* ---- ending without an outcome; a held-back acquire was never proposed ---- */
+/* ---- timeouts, loss of leadership and shutdown ---- */
 
 static void expire(struct replica *replica, const struct chain *list, uint64_t now_ns, enum operation_status status)
 {
@@ -153,6 +154,8 @@ static void expire(struct replica *replica, const struct chain *list, uint64_t n
     }
 }
 
+/* Ends the held-back acquires whose deadlines have passed. They were never proposed, so each gets a status that
+ * promises that nothing was changed, and not OPERATION_UNKNOWN. */
 void refusals_tick(struct replica *replica, uint64_t now_ns)
 {
     expire(replica, &replica->refusals->unconfirmed, now_ns, OPERATION_NO_LEADER);

@@ -21,8 +21,9 @@ struct refusal {
     uint64_t deadline_ns;
 };
 
-/* Keeps a retry behind its first copy, which may still be granted. A hash of the schedule id and the idempotency key
- * selects the slot. A collision only costs an extra round or log entry. */
+/* Tracks recent acquires, so that a retry is never decided before its first copy, which may still be granted. A hash of
+ * the schedule id and the idempotency key selects the slot. A collision only costs an extra confirmation round or log
+ * entry. */
 struct key_slot {
     raft_index proposed; /* the newest entry in which this process packed an acquire of this slot */
     uint64_t round;      /* the round of the newest acquire of this slot that was held back */
@@ -45,7 +46,7 @@ struct refusal *refusals_first_overturned(const struct replica *replica); /* NUL
 void refusal_free(struct refusal *refusal);                               /* the caller has taken over its item */
 
 void refusals_answer_confirmed(struct replica *replica);
-void refusals_request_round(struct replica *replica); /* after the last refusals_take of a turn */
+void refusals_request_round(struct replica *replica); /* call this after the last `refusals_take` of a turn */
 void refusals_tick(struct replica *replica, uint64_t now_ns);
 /* Called when leadership ends or the replica closes. Local operations return to the queue, and forwarded ones end as
  * OPERATION_NO_LEADER. */

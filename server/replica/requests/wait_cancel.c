@@ -20,7 +20,7 @@
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
 
-/* ---- a client goes away ---- */
+/* ---- cancellation by the client ---- */
 
 void replica_cancel(struct replica *replica, struct operation *operation)
 {
@@ -46,7 +46,8 @@ void replica_cancel(struct replica *replica, struct operation *operation)
     }
 }
 
-/* As many as go into one frame. */
+/* Copies the operation numbers of the first cancelled waiters to `numbers`, and returns their count. Stops when one
+ * frame is full, or at a waiter that was forwarded to a member other than `member_id`. */
 static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, uint64_t numbers[LIMIT_CANCELS])
 {
     size_t n = 0;
@@ -60,7 +61,8 @@ static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, ui
     return n;
 }
 
-/* What can't be sent now is tried again; a stream that is lost ends it. */
+/* Asks the leader, with FRAME_CANCEL, to end the forwarded waiters that were cancelled. A frame that can't be sent now
+ * is tried again in the next turn. If the stream is lost, `wait_cancel_stream_lost` ends those waiters. */
 void wait_cancel_send(struct replica *replica)
 {
     uint64_t numbers[LIMIT_CANCELS];
@@ -101,9 +103,11 @@ void wait_cancel_take(struct replica *replica, const struct member *member, cons
     }
 }
 
-/* ---- leadership ends, a stream closes, or a member restarts ---- */
+/* ---- loss of leadership or of a stream, and restart of a member ---- */
 
-/* An operation of this node that was never looked at waits for the next leader. */
+/* Takes one waiter out of its queue when leadership ends. A local waiter that the scheduler hasn't examined yet is kept
+ * for the next leader, unless this was to be its last try. Any other NEW, PARKED or CALLED waiter ends. A proposed
+ * waiter stays until its outcome is known. */
 static void lose_leadership(struct replica *replica, struct waiter *waiter, const void *unused)
 {
     struct operation *own = waiter->own;
@@ -161,9 +165,9 @@ void wait_cancel_member_begins(struct replica *replica, const struct member *mem
     wait_ops_each(replica, &replica->waiters->foreign, member, forget_earlier);
 }
 
-/* ---- silent members ----
+/* ---- silent members and former leaders ----
  *
- * The streams of a frozen or unreachable machine stay open for a long time. */
+ * The streams of a hung or unreachable machine stay open for a long time, so these functions use timeouts. */
 
 static void leave_silent(struct replica *replica, struct waiter *waiter, const void *argument)
 {
@@ -223,7 +227,8 @@ void wait_cancel_tick(struct replica *replica)
 
 /* ---- shutdown ---- */
 
-/* A waiter that this node forwarded is cancelled at the leader, and ends when the leader's response arrives. */
+/* Ends one waiter at shutdown. A waiter that this node has forwarded is cancelled at the leader, and ends when the
+ * leader's response arrives. A proposed waiter stays until its outcome is known. */
 static void close_one(struct replica *replica, struct waiter *waiter, const void *unused)
 {
     (void)unused;

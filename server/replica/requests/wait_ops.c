@@ -55,7 +55,7 @@ uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
     return waiters_passed(waiters, schedule_id);
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operation_status status,
                      const struct outcome *outcome)
@@ -76,7 +76,8 @@ void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operat
     replica_want_turn(replica);
 }
 
-/* It is in no batch; of another member's an answer waits for the end of the turn anyway. */
+/* The result for a forwarded waiter needn't be deferred here, because `wait_ops_answer` only puts it into an outbox
+ * (cluster/outbox.h), which is sent at the end of the event loop's turn. */
 void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operation_status status)
 {
     struct operation *own = waiter->own;
@@ -92,15 +93,17 @@ void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operat
     operation_refuse(replica, own, status);
 }
 
-/* It waits here no longer, and nothing was changed. Who was never looked at may ask the next leader. */
+/* A follower forwards the acquire again on OPERATION_NO_LEADER, but not on OPERATION_CANCELLED. `may_ask_again` is set
+ * only for a waiter that the scheduler has never examined. */
 void wait_ops_give_up(struct replica *replica, struct waiter *waiter, bool may_ask_again)
 {
     bool tell_final = waiter->own == NULL && !may_ask_again;
     wait_ops_answer(replica, waiter, tell_final ? OPERATION_CANCELLED : OPERATION_NO_LEADER, NULL);
 }
 
-/* Its member has taken it for lost, or will. What is in a batch goes on until it is decided; should the member hear of it after
- * all, a refusal mustn't look like the end of the wait. */
+/* Called for a forwarded waiter that its follower has given up as lost, or soon will. A waiter that is in a batch is
+ * only marked as cancelled. If its outcome is a temporary refusal, the follower is then sent OPERATION_CANCELLED
+ * instead: should the result reach it after all, the refusal would look like the end of the wait. */
 void wait_ops_forget(struct replica *replica, struct waiter *waiter)
 {
     if (waiter->state == WAITER_PROPOSED) {
@@ -131,7 +134,8 @@ static void arrive(struct replica *replica, struct waiter *waiter)
     replica_want_turn(replica);
 }
 
-/* True: it waits at this leader. Else it is an operation like any other until there is one. */
+/* Adds the waiter to the wait queue and returns true, if this node leads and the feature version supports waits.
+ * Otherwise returns false, and the caller queues the operation like any other. */
 static bool arrives(struct replica *replica, struct waiter *waiter)
 {
     if (!replica_leads(replica) || !feature_version_allows_wait(replica)) {
@@ -157,7 +161,7 @@ void wait_ops_submit(struct replica *replica, struct operation *operation)
     }
 }
 
-/* Those that waited for a leader, which is this node. */
+/* If this node leads, moves the acquires with a wait that were queued for lack of a leader into the wait queue. */
 static void take_queued(struct replica *replica)
 {
     struct operations *operations = replica->operations;
@@ -192,7 +196,7 @@ void wait_ops_take(struct replica *replica, const struct member *member, const u
     struct waiters *waiters = replica->waiters;
     bool known = waiters_find(waiters, member->id, operation->number, false) != NULL;
     if (known || operation->number == 0) {
-        return; /* no sender of ours uses a number twice */
+        return; /* a correct follower never uses the number 0, or the same number twice */
     }
     if (!wait_ops_has_room(replica)) {
         refuse_passed(replica, member, run_id, operation->number);
@@ -205,7 +209,7 @@ void wait_ops_take(struct replica *replica, const struct member *member, const u
     arrive(replica, waiter);
 }
 
-/* ---- on their way ---- */
+/* ---- forwarded and proposed waiters ---- */
 
 void wait_ops_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id)
 {
@@ -232,7 +236,9 @@ bool wait_ops_comes_back(struct replica *replica, struct waiter *waiter)
     return true;
 }
 
-/* A leader that gives up those that wait says that they are cancelled, and so does one that was asked to. */
+/* The leader sends OPERATION_CANCELLED both when this node asked it to cancel the waiter and when it gives up its
+ * queue. That status and OPERATION_NO_LEADER become OPERATION_CANCELLED if the client cancelled and this node isn't
+ * closing, and OPERATION_NO_LEADER otherwise. Any other status is returned unchanged. */
 enum operation_status wait_ops_status(const struct replica *replica, const struct waiter *waiter,
                                       enum operation_status status)
 {
@@ -254,7 +260,8 @@ void wait_ops_proposed(struct replica *replica, struct waiter *waiter)
     }
 }
 
-/* A waiter declares once. Its later tries must not undo what others have declared meanwhile. */
+/* Makes sure that a waiter declares its timetable only once. Its later tries must not replace a timetable that another
+ * client has declared meanwhile. */
 static void note_declaration(struct waiter *waiter, const struct outcome *outcome)
 {
     waiter->declaration.keeps_existing |= outcome->notes.declaration != DECLARATION_NONE;
@@ -271,7 +278,8 @@ static void answer_applied(struct replica *replica, struct waiter *waiter, const
     wait_ops_answer(replica, waiter, OPERATION_APPLIED, &outcome);
 }
 
-/* Inside apply. */
+/* Called during apply, with the outcome of a proposed waiter. Parks the waiter again if the outcome is a temporary
+ * refusal and the wait can go on. Otherwise responds. */
 void wait_ops_outcome(struct replica *replica, struct waiter *waiter, const struct outcome *outcome)
 {
     struct waiters *waiters = replica->waiters;
@@ -305,7 +313,7 @@ static void end_wait(struct replica *replica, struct waiter *waiter, uint64_t no
     }
     waiter->is_last = true;
     if (waiter->state == WAITER_PROPOSED) {
-        min_heap_remove(&waiters->ends, &waiter->end); /* its batch has its own time-out */
+        min_heap_remove(&waiters->ends, &waiter->end); /* the waiter's batch has its own timeout */
     } else if (now_ns >= late_ns) {
         wait_ops_answer(replica, waiter, OPERATION_OVERLOADED, NULL);
     } else {
@@ -331,7 +339,7 @@ static void end_waits(struct replica *replica)
     }
 }
 
-/* ---- turns ---- */
+/* ---- turns of the event loop ---- */
 
 void wait_ops_each(struct replica *replica, struct chain *chain, const void *argument,
                    void (*each)(struct replica *replica, struct waiter *waiter, const void *argument))
@@ -343,7 +351,8 @@ void wait_ops_each(struct replica *replica, struct chain *chain, const void *arg
     }
 }
 
-/* Every release of a follower passes NOT_READY on to its client as a 503. It would requeue the request on NO_LEADER. */
+/* Ends the dismissed waiters (wait/standbys.h) as OPERATION_NOT_READY, which a follower of any release passes on to its
+ * client as a 503. On OPERATION_NO_LEADER, the follower would queue the request again by itself. */
 static void answer_dismissed(struct replica *replica)
 {
     const struct chain *dismissed = &replica->waiters->dismissed;
@@ -370,7 +379,7 @@ void wait_ops_tick(struct replica *replica)
     }
 }
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
 static void answer_last(struct replica *replica, struct waiter *waiter, const void *unused)
 {
@@ -378,7 +387,7 @@ static void answer_last(struct replica *replica, struct waiter *waiter, const vo
     bool unknown = waiter->state == WAITER_PASSED || waiter->state == WAITER_PROPOSED;
     if (waiter->own == NULL) {
         wait_ops_forget(replica, waiter);
-    } else if (waiter->own->state != OPERATION_PROPOSED) { /* its batch answers */
+    } else if (waiter->own->state != OPERATION_PROPOSED) { /* `batches_answer_all` ends the proposed ones */
         wait_ops_answer(replica, waiter, unknown ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, NULL);
     }
 }

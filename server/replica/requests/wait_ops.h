@@ -10,9 +10,12 @@
 void wait_ops_submit(struct replica *replica, struct operation *operation); /* creates the operation's waiter */
 void wait_ops_turn(struct replica *replica);
 void wait_ops_tick(struct replica *replica);
-void wait_ops_proposed(struct replica *replica, struct waiter *waiter);                   /* now in a batch */
-void wait_ops_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id); /* forwarded */
-/* Called when the receiver of a forwarded waiter isn't the leader. True if the waiter can be queued again. */
+/* Called when the waiter has been packed into a batch. */
+void wait_ops_proposed(struct replica *replica, struct waiter *waiter);
+/* Called when this follower has forwarded the waiter to the leader `member_id`. */
+void wait_ops_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id);
+/* Called when the member that a waiter was forwarded to responds that it isn't the leader. Resets the waiter to QUEUED
+ * and returns true, unless it is cancelled, its wait is over, or this node is closing. */
 bool wait_ops_comes_back(struct replica *replica, struct waiter *waiter);
 /* Translates the status that the leader sent for a waiter into the status for its client. */
 enum operation_status wait_ops_status(const struct replica *replica, const struct waiter *waiter,
@@ -21,8 +24,8 @@ void wait_ops_outcome(struct replica *replica, struct waiter *waiter, const stru
 /* Frees the waiter, and responds to its client or to the follower that forwarded it. */
 void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operation_status status,
                      const struct outcome *outcome);
-/* Like wait_ops_answer, but a client of this node gets the response in the next turn. The waiter must be in no
- * batch. */
+/* Like `wait_ops_answer`, but a client of this node gets the response only in the event loop's next turn. The waiter
+ * must not be in a batch. */
 void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operation_status status);
 /* Ends a wait that has changed nothing. With `may_ask_again`, a follower may forward the acquire to the next leader. */
 void wait_ops_give_up(struct replica *replica, struct waiter *waiter, bool may_ask_again);

@@ -69,8 +69,8 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     return probe;
 }
 
-/* Calls a waiter that needs no slot, whatever its place in the queue: its refusal can't be waited out, or it repeats an
- * acquire that was granted. Returns true if the waiter was called. */
+/* Calls the waiter, whatever its place in the queue, if the probe shows that it needs no slot: waiting can't resolve
+ * its refusal, or it repeats an acquire that was granted. Returns true if the waiter was called. */
 static bool call_if_decided(struct replica *replica, struct waiter *waiter, const struct probe *probe)
 {
     if (!probe->is_repeat && (probe->code == OUTCOME_DONE || outcome_may_be_waited_out(probe->code))) {
@@ -80,8 +80,8 @@ static bool call_if_decided(struct replica *replica, struct waiter *waiter, cons
     return true;
 }
 
-/* True if the group has a slot that is neither held nor meant for a waiter that was already called. `ending` of its
- * grants expire in the next entry, so their slots count as free. */
+/* True if the group has a slot that is neither held nor meant for a waiter that was already called. `ending` is the
+ * number of the group's grants that expire in the next entry, whose slots count as free. */
 static bool group_has_room(const struct replica *replica, const struct wait_group *group, uint64_t ending)
 {
     struct group_view view;
@@ -93,10 +93,10 @@ static bool group_has_room(const struct replica *replica, const struct wait_grou
 
 enum verdict {
     CALLED,
-    MOVED,         /* the waiter or its queue was in the wrong place */
+    MOVED,         /* the waiter was reordered or dismissed, or its queue changed groups */
     PASSED_OVER,   /* the waiter must wait, but those behind it may be granted */
     QUEUE_BLOCKED, /* no later waiter of the queue would be granted either */
-    GROUP_BLOCKED, /* nor would any waiter of the group */
+    GROUP_BLOCKED, /* no waiter of the whole group would be granted */
 };
 
 static enum verdict schedule_blocked(const struct waiter *waiter)
@@ -212,9 +212,9 @@ static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter
     return is_partial ? PASSED_OVER : QUEUE_BLOCKED;
 }
 
-/* Moves the queue to the group of the waiter whose turn it is, because a job's group may change. Or dismisses the
- * waiter if it is in the wrong queue, because its schedule has joined a job or was purged. Returns true if it did
- * either. */
+/* Corrects the placement of the waiter that is next in its queue, and returns true if anything changed. If the waiter's
+ * job belongs to another group now, the queue moves to that group. If the waiter is in the wrong queue, because its
+ * schedule has joined a rolling job or was purged, the waiter is dismissed. */
 static bool correct_place(struct replica *replica, struct waiter *waiter, struct slice group)
 {
     struct wait_queue *queue = waiter->queue;
@@ -336,7 +336,7 @@ static void look_at_groups(struct replica *replica, unsigned *left)
     }
 }
 
-/* ---- waiters that a change may have decided ---- */
+/* ---- waiters whose outcome may have become final ---- */
 
 static void look_at_kin(struct replica *replica, unsigned *left)
 {
@@ -420,8 +420,9 @@ static bool others_wait(const struct waiter *waiter)
     return queue->n_parked + queue->n_hopes > 0 || (group != NULL && group->n_parked + group->n_hopes > 0);
 }
 
-/* Parks a new participant, and postpones the try that records its refusal in the log. Proposed now, that try could take
- * a slot ahead of older waiters. record_refusals calls the waiter once the queue is settled. */
+/* Parks a new participant of a rolling job, and postpones the try that would record its refusal in the log. If that try
+ * were proposed now, it could be granted a slot ahead of older waiters. `record_refusals` calls the waiter once
+ * `is_settled` is true for its queue. */
 static void park_unrecorded(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;
@@ -494,9 +495,10 @@ static void look_at_fresh(struct replica *replica, unsigned *left)
     }
 }
 
-/* ---- turns ---- */
+/* ---- turns of the event loop ---- */
 
-/* With min_hold_ms, a grant also starts a cool-down. Only a probe tells when that ends. */
+/* True if the queue's schedule has a policy with `min_hold_ms`, under which a grant also starts a cool-down. Only a
+ * probe can tell when that cool-down ends. */
 static bool may_cool_down(struct replica *replica, const struct wait_queue *queue)
 {
     struct policy_view view;

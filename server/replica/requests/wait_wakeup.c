@@ -31,7 +31,9 @@ static void sweep(struct waiters *waiters, struct wait_queue *queue)
     }
 }
 
-/* A queue that waits for the end of a pause may get another slot of its group. A reboot may end with the lock that frees one. */
+/* Marks a group that may have a free slot now. If a turn pause or a reboot has blocked one of its queues, marks all its
+ * queues too: a queue that waits for the end of a turn pause may get another slot of the group, and a reboot may have
+ * ended together with the lock that freed the slot. */
 static void note_room(struct waiters *waiters, struct wait_group *group)
 {
     if (group == NULL) {
@@ -44,8 +46,9 @@ static void note_room(struct waiters *waiters, struct wait_group *group)
     wait_group_mark(waiters, group);
 }
 
-/* Its policy, constraints, attempts, windows or retry delay may have changed, or there is a trigger to take. Of a participant, that can
- * decide only its own waiters, but make room for all of its job. */
+/* Handles an event after which the schedule's policy, constraints, attempts, windows or retry delay may have changed,
+ * or a trigger may be available. If the schedule is a participant of a rolling job, the change can make only its own
+ * waiters' outcomes final, but it can free a slot for any waiter of the job. */
 static void note_schedule(struct waiters *waiters, const struct event *event, struct slice schedule_id)
 {
     struct wait_queue *own = waiters_queue(waiters, schedule_id);
@@ -68,7 +71,9 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
     if (queue != NULL && is_free) {
         wait_queue_mark(waiters, queue);
     }
-    if (slice_is_present(event->job)) { /* some may wait since before it was a participant */
+    /* The schedule is a participant of a rolling job. Waiters that arrived before it joined the job are still in the
+     * schedule's own queue. */
+    if (slice_is_present(event->job)) {
         sweep(waiters, waiters_queue(waiters, run->schedule_id));
     }
     if (slice_is_present(run->occurrence)) {
@@ -80,7 +85,8 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
     }
 }
 
-/* There is another deadline, which may be the first. */
+/* A grant or renewal has set a new deadline, which may be the queue's earliest. Has the scheduler recompute when to
+ * examine the queue again. */
 static void note_deadline(struct waiters *waiters, struct wait_queue *queue)
 {
     if (queue != NULL && queue->n_parked > 0 && queue->armed.chain == NULL) {
@@ -88,7 +94,8 @@ static void note_deadline(struct waiters *waiters, struct wait_queue *queue)
     }
 }
 
-/* Also when it ends: its host may then be kept out by another one. */
+/* Sweeps the queues of the job and its group when a halt begins, and also when one ends, because the host that caused
+ * it may then be kept out by another host's halt. */
 static void note_halt(struct waiters *waiters, const struct event *event)
 {
     const struct wait_group *group = group_named(waiters, event->halt.image.group);
@@ -98,7 +105,9 @@ static void note_halt(struct waiters *waiters, const struct event *event)
     }
 }
 
-/* The scan finds frozen jobs. A scope JOB@HOST or JOB@PREFIX* covers only a part of a queue. */
+/* Handles a new freeze. It starts a scan of all queues (`look_for_frozen` in wait_scheduler.c), which finds the jobs
+ * that are frozen as a whole. A scope JOB@HOST or JOB@PREFIX* covers only some waiters of a queue, so those are marked
+ * here. */
 static void note_freeze(struct waiters *waiters, struct slice scope)
 {
     waiters->scan = waiters->queues.first;
@@ -156,13 +165,14 @@ void wait_wakeup_event(struct replica *replica, const struct event *event)
     case EVENT_MEMBER:
     case EVENT_MISMATCH:
     case EVENT_HOST:
-    case EVENT_DRAIN: /* a drained waiter is refused when its turn comes */
+    case EVENT_DRAIN: /* a waiter of a drained host is refused when the scheduler reaches it */
         return;
     }
     replica_want_turn(replica);
 }
 
-/* Its key has a grant now: whoever has the same key has an answer. */
+/* The acquire's idempotency key has a grant now, so any waiter with the same key is a repeat that needn't wait. Marks
+ * those waiters. */
 void wait_wakeup_granted(struct replica *replica, const struct acquire_command *command)
 {
     struct waiters *waiters = replica->waiters;

@@ -1,5 +1,6 @@
 /* wait_wakeup: tells the leader's wait queues about changes of the lock table, such as a release. It marks the queues
- * that a change may have unblocked (wait/queue.h), and wait_scheduler.c examines them in the next turn. */
+ * that a change may have unblocked (wait/queue.h), and wait_scheduler.c examines them in the next turn of the event
+ * loop. */
 #ifndef BATON_REPLICA_REQUESTS_WAIT_WAKEUP_H
 #define BATON_REPLICA_REQUESTS_WAIT_WAKEUP_H
 

@@ -1,6 +1,7 @@
 #include "replica/requests/wait_window.h"
 
-/* Both return INT64_MAX if there is no window. */
+/* This function and the next return the wall-clock time at which the window of the acquire's firing ends, for a
+ * triggered and for a planned firing. Both return INT64_MAX if there is no window. */
 static int64_t trigger_end_ms(struct lock_table *table, const struct acquire_command *command)
 {
     struct firing_view views[FIRINGS_MAX];

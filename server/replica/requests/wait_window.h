@@ -1,6 +1,6 @@
-/* wait_window: ends the wait of a participant (a host of a rolling job) when the window of its firing closes. The table
- * would grant an occurrence that the client names however late it is, so a host could otherwise start its nightly work
- * at noon. wait_ops.c shortens the wait on arrival, and batches.c checks again before it packs the waiter. */
+/* wait_window: ends the wait of a participant (a host of a rolling job) when the window of its firing closes. If the
+ * client names an occurrence, the lock table grants it however late it is, so a host could otherwise start its nightly
+ * work at noon. wait_ops.c shortens the wait on arrival, and batches.c checks again before it packs the waiter. */
 #ifndef BATON_REPLICA_REQUESTS_WAIT_WINDOW_H
 #define BATON_REPLICA_REQUESTS_WAIT_WINDOW_H
 
@@ -8,7 +8,7 @@
 #include "replica/wait/queue.h"
 
 /* Returns the time until the waiter's window ends, or 0 if it has ended. Returns UINT64_MAX if the waiter isn't a
- * participant, its firing has no window, or there is no agreed wall clock. */
+ * participant, its client named no occurrence, its firing has no window, or there is no agreed wall clock. */
 uint64_t wait_window_left_ms(struct replica *replica, struct replica_wall_time now, const struct waiter *waiter);
 /* Returns true if the waiter has been parked and its window has ended. The caller then responds with `outcome` instead
  * of proposing the acquire. A repeat of a granted acquire is never refused. */
