@@ -1,5 +1,6 @@
-/* address: libraft's address of a server, a text of four words: NAME INCARNATION RAFT_HOST:PORT HTTP_HOST:PORT.
- * libraft refuses equal addresses, never dials them, and replicates them with the configuration. */
+/* address: parses and renders the address string that libraft stores for each server. baton puts four words into it:
+ * NAME INCARNATION RAFT_HOST:PORT HTTP_HOST:PORT. libraft never connects to an address. It only refuses duplicates, and
+ * replicates the addresses as part of the Raft configuration. */
 #ifndef BATON_REPLICA_STATE_ADDRESS_H
 #define BATON_REPLICA_STATE_ADDRESS_H
 
@@ -16,7 +17,8 @@ struct address {
 };
 
 bool address_parse(const char *text, struct address *address);
-/* Sets the Raft address to HOST:PORT. False: `text` is not one, and nothing has changed. */
+/* Sets the Raft address from `text`, which has the form HOST:PORT. Returns false, and changes nothing, if `text` is
+ * malformed. */
 bool address_set_raft(struct address *address, struct slice text);
 void address_render(const char *name, const uint8_t incarnation[16], const struct replica_member *spec,
                     struct buffer *text);

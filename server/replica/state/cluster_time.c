@@ -59,7 +59,7 @@ uint64_t clock_mono_ns(const struct replica *replica, uint64_t cluster_ms)
     return clock->base_mono_ns + behind_ms * NS_PER_MS;
 }
 
-/* Unlike cluster time, the estimate also advances while there is no leader. */
+/* Unlike cluster time, this estimate of it also advances while there is no leader. */
 uint64_t replica_now_estimate_ms(struct replica *replica)
 {
     if (replica->table == NULL) {
@@ -98,9 +98,10 @@ void clock_applied(struct replica *replica, uint64_t batch)
     }
     clock->base_state_ms = state_time_ms(replica);
     clock->base_mono_ns = replica_now_ns(replica);
-    /* From RULES_VERSION_FIRINGS on, the first reading is 1 ms after the base. The table records an outage at the state
-     * time where it began (core/store/downtime.h), so what this leader grants needs a later time to count as after the
-     * outage. The uncounted election normally takes longer than 1 ms, so older locks lose nothing. */
+    /* From RULES_VERSION_FIRINGS on, the clock's first reading is 1 ms after the base. The table records an outage at
+     * the state time where it began (core/store/downtime.h), so this leader's grants need a later time to count as made
+     * after the outage. Older locks normally lose nothing by this, because the election takes longer than 1 ms and is
+     * not counted in cluster time. */
     clock->first_ms = clock->base_state_ms + (count(replica).rules_version >= RULES_VERSION_FIRINGS);
     clock->ready = true;
     replica_want_turn(replica);

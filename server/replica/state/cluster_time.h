@@ -21,15 +21,16 @@ struct clock {
 
 void clock_start(struct replica *replica);
 void clock_stop(struct replica *replica);
-/* The cluster time for the next entry. It is rounded down, except in a new leader's first millisecond (clock_applied).
- * Until the clock is ready, this is the state time. */
+/* Returns the cluster time for the next entry. It is rounded down, except in a new leader's first millisecond (see
+ * `clock_applied`). Until the clock is ready, this is the state time. */
 uint64_t clock_now_ms(const struct replica *replica);
 /* The monotonic time at which cluster time reaches `cluster_ms`. The clock must be ready. */
 uint64_t clock_mono_ns(const struct replica *replica, uint64_t cluster_ms);
 /* True if the leader must propose an entry, even an empty one, to advance the state time. */
 bool clock_tick_due(const struct replica *replica);
 void clock_proposed(struct replica *replica, uint64_t now_ms);
-/* Called during the apply of each batch of this process. The leader's first batch starts the clock. */
+/* Called during the apply of each entry that this process proposed; `batch` is the number of its batch
+ * (requests/batches.h). Starts the clock if that is the leader's first entry. */
 void clock_applied(struct replica *replica, uint64_t batch);
 
 #endif

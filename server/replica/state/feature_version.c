@@ -62,7 +62,7 @@ bool feature_version_fits(const struct lock_table *table, const struct entry *en
     return true;
 }
 
-/* 0: it hasn't said. */
+/* Returns the newest feature version that the member's build supports, or 0 if that is not known yet. */
 static uint32_t newest_of(const struct member *member)
 {
     if (member == NULL) {
@@ -94,8 +94,10 @@ uint32_t feature_version_due(struct replica *replica, uint32_t proposed)
     return all > in_force && all > proposed ? all : 0;
 }
 
-/* A restarted node begins with the version of its snapshot, and applies the rest of its log only once a leader has committed it. A new
- * leader's commit index can be that low too, so a follower may be ready before then. */
+/* True if this node's table is recent enough to show the cluster's feature version. A restarted node begins with the
+ * version of its snapshot, and applies the rest of its log only once a leader has committed it. Being ready is not
+ * enough: a new leader's commit index can be as low as the snapshot's, so a follower may be ready before it has
+ * replayed its log. */
 static bool table_is_current(struct replica *replica)
 {
     const struct raft *raft = &replica->raft;

@@ -10,15 +10,16 @@
 uint32_t feature_version_in_force(const struct replica *replica);
 /* True if the version in force supports the command, possibly after its origin is dropped. The table must be loaded. */
 bool feature_version_allows(const struct replica *replica, const struct command *command);
-/* Drops the command's origin if `version` doesn't support origins. A follower passes the newest version of the leader's
- * build, because its own table may be behind. */
+/* Drops the command's `origin` if feature version `version` doesn't support that field. A follower that forwards a
+ * command passes the newest version that the leader's build supports, because its own table may be behind. */
 void feature_version_fit_origin(uint32_t version, struct command *command);
-bool feature_version_allows_wait(const struct replica *replica); /* also true when permits are supported */
+/* True if the version in force supports acquires with a wait. The same version introduced permits. */
+bool feature_version_allows_wait(const struct replica *replica);
 /* Returns the version that the leader should propose now, or 0. `proposed` is the newest that it has already
  * proposed. */
 uint32_t feature_version_due(struct replica *replica, uint32_t proposed);
-/* True if each command of the entry has the version that it needs in force when it is applied. A correct leader
- * proposes no other entries, but those from a file or from another member aren't trusted. */
+/* True if every command of the entry will find the feature version that it needs in force when it is applied. A correct
+ * leader proposes only such entries, but an entry that comes from a file or from another member isn't trusted. */
 bool feature_version_fits(const struct lock_table *table, const struct entry *entry);
 
 #endif

@@ -1,6 +1,7 @@
 #include "replica/state/health.h"
 
-#define HEALTH_VERSION 7u /* a build that knows this feature version accepts the frame, whichever is in force */
+/* A member accepts FRAME_HEALTH if its build supports this feature version, even while a lower version is in force. */
+#define HEALTH_VERSION 7u
 #define REPORT_LIFE_NS (NS_PER_MS * 5 * REPLICA_HEALTH_EVERY_MS)
 
 void replica_send_health(struct replica *replica, const struct frame_health *report)
@@ -13,7 +14,7 @@ void replica_send_health(struct replica *replica, const struct frame_health *rep
     for (size_t i = 0; i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
         if (member->peer != NULL && member->rules_newest >= HEALTH_VERSION && !peer_send(member->peer, &frame)) {
-            continue; /* the next report replaces it */
+            continue; /* a lost report does no harm, because the next one replaces it */
         }
     }
 }

@@ -1,5 +1,5 @@
-/* health: the newest health report of each member. Reports travel as frames and stay in memory, so they need no leader and no disk.
- * What their reasons mean is the service's business. */
+/* health: stores the newest health report of each member. Reports are sent as peer frames and kept in memory, so they
+ * need no leader and no disk. This module doesn't interpret the reasons in a report; the service does. */
 #ifndef BATON_REPLICA_STATE_HEALTH_H
 #define BATON_REPLICA_STATE_HEALTH_H
 
@@ -7,10 +7,11 @@
 
 void member_health_store(const struct replica *replica, struct member *member, const struct frame_health *report);
 
-/* The member's next stream may come from another process. */
+/* Discards the member's report. Called when its inbound stream closes, because the next stream may come from another
+ * process, and when the member is freed. */
 void member_health_forget(struct member *member);
 
-/* NULL: there is no recent one. */
+/* Returns the member's newest report, or NULL if there is none or it has expired. */
 const struct frame_health *member_health_get(const struct replica *replica, const struct member *member);
 
 #endif

@@ -2,7 +2,8 @@
 
 #include "replica/state/state.h"
 
-/* A follower that says nothing for so many election time-outs counts as gone. A busy machine may pause for some. */
+/* The leader considers a follower gone after this many election timeouts of silence. The number is high because a busy
+ * machine may stall for several timeouts. */
 #define SILENT_TIMEOUTS   10u
 #define ANSWER_TIMEOUTS   2u
 #define CAUGHT_UP_ENTRIES 1000u
@@ -31,7 +32,7 @@ bool member_is_silent(const struct replica *replica, const struct member *member
 bool member_answers(const struct replica *replica, const struct member *member)
 {
     uint64_t patience_ns = (uint64_t)ANSWER_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
-    uint64_t since_ns = replica->leader_since_ns; /* before that nobody was asked */
+    uint64_t since_ns = replica->leader_since_ns; /* silence counts only since this node became leader */
     since_ns = member->heard && member->heard_ns > since_ns ? member->heard_ns : since_ns;
     return member->is_self || (member_reachable(member) && replica_now_ns(replica) - since_ns < patience_ns);
 }

@@ -77,7 +77,7 @@ struct member *replica_leader(struct replica *replica)
         return NULL;
     }
     struct member *member = member_by_id(replica, replica_leader_id(replica));
-    return member == NULL || member->peer == NULL ? NULL : member; /* without a stream it is as good as none */
+    return member == NULL || member->peer == NULL ? NULL : member; /* a leader without a stream counts as none */
 }
 
 struct lock_table *replica_table(struct replica *replica)
@@ -85,8 +85,9 @@ struct lock_table *replica_table(struct replica *replica)
     return replica->table;
 }
 
-/* As a rule that is for the rest of one write. It is bounded because a disk that hangs must not stop what the followers can commit
- * without it. */
+/* The hold normally lasts only until the current disk write completes. It is limited to LIMIT_SNAPSHOT_HOLD_MS in each
+ * SNAPSHOT_BUSY_NS, because a hung disk on the leader must not block entries that the followers can commit without
+ * it. */
 bool replica_holds_proposals(const struct replica *replica)
 {
     if (!replica->guards.waits_for_disk || replica->raft.last_stored >= replica->raft.last_applied) {

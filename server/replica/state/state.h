@@ -21,7 +21,7 @@
 #include "replica/state/wall_clock.h"
 
 #define REPLICA_TICK_MS            10u
-#define REPLICA_THRESHOLD_IDLE     (1u << 30) /* of libraft's own snapshots: never */
+#define REPLICA_THRESHOLD_IDLE     (1u << 30) /* a snapshot threshold that libraft never reaches */
 #define REPLICA_INSTALL_TIMEOUT_MS 5000u
 #define REPLICA_CATCH_UP_ROUND_MS  5000u
 #define REPLICA_FRAME_HEAD_BYTES   1024u /* an upper bound on a frame's size without operations or results */
@@ -36,8 +36,8 @@ struct raft_side {
     struct io_callback *callbacks; /* completed sends and snapshot_gets, reported to libraft in the next turn */
     size_t n_callbacks, capacity;
     struct io_append *appends; /* appends that aren't durable yet */
-    bool refuse_send;          /* while closing: see snapshot_get */
-    bool silent;               /* vote requests are not sent: failover.c */
+    bool refuse_send;          /* libraft is closing: sends fail, and snapshot_get returns an empty snapshot */
+    bool silent;               /* vote requests are suppressed (cluster/failover.c) */
 };
 
 enum replica_stage {
@@ -48,20 +48,21 @@ enum replica_stage {
 };
 enum closing_step { CLOSING_NOT, CLOSING_HAND_OVER, CLOSING_ANSWER, CLOSING_RAFT, CLOSING_WORKS };
 
-/* The calls from lower modules into higher ones. replica.c sets them. */
+/* Callbacks through which the replica's lower modules call higher ones, which they may not include. replica.c sets
+ * them. */
 struct replica_hooks {
     void (*after_step)(struct replica *replica);
-    void (*member_removed)(struct replica *replica, struct member *member); /* before its stream is closed */
+    void (*member_removed)(struct replica *replica, struct member *member); /* before its stream closes */
     void (*resigning)(struct replica *replica); /* this leader starts to hand leadership over */
 };
 
 struct replica {
-    struct replica_options options; /* what it points to is in `arena` */
+    struct replica_options options; /* a copy, whose strings and member lists are in `arena` */
     const struct replica_hooks *hooks;
     struct arena arena;
     struct buffer spec;
     enum replica_stage stage;
-    bool dead; /* fatal was called: every entry point does nothing */
+    bool dead; /* set by a fatal error or a simulated crash; every entry point then does nothing */
     struct post turn;
     struct timer *tick_timer;
     uint8_t run_id[16];
@@ -69,9 +70,9 @@ struct replica {
 
     struct peer_set *peers;
     struct members members;
-    struct founding *founding; /* STAGE_FOUNDING */
+    struct founding *founding; /* only in STAGE_FOUNDING */
     uint64_t founding_due_ns;
-    struct arena answer_arena; /* founders in our answers */
+    struct arena answer_arena; /* holds the initial members while this node answers a peer's founding question */
 
     struct raft raft;
     struct raft_io io;
@@ -87,9 +88,9 @@ struct replica {
     struct wall_clock wall_clock;
     uint64_t applied_ns; /* when the newest entry was applied, by the monotonic clock */
     struct deferred_free deferred_free;
-    raft_index boot_id_entry; /* the newest that presence/boot_ids.c has proposed */
+    raft_index boot_id_entry; /* the newest log entry that presence/boot_ids.c has proposed */
 
-    /* Each is defined by the module that owns it. */
+    /* The state of the other modules. Each struct is defined in the file that is named beside it. */
     struct operations *operations;   /* requests/operations.h */
     struct waiters *waiters;         /* wait/queue.h */
     struct reads *reads;             /* requests/read_index.h */
@@ -107,7 +108,7 @@ struct replica {
     struct timeouts *timeouts;       /* presence/timeouts.h */
     struct receiving *receiving;     /* snapshot/install.c */
 
-    /* what replica_after_step saw last */
+    /* The `seen_*` fields hold the values that replica.c observed last, so that it can detect changes. */
     unsigned short seen_state;
     raft_term seen_term;
     uint64_t seen_leader;
@@ -120,16 +121,19 @@ struct replica {
     uint64_t leader_changes;
     uint64_t leader_changed_ns;
     bool has_ready_index;
-    raft_index ready_index;  /* committed when this process first heard of a leader */
-    raft_index replay_index; /* the end of this node's log at that time */
+    /* The index that a follower must have applied to be ready (`is_ready` in replica.c). It is the commit index when
+     * this process first heard of a leader. snapshot/space.c raises it when the leader's snapshot doesn't fit on the
+     * disk. */
+    raft_index ready_index;
+    raft_index replay_index; /* the end of this node's log when this process first heard of a leader */
 
     enum closing_step closing;
-    bool leaving; /* proposes nothing more: leadership is being handed over */
+    bool leaving; /* leadership is being handed over, so this node proposes nothing more */
     uint64_t close_deadline_ns, leave_deadline_ns;
     void (*closed)(void *arg);
     void *closed_arg;
 
-    uint64_t expirations; /* in entries of this process */
+    uint64_t expirations; /* the number of locks that expired in entries that this process proposed */
     char waiting[512];
     char rules_wait[LIMIT_NAME_BYTES + 256];
     struct replica_member_status statuses[MEMBERS_ROOM];
@@ -145,13 +149,15 @@ static inline uint64_t replica_commit_ns(const struct replica *replica)
     return replica->options.commit_timeout_ms * NS_PER_MS;
 }
 
-/* Ends the process; in the simulator it returns, and the replica is inert from then on. */
+/* Logs a fatal error and ends the process. In the simulator this function returns, and the replica does nothing from
+ * then on. */
 void replica_fatal(struct replica *replica, enum replica_exit code, const char *format, ...) PRINTF_LIKE(3, 4);
 void replica_want_turn(struct replica *replica);
-void replica_after_step(struct replica *replica);          /* call this after every call into libraft */
-bool replica_running(const struct replica *replica);       /* true while libraft may be called */
-bool replica_leads(const struct replica *replica);         /* true while this node leads and isn't handing over */
-struct member *replica_leader(struct replica *replica);    /* NULL if the leader is unknown, or is this node */
+void replica_after_step(struct replica *replica);    /* call this after every call into libraft */
+bool replica_running(const struct replica *replica); /* true while libraft may be called */
+bool replica_leads(const struct replica *replica);   /* true while this node leads and isn't handing over */
+/* Returns the member that leads. Returns NULL if the leader is unknown, is this node, or has no `peer`. */
+struct member *replica_leader(struct replica *replica);
 uint64_t replica_leader_id(const struct replica *replica); /* 0: unknown */
 /* True while the leader must stop proposing, so that its own disk catches up and a due snapshot can be taken. */
 bool replica_holds_proposals(const struct replica *replica);

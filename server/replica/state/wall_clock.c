@@ -20,14 +20,15 @@
 #include "replica/state/feature_version.h"
 #include "replica/state/state.h"
 
-#define CLOCK_VERSION        4u /* a build that knows this feature version takes the frame, whichever is in force */
+/* A member accepts FRAME_CLOCK if its build supports this feature version, even while a lower version is in force. */
+#define CLOCK_VERSION        4u
 #define SAMPLE_EVERY_NS      (1000u * NS_PER_MS)
-#define SAMPLE_ROUND_TRIP_NS (1000u * NS_PER_MS) /* at most */
+#define SAMPLE_ROUND_TRIP_NS (1000u * NS_PER_MS) /* a slower response is dropped */
 #define SAMPLE_LIFE_NS       (5000u * NS_PER_MS)
-#define REPORT_AFTER_NS                                                                                                \
-    (3000u * NS_PER_MS) /* without a majority: clocks that are stepped together agree again by then */
+/* The lack of a majority is reported only after this long. Clocks that were stepped together agree again by then. */
+#define REPORT_AFTER_NS      (3000u * NS_PER_MS)
 
-/* Both local clocks, read once. */
+/* One reading of this node's monotonic clock and wall clock. */
 struct reading {
     uint64_t mono_ns;
     int64_t mono_ms;
@@ -42,7 +43,8 @@ static struct reading read_clocks(const struct replica *replica)
     return now;
 }
 
-/* The local wall clock was stepped since its origin was `origin_ms`, or the monotonic clock stood still. */
+/* True if the difference between the local wall clock and the monotonic clock has moved away from `origin_ms` by more
+ * than the tolerance. Then the wall clock was stepped, or the monotonic clock stood still. */
 static bool has_jumped(const struct reading *now, int64_t origin_ms)
 {
     return llabs(now->wall_ms - now->mono_ms - origin_ms) > REPLICA_CLOCK_TOLERANCE_MS;
@@ -57,11 +59,12 @@ static void send_frame(const struct member *member, const struct frame_clock *cl
     }
     const struct frame frame = {.kind = FRAME_CLOCK, .clock = *clock};
     if (!peer_send(member->peer, &frame)) {
-        return; /* the next stream, or the next round, asks again */
+        return; /* the request is repeated in the next second, or when the next stream opens */
     }
 }
 
-/* Never 0, which means "no request". */
+/* Records a new request to the member, and returns its id. The id is the monotonic time, made odd so that it is never
+ * 0, which means "no request". */
 static uint64_t new_request(const struct replica *replica, struct member *member)
 {
     struct reading now = read_clocks(replica);
@@ -96,14 +99,17 @@ static void take_sample(const struct replica *replica, struct member_clock *cloc
     clock->is_answered = true;
 }
 
-/* The first request is lost if the member's stream to this node was not up yet. The member's own first request shows that it
- * is, so the response to that asks again. */
+/* Handles a FRAME_CLOCK, which carries a response, a request or both.
+ *
+ * The response to this node's first request is lost if the member's stream to this node was not up yet. A request from
+ * the member shows that the stream is up. So until there is a sample, the response to such a request carries a new
+ * request. */
 void wall_clock_take(struct replica *replica, struct member *member, const struct frame_clock *frame)
 {
     struct member_clock *clock = &member->clock;
     if (frame->response != 0 && frame->response == clock->request) {
         take_sample(replica, clock, frame->wall_ms);
-        (void)replica_wall_time(replica); /* notes an agreement, for hold-over */
+        (void)replica_wall_time(replica); /* called for its side effect: it records an agreement for hold-over */
     }
     if (frame->request != 0) {
         struct frame_clock response = {.response = frame->request, .wall_ms = loop_wall_ms(replica->options.loop)};
@@ -116,7 +122,8 @@ void wall_clock_take(struct replica *replica, struct member *member, const struc
     }
 }
 
-/* What the member's clock shows. False: there is no recent sample. */
+/* Estimates the member's wall clock at `now`, as the point of its sampled interval that is nearest to the local clock.
+ * Returns false if there is no usable sample. */
 static bool estimate(const struct member *member, const struct reading *now, int64_t *wall_ms)
 {
     if (member->is_self) {
@@ -134,7 +141,7 @@ static bool estimate(const struct member *member, const struct reading *now, int
 struct poll {
     size_t voters;
     size_t n;
-    int64_t wall_ms[MEMBERS_ROOM]; /* of the voters with a recent sample, ascending */
+    int64_t wall_ms[MEMBERS_ROOM]; /* the clocks of the voters that have a recent sample, in ascending order */
 };
 
 static void poll_insert(struct poll *poll, int64_t wall_ms)
@@ -171,7 +178,8 @@ static size_t count_near(const struct poll *poll, int64_t wall_ms)
     return n;
 }
 
-/* Of two middle values, the one nearer to the local clock. */
+/* Returns the median of the polled clocks. If there are two middle values, returns the one nearer to the local
+ * clock. */
 static int64_t median(const struct poll *poll, int64_t local_ms)
 {
     int64_t lower_ms = poll->wall_ms[(poll->n - 1) / 2];
@@ -214,7 +222,8 @@ int64_t wall_clock_offset_ms(struct replica *replica, const struct member *membe
     return is_known ? wall_ms - agreed_ms : 0;
 }
 
-/* A lack of agreement is worth reporting once it has lasted, in a cluster that works and uses the agreed time. */
+/* Returns the state of agreement for the status and the log. The lack of a majority is reported only once it has lasted
+ * for REPORT_AFTER_NS, while the cluster has a leader and a feature version that uses the agreed time. */
 static enum replica_agreement reported_agreement(struct replica *replica)
 {
     struct reading now = read_clocks(replica);
@@ -257,7 +266,7 @@ void wall_clock_tick(struct replica *replica)
         return;
     }
     if (now_ns - clock->sampled_ns >= REPORT_AFTER_NS) {
-        clock->majority_ns = now_ns; /* this process was paused, which says nothing about the clocks */
+        clock->majority_ns = now_ns; /* this process was stalled, so restart the delay before reporting */
     }
     clock->sampled_ns = now_ns;
     clock->sampled_origin_ms = now.wall_ms - now.mono_ms;
