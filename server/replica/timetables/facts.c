@@ -9,7 +9,7 @@
 #include "replica/timetables/timetables.h"
 #include "shared/time/timetable.h"
 
-/* Instants outside this range have no place in a ledger. */
+/* True if `at_s` is in the range of instants that a schedule's ledger of firings can store. */
 static bool is_recordable(int64_t at_s)
 {
     return at_s >= 0 && at_s < FIRING_NEVER_S;
@@ -20,7 +20,9 @@ static bool knows_time(struct replica_wall_time now)
     return now.is_agreed && is_recordable(now.ms / 1000);
 }
 
-/* `stored`: the timetable in force; NULL: none. Repeating that one is valid even where this node lacks its zone. */
+/* Computes `declared_hash` and `declared_next_s` for a declared timetable. Both are 0 if this node can't evaluate it.
+ * `stored` is the timetable in force, or NULL if there is none. A declaration that repeats `stored` gets its hash, and
+ * so is valid, even if this node lacks its time zone. */
 static void resolve_declaration(struct replica *replica, struct replica_wall_time now,
                                 const struct timetable_definition *definition, const struct timetable_plan *stored,
                                 struct firing_facts *facts)
@@ -40,7 +42,8 @@ static void resolve_declaration(struct replica *replica, struct replica_wall_tim
     }
 }
 
-/* The timetable that is in force once the acquire's declaration is applied. False: none. */
+/* Sets `plan` to the timetable that will be in force once the acquire's declaration, if it has one, is applied. Also
+ * computes the facts of that declaration. Returns false if there will be no timetable. */
 static bool resolve_plan(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire,
                          struct timetable_plan *plan)
 {
@@ -93,7 +96,8 @@ static void resolve_instant(struct replica *replica, struct replica_wall_time no
     }
 }
 
-/* False for nearly every acquire of a cluster without timetables. */
+/* A cheap check that spares most acquires the lookup of a timetable. In a cluster without timetables, it is true only
+ * for an acquire that declares one. */
 static bool may_have_facts(const struct replica *replica, const struct acquire_command *acquire)
 {
     struct lock_table_counts counts;
@@ -116,7 +120,9 @@ static void refresh_firing(struct replica *replica, struct replica_wall_time now
     }
 }
 
-/* Leaves them unknown if this node lacks a parent's zone, so that the acquire is refused. */
+/* Computes `acquire->parents`: for each parent job, its latest planned instant at or before the acquire's own instant,
+ * or before now if the acquire has none. If this node lacks a parent's time zone, the result stays zero (unknown), so
+ * that apply refuses the acquire. */
 static void resolve_parents(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
 {
     struct parent_query query;
@@ -151,7 +157,9 @@ void facts_refresh(struct replica *replica, struct replica_wall_time now, struct
     resolve_parents(replica, now, acquire);
 }
 
-/* A participant that stands by asks again with a wait, so it can afford to be refused for the order. */
+/* Returns the `wait_age` for an acquire that doesn't go through the wait queue. WAIT_BRIEF lets the table refuse a
+ * participant of a rolling job because another host should go first (core/ledger/stages.h). That does no harm to a
+ * participant that stands by, because it then retries with a wait. */
 static enum wait_age wait_age_of(const struct replica *replica, const struct acquire_command *acquire)
 {
     bool will_wait = acquire->is_standby && slice_is_present(acquire->constraints.job);

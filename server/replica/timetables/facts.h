@@ -5,11 +5,12 @@
 
 #include "replica/state/state.h"
 
-/* Overwrites the facts of the command, if its kind has any. */
+/* Computes the facts of an acquire or a COMMAND_PUT_TIMETABLE, and overwrites any that it had. Other commands are left
+ * unchanged. */
 void facts_resolve(struct replica *replica, struct replica_wall_time now, struct command *command);
 
-/* For an acquire that waits, and whose facts are zero or from an earlier call. It keeps its instant unless the expression or
- * the zone has changed. */
+/* Updates the facts of an acquire in the wait queue. They must be zero, or come from an earlier call. The acquire keeps
+ * the instant of its firing unless the timetable's expression or time zone has changed. */
 void facts_refresh(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire);
 
 #endif

@@ -3,14 +3,17 @@
 #include "replica/timetables/timetables.h"
 #include "shared/time/timetable.h"
 
-/* The newest instant that the tick would close at once; 0: none. */
+/* Returns the newest instant whose window and grace period are over at `now_ms`, so that a tick would close its firing
+ * at once. Returns 0 if there is none. */
 static int64_t newest_over_s(const struct timetable *timetable, uint64_t window_ms, int64_t now_ms)
 {
     int64_t until_s = timetables_previous_s(timetable, (now_ms - FIRING_GRACE_MS - (int64_t)window_ms) / 1000 + 1);
     return window_ms != 0 ? until_s : timetables_previous_s(timetable, until_s);
 }
 
-/* The newest instant that may go into a gap. The table keeps no more than LIMIT_OPEN_FIRINGS open, however long the window. */
+/* Returns the newest instant that a tick may include in a gap, instead of opening its firing. An instant qualifies if
+ * its window is over, or if LIMIT_OPEN_FIRINGS newer instants have come. The table keeps no more firings open than
+ * that, however long the window is. */
 static int64_t gap_end_s(const struct timetable *timetable, uint64_t window_ms, int64_t now_ms)
 {
     int64_t over_s = newest_over_s(timetable, window_ms, now_ms);
@@ -44,11 +47,11 @@ void tick_instants_fill(const struct timetable *timetable, const struct timetabl
                         struct tick_instants *room, struct tick_command *tick)
 {
     int64_t now_s = now_ms / 1000;
-    /* After an update of tzdata the cursor may be no instant any more. */
+    /* The cursor is `plan->next_s`. After an update of tzdata, it may not be one of the timetable's instants. */
     int64_t first_s = timetables_next_s(timetable, plan->next_s == 0 ? now_s : plan->next_s - 1);
     int64_t moved_s =
         plan->next_s != 0 && first_s != plan->next_s ? tick_instants_moved_back_s(timetable, plan->next_s) : 0;
-    if (moved_s != 0) { /* a tick opens nothing before the old cursor, so this one only moves it */
+    if (moved_s != 0) { /* a tick can't open an instant before the old cursor, so this one only moves the cursor */
         tick->next_s = moved_s;
         return;
     }

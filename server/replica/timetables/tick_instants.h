@@ -1,4 +1,6 @@
-/* tick_instants: which instants a tick of one timetable carries. Pure. */
+/* tick_instants: computes the contents of a tick, the leader's command that opens the due firings of one timetable. A
+ * tick lists their planned times ("instants"), and may summarize a long run of missed ones as a "gap". It also moves
+ * the timetable's "cursor", the first instant that no tick has opened. These functions are pure. */
 #ifndef BATON_REPLICA_TIMETABLES_TICK_INSTANTS_H
 #define BATON_REPLICA_TIMETABLES_TICK_INSTANTS_H
 
@@ -6,22 +8,25 @@
 
 struct timetable; /* shared/time/timetable.h */
 
-/* What a tick points to. */
+/* Storage for the arrays that a `struct tick_command` points to. */
 struct tick_instants {
     int64_t instants_s[LIMIT_TICK_INSTANTS];
     int64_t locals_s[LIMIT_TICK_INSTANTS];
 };
 
-/* Fills in the gap, the instants (kept in `room`) and the new cursor. The cost does not grow with the number of instants
- * in a gap. The new cursor is not after `now_ms` if another tick must follow. */
+/* Fills in the tick's gap, its instants (stored in `room`) and its new cursor. The cost does not grow with the number
+ * of instants in a gap. If more instants are due than one tick can carry, the new cursor is at or before `now_ms`, and
+ * another tick must follow. */
 void tick_instants_fill(const struct timetable *timetable, const struct timetable_plan *plan, int64_t now_ms,
                         struct tick_instants *room, struct tick_command *tick);
 
-/* Adds the local times of the instants, if they have any. */
+/* Adds the local time of each instant to the tick (see `timetables_local_s`). Leaves `tick->locals_s` unchanged if no
+ * instant has one. */
 void tick_instants_add_locals(const struct timetable *timetable, struct tick_instants *room, struct tick_command *tick);
 
-/* For a cursor that is no instant under these zone rules: the earlier instant to which they have moved its firing; 0: they have
- * moved it to a later one. */
+/* A change of the time zone's rules can move a firing, so that the cursor `cursor_s` is not an instant of the
+ * timetable. The firing is then assumed to have moved to the nearest instant. Returns that instant if it is before the
+ * cursor, and 0 otherwise. */
 int64_t tick_instants_moved_back_s(const struct timetable *timetable, int64_t cursor_s);
 
 #endif

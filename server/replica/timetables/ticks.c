@@ -1,9 +1,15 @@
-/* Once a second the leader makes a *pass* over the timetables that are due, in the order of the table's index. Each step looks at
- * a bounded number, and only one entry with ticks is in flight, so the table always reflects the earlier ticks and requests
- * share each entry with few of them. A timetable that stays due, for example because its zone is missing, costs one look a second.
+/* ticks: finds the timetables that need a tick, and builds those commands for the leader.
  *
- * A cursor that lies too far ahead is never due. So a *sweep* checks every cursor whenever that may have happened: after an
- * election, after the agreed time went back, and after the rules of a zone changed. It uses the work that a pass leaves over. */
+ * Once a second, the leader makes a *pass* over the timetables that are due, in the order of the table's index. A pass
+ * is split into *steps*, each of which examines a bounded number of timetables and fills at most one entry. Only one
+ * entry with ticks is in flight at a time. So each step sees the effect of all earlier ticks, and client requests share
+ * an entry with only a few ticks. A timetable that stays due, for example because its time zone is missing, is examined
+ * once a second.
+ *
+ * A timetable's cursor is the first instant that no tick has opened. If the cursor lies too far ahead, the timetable
+ * doesn't become due when it should. So a *sweep* checks every cursor whenever that may have happened: after an
+ * election, after the agreed time went back, and after the rules of a time zone changed. The sweep uses the steps in
+ * which the pass produces no ticks. */
 #include "replica/timetables/ticks.h"
 
 #include <stdlib.h>
@@ -11,32 +17,36 @@
 #include "replica/timetables/timetables.h"
 #include "shared/time/timetable.h"
 
-#define STEP_WORK      64u /* of one step, and so of one entry. A look at a timetable, with its tick, is one unit */
+/* The work budget of one step, and so of one entry. Examining a timetable and building its tick costs one unit. */
+#define STEP_WORK      64u
 #define ZONE_READ_WORK 8u
-#define CATCH_UP_WORK  8u                  /* a tick with several instants, or a gap */
-#define OUTAGE_NS      (1000u * NS_PER_MS) /* without a turn for this long, the service was down */
-#define REFRESH_NS     (50u * NS_PER_MS)   /* between two zones that are read again */
-#define SLACK_S        (2 * REPLICA_CLOCK_TOLERANCE_MS / 1000 + 1) /* leaders may disagree by this; it rewinds nothing */
+#define CATCH_UP_WORK  8u                  /* the extra cost of a tick with several instants or a gap */
+#define OUTAGE_NS      (1000u * NS_PER_MS) /* a pause this long between two calls of `ticks_turn` is an outage */
+#define REFRESH_NS     (50u * NS_PER_MS)   /* the minimum time between two rereads of a time zone's file */
+/* The agreed times of two leaders may differ by this many seconds. If the agreed time goes back by no more than that,
+ * no sweep starts and no cursor is moved back. */
+#define SLACK_S        (2 * REPLICA_CLOCK_TOLERANCE_MS / 1000 + 1)
 
 struct ticks {
-    raft_index entry; /* the newest with ticks */
+    raft_index entry; /* the newest log entry that has ticks */
 
     bool is_passing;
-    bool is_behind;    /* a tick of this pass left instants over, so the next pass follows at once */
+    bool is_behind;    /* a tick of this pass couldn't carry all due instants, so the next pass follows at once */
     int64_t pass_s;    /* the second in which the last pass began */
-    uint64_t position; /* of lock_table_next_due */
+    uint64_t position; /* the pass's position for `lock_table_next_due` */
 
     bool is_sweeping;
-    struct schedule_name swept; /* the last one */
-    int64_t highest_s;          /* of the agreed time since the last sweep began */
-    uint64_t zone_changes;      /* seen by then */
+    struct schedule_name swept; /* the last schedule that the sweep has checked */
+    int64_t highest_s;          /* the highest agreed time since the last sweep began */
+    uint64_t zone_changes;      /* the cron cache's count of zone changes when that sweep began */
     uint64_t refreshed_ns;
 
-    /* The last outage. It ends at `up_ns`, which becomes `outage_to_ms` as soon as there is an agreed time. */
+    /* The start and end of the last outage, by the wall clock. The end is first recorded in `up_ns`, on the monotonic
+     * clock. `date_outage` converts that to `outage_to_ms` as soon as there is an agreed time. */
     int64_t outage_from_ms, outage_to_ms;
     bool is_outage_dated;
     uint64_t up_ns;
-    uint64_t turn_ns; /* the last turn in which this leader could grant; 0: none yet */
+    uint64_t turn_ns; /* the last call of `ticks_turn` at which this leader could grant locks; 0: none yet */
 
     size_t n_commands;
     struct command commands[STEP_WORK];
@@ -49,7 +59,9 @@ void ticks_start(struct replica *replica)
     CHECK(ticks != NULL && replica->timetables->ticks == NULL);
     struct lock_table_counts counts;
     lock_table_count(replica->table, &counts);
-    /* Too early is harmless: instants at which the service was up have been opened. */
+    /* The outage before this leadership starts at the last entry's agreed time or, without one, at the earliest
+     * possible time. A start that is too early is harmless, because the firings at which the service was up have
+     * already been opened. */
     ticks->outage_from_ms = counts.wall_is_agreed && counts.wall_ms > 0 ? counts.wall_ms : 1;
     ticks->is_sweeping = true;
     replica->timetables->ticks = ticks;
@@ -64,8 +76,10 @@ void ticks_stop(struct replica *replica)
 
 /* ---- outages ---- */
 
-/* A leader without a disk reserve grants nothing, and keeps the log's last room for renewals and releases. A tick that is
- * proposed without a majority may be committed much later, and would then deny the outage. */
+/* True if this node leads and can grant locks. Any other time counts as an outage, and no ticks are proposed in it:
+ * - A leader without a disk reserve grants nothing, and keeps the log's remaining space for renewals and releases.
+ * - A tick that is proposed without a majority may be committed much later, and would then record its firings as if the
+ *   service had been up. */
 static bool is_serving(struct replica *replica)
 {
     return replica->timetables->ticks != NULL && replica_leads(replica) && replica->clock.ready &&
@@ -74,7 +88,9 @@ static bool is_serving(struct replica *replica)
 
 static void note_outage(struct ticks *ticks, uint64_t now_ns)
 {
-    if (ticks->is_outage_dated && !ticks->is_passing) { /* else the instants of the last one are not all recorded yet */
+    /* While the firings of the previous outage may not all be recorded yet, keep its start, so that the two outages
+     * merge. */
+    if (ticks->is_outage_dated && !ticks->is_passing) {
         ticks->outage_from_ms = ticks->pass_s * 1000;
     }
     ticks->is_outage_dated = false;
@@ -193,14 +209,15 @@ static void check_cursor(struct step *step, const struct timetable_plan *plan)
     }
     bool is_instant = timetables_next_s(&timetable, plan->next_s - 1) == plan->next_s;
     int64_t moved_s = is_instant ? 0 : tick_instants_moved_back_s(&timetable, plan->next_s);
-    if (moved_s != 0 && moved_s <= now_s) { /* due already, and not opened yet */
+    if (moved_s != 0 && moved_s <= now_s) { /* the moved firing is already due, and no tick has opened it */
         step_add(step, plan)->next_s = moved_s;
     } else if (!is_instant || timetables_next_s(&timetable, now_s + SLACK_S) < plan->next_s) {
         step_add(step, plan)->next_s = timetables_next_s(&timetable, now_s);
     }
 }
 
-/* Not in an entry with ticks of a pass: one of those might move a cursor that a tick of the sweep expects. */
+/* Continues the sweep with the step's remaining budget. The step must have no ticks from the pass, because one of those
+ * might move a cursor, and a tick of the sweep would then expect an outdated one. */
 static void sweep(struct step *step)
 {
     struct ticks *ticks = step->ticks;
@@ -282,7 +299,7 @@ size_t ticks_collect(struct replica *replica, struct replica_wall_time now, cons
     return ticks->n_commands;
 }
 
-/* ---- before a change ---- */
+/* ---- ticks before a change of a timetable ---- */
 
 static bool replaces_plan(const struct replica *replica, struct slice schedule_id, const struct firing_facts *facts,
                           struct timetable_plan *plan)
@@ -291,7 +308,8 @@ static bool replaces_plan(const struct replica *replica, struct slice schedule_i
            plan->hash != facts->declared_hash;
 }
 
-/* Whether the command may move or delete the cursor of a timetable, which is then `plan`. */
+/* True if the command may replace or delete a stored timetable, and with it the cursor. `plan` is then that
+ * timetable. */
 static bool may_drop_cursor(const struct replica *replica, const struct command *command, struct timetable_plan *plan)
 {
     switch (command->kind) {
@@ -306,7 +324,7 @@ static bool may_drop_cursor(const struct replica *replica, const struct command 
     }
 }
 
-/* Where a tick of a pass is already in flight, these repeat it and apply ignores them. */
+/* If a pass already has a tick for this timetable in flight, the ticks built here repeat it, and apply ignores them. */
 size_t ticks_before(struct replica *replica, struct replica_wall_time now, const struct command *command,
                     struct catch_up *catch_up)
 {

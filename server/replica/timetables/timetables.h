@@ -20,10 +20,11 @@ struct timetables {
     struct cron_cache *cache; /* NULL until it is needed */
     struct ticks *ticks;      /* ticks.c; NULL unless this node leads */
     struct zones *zones;      /* zones.c; NULL until it is needed */
-    /* A timetable that this leader cannot evaluate, and why. */
+    /* One timetable that this leader can't evaluate, and the reason. Both are shown in the replica's status. */
     struct schedule_name unusable;
     char unusable_why[CRON_WHY_BYTES];
-    /* By a hash of the schedule id: the newest entry of this leader that may change a timetable (unchanged.c). */
+    /* For each slot, the newest entry proposed by this process that may change a timetable or an agent. A hash of the
+     * schedule id or host name selects the slot (unchanged.c). */
     raft_index written[TIMETABLES_WRITE_SLOTS];
 };
 
@@ -42,15 +43,18 @@ bool timetables_load(struct replica *replica, const struct timetable_definition 
                      struct timetable *timetable);
 bool timetables_load_plan(struct replica *replica, const struct timetable_plan *plan, int64_t now_ms,
                           struct timetable *timetable);
-/* True when the timetable that was noted as unusable has become usable, or is gone. */
+/* If the timetable in `unusable` can be evaluated again, or was deleted, clears `unusable` and returns true. */
 bool timetables_recheck_unusable(struct replica *replica, int64_t now_ms);
 
 /* The first instant after `after_s`; FIRING_NEVER_S: none. */
 int64_t timetables_next_s(const struct timetable *timetable, int64_t after_s);
 /* The last instant before `before_s`; 0: none. */
 int64_t timetables_previous_s(const struct timetable *timetable, int64_t before_s);
-/* The local time of a firing (core/ledger/local_time.h). 0: the timetable has none that other zone rules could move to another instant. */
+/* Returns the local date and time that the expression matched for the firing at `instant_s`, counted like Unix time
+ * (core/ledger/local_time.h). Returns 0 if a change of zone rules can't move this timetable's firings, as in UTC, or if
+ * the result is out of range. */
 int64_t timetables_local_s(const struct timetable *timetable, int64_t instant_s);
-bool timetables_have_local_times(const struct replica *replica); /* by the feature version in force */
+/* True if the feature version in force supports the local times of firings. */
+bool timetables_have_local_times(const struct replica *replica);
 
 #endif

@@ -5,14 +5,16 @@
 #include "replica/presence/seen.h"
 #include "replica/timetables/timetables.h"
 
-/* Schedules and hosts that share a slot only cost each other an entry. */
+/* Returns the slot with the index of the newest log entry that may change the schedule or host `name`. A hash collision
+ * is harmless: it only sends an unchanged command through the log. */
 static raft_index *written_at(const struct replica *replica, struct slice name)
 {
     return &replica->timetables->written[checksum_64(name.base, name.len) % TIMETABLES_WRITE_SLOTS];
 }
 
-/* Absent: the command changes no timetable, constraints or agent. A tick may delete a timetable that has lapsed, but that
- * is a race with time itself. */
+/* Returns the schedule id or host whose timetable, constraints or agent the command may change, or an absent slice if
+ * there is none. Ticks are not tracked. A tick may delete a timetable that has lapsed, but a declaration that arrives
+ * at that moment races with the lapse in any case. */
 static struct slice name_written_by(const struct command *command)
 {
     switch (command->kind) {
@@ -44,7 +46,10 @@ void unchanged_note_packed(struct replica *replica, const struct command *comman
     }
 }
 
-/* A heartbeat counts when it arrives, whether or not it needs an entry. A failed start is no sign of life. */
+/* Does the work of `unchanged_answer` for a heartbeat. It also records the agent as seen right away, whether or not the
+ * heartbeat needs an entry. It doesn't do so for a heartbeat that the table refuses, unless the reason is an unknown
+ * revision, which an entry in flight may still store. Nor does it for a heartbeat that reports a failed start
+ * (`keeps_report` with `is_stopping`), which doesn't show that the agent is running. */
 static bool answer_heartbeat(struct replica *replica, const struct heartbeat_command *heartbeat,
                              struct outcome *outcome)
 {

@@ -1,8 +1,12 @@
-/* Every node walks through its timetables, a few at a time, and collects their zones with a digest of its own rules for each. After
- * each walk it sends the digests to all members, which compare them with those of their own last walk.
+/* zones: compares the members' time zone rules.
  *
- * A digest covers the offsets from yesterday until a year from now. So releases of tzdata that differ only in other zones, or in
- * history, count as equal, and nothing depends on how a distribution names or compiles a release. */
+ * Every node walks through the timetables, a few at a time, and collects their time zones. For each zone it computes a
+ * digest of its own rules. After each walk it sends the digests to all members, which compare them with those of their
+ * own last walk.
+ *
+ * A digest covers the zone's UTC offsets from yesterday until a year from now. So releases of tzdata that differ only
+ * in other zones, or in the past, count as equal, and nothing depends on how a distribution names or compiles a
+ * release. */
 #include "replica/timetables/zones.h"
 
 #include <stdlib.h>
@@ -13,9 +17,9 @@
 #include "cron/zone_rules.h"
 #include "replica/timetables/timetables.h"
 
-#define WALK_EVERY_NS (1000u * NS_PER_MS) /* at most */
-#define STEP_WORK     32u                 /* of one tick. A look at a timetable is one unit */
-#define NEW_ZONE_WORK 8u                  /* its file may have to be read */
+#define WALK_EVERY_NS (1000u * NS_PER_MS) /* the minimum time between the starts of two walks */
+#define STEP_WORK     32u                 /* the work budget of one `zones_tick`; a timetable costs one unit */
+#define NEW_ZONE_WORK 8u                  /* the cost of adding a zone, whose file may have to be read */
 #define DAY_S         86400
 
 struct zone_list {
@@ -29,13 +33,13 @@ struct zone_list {
 struct zones {
     bool is_walking;
     uint64_t began_ns;
-    struct schedule_name walked; /* the last one */
-    struct zone_list *found;     /* by the walk in progress */
-    struct zone_list *complete;  /* by the last one */
+    struct schedule_name walked; /* the last schedule that the walk has visited */
+    struct zone_list *found;     /* the zones that the current walk has found so far */
+    struct zone_list *complete;  /* the zones of the last finished walk */
     struct zone_list lists[2];
 };
 
-/* list->n: it isn't there. */
+/* Returns the position of `key` in the list, or `list->n` if it isn't there. */
 static size_t list_find(const struct zone_list *list, uint64_t key)
 {
     size_t i = 0;
@@ -45,9 +49,9 @@ static size_t list_find(const struct zone_list *list, uint64_t key)
     return i;
 }
 
-/* ---- comparing ---- */
+/* ---- comparison with other members ---- */
 
-/* `zone` is "" if there is no difference. */
+/* Records that the member's rules differ for `zone`, or that they don't differ if `zone` is "". Logs each change. */
 static void note_difference(const struct replica *replica, struct member *member, const char *zone)
 {
     if (zone[0] != 0 && strcmp(zone, member->differing_zone) != 0) {
@@ -65,7 +69,7 @@ void zones_take(struct replica *replica, struct member *member, const struct fra
 {
     const struct zones *zones = replica->timetables->zones;
     if (zones == NULL || zones->complete->from_s != frame->from_s) {
-        return; /* around midnight, or one of the clocks is wrong */
+        return; /* the digests cover different days: it is around midnight UTC, or one of the clocks is wrong */
     }
     const struct zone_list *own = zones->complete;
     const char *differing = "";
@@ -78,9 +82,10 @@ void zones_take(struct replica *replica, struct member *member, const struct fra
     note_difference(replica, member, differing);
 }
 
-/* ---- walking ---- */
+/* ---- the walk through the timetables ---- */
 
-/* Returns the work that it took. */
+/* Adds the zone `name` and its digest to the current walk's list, unless it is UTC, it is already listed, or the list
+ * is full. Returns the units of work used. */
 static unsigned collect(struct replica *replica, struct slice name, int64_t now_s)
 {
     struct zone_list *list = replica->timetables->zones->found;
@@ -103,7 +108,7 @@ static void send_list(const struct member *member, const struct zone_list *list)
         .kind = FRAME_ZONES,
         .zones = {.from_s = list->from_s, .keys = list->keys, .digests = list->digests, .n_zones = list->n}};
     if (member->peer != NULL && member->rules_newest >= RULES_VERSION_LOCAL_TIMES && !peer_send(member->peer, &frame)) {
-        return; /* the next walk sends it again */
+        return; /* the list is sent again after the next walk */
     }
 }
 
@@ -123,7 +128,7 @@ static void end_walk(struct replica *replica)
     }
 }
 
-/* False: there is nothing to do yet. */
+/* Starts a new walk. Returns false, and does nothing, if the previous one began less than WALK_EVERY_NS ago. */
 static bool begin_walk(struct replica *replica)
 {
     struct zones *zones = replica->timetables->zones;
@@ -139,7 +144,8 @@ static bool begin_walk(struct replica *replica)
     return true;
 }
 
-/* NULL until there is a timetable, and another member to compare with. */
+/* Returns this module's state, which is allocated on first need. Returns NULL until there is a timetable, and another
+ * member to compare with. */
 static struct zones *zones_of(struct replica *replica)
 {
     struct timetables *timetables = replica->timetables;

@@ -4,7 +4,9 @@
 
 #include "replica/state/state.h"
 
-void zones_tick(struct replica *replica); /* does a bounded amount of work; the replica has its table */
+/* Called periodically. Does a bounded part of the work of computing this node's digests of the zones' rules, and sends
+ * them to the members when they are complete. The replica's lock table must be loaded. */
+void zones_tick(struct replica *replica);
 void zones_take(struct replica *replica, struct member *member, const struct frame_zones *frame);
 
 #endif
