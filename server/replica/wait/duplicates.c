@@ -1,4 +1,5 @@
-/* Waiters of one schedule, and those of them with the same occurrence, or the same key. */
+/* duplicates: indexes the sets of waiters that one outcome may affect together: all waiters of one schedule, and those
+ * among them with the same occurrence or the same idempotency key. Names in this file also call such a set "kin". */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -15,7 +16,8 @@ static uint64_t kin_hash(const struct waiters *waiters, struct slice schedule_id
         uint64_t kind;
     } parts = {.schedule = waiters_hash(waiters, schedule_id), .kind = (uint64_t)kind};
     struct instant instant;
-    if (kind == DUPLICATE_OCCURRENCE && instant_parse(text, &instant)) { /* however it is written */
+    /* Hash an instant by its value, so that different spellings of the same time get the same hash. */
+    if (kind == DUPLICATE_OCCURRENCE && instant_parse(text, &instant)) {
         int64_t numbers[2] = {instant.seconds, instant.nanoseconds};
         parts.text = checksum_64_seeded(numbers, sizeof numbers, waiters->seed);
     } else {
@@ -55,11 +57,14 @@ struct duplicates *duplicates_find(const struct waiters *waiters, struct slice s
     return NULL;
 }
 
+/* Returns the set of the schedule's waiters that are in one of this leader's queues, or NULL if there are none. */
 struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id)
 {
     return duplicates_find(waiters, schedule_id, DUPLICATE_SCHEDULE, schedule_id);
 }
 
+/* Adds a waiter that is entering its queue to its set of duplicates of that `kind`. `duplicates_leave` removes it when
+ * it leaves the queue. */
 void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind)
 {
     struct slice text = kin_text(waiter, kind);
@@ -78,7 +83,7 @@ void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplic
     waiter->duplicates[kind] = duplicates;
 }
 
-/* The one behind it in a chain through `kins`. */
+/* Returns the next waiter in this waiter's set of duplicates of that `kind`, or NULL if it is the last. */
 static struct waiter *kin_after(const struct waiter *waiter, enum duplicate_kind kind)
 {
     struct chain_link *next = waiter->duplicate_links[kind].next;

@@ -61,6 +61,7 @@ static struct wait_group *wait_group_new(struct waiters *waiters, struct slice n
     return group;
 }
 
+/* Frees the group, unless it still has queues or hopes. */
 void wait_group_drop(struct waiters *waiters, struct wait_group *group)
 {
     if (group->queues.n > 0 || group->n_hopes > 0) {
@@ -100,6 +101,7 @@ static void wait_queue_leave_group(struct waiters *waiters, struct wait_queue *q
     wait_group_drop(waiters, group);
 }
 
+/* Moves the queue to the group `name`. The queue is in no group if `name` is absent, or if it `has_several_groups`. */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
 {
     name = queue->has_several_groups ? slice_of(NULL) : name;
@@ -184,6 +186,7 @@ struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_
     return waiter;
 }
 
+/* Changes the waiter's state, updates the counts, and takes the waiter off the list that `turn` links it into. */
 void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_state state)
 {
     waiters->n_states[waiter->state]--;
@@ -202,6 +205,7 @@ void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_sta
     chain_remove(&waiter->turn);
 }
 
+/* Returns the occurrence that the client named, or else the one that the leader chose. Absent if there is neither. */
 struct slice waiter_occurrence(const struct waiter *waiter)
 {
     return waiter->firing[0] != 0 ? slice_of(waiter->firing) : waiter->command.occurrence;
@@ -231,6 +235,9 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     note_other_group(waiters, waiter->queue, names.group);
 }
 
+/* A rolling job keeps a slot free for a host that should go first but hasn't asked yet (core/ledger/stages.h). Returns
+ * the monotonic time at which this waiter stops giving way to such a host: after half of its wait, or after
+ * LIMIT_TURN_HOLD_MS if that is sooner. Until then, `waiter_age` is WAIT_BRIEF for a waiter in a round. */
 uint64_t waiter_hold_end_ns(const struct waiter *waiter)
 {
     uint64_t half_ns = waiter->until_ns > waiter->arrived_ns ? (waiter->until_ns - waiter->arrived_ns) / 2 : 0;
@@ -260,7 +267,9 @@ static void insert_in_order(struct waiter *waiter)
 {
     chain_insert_sorted(&waiter->queue->waiters, &waiter->place, waiter_precedes);
     waiter->has_overtaken = waiter->place.next != NULL;
-    if (waiter->has_overtaken) { /* the job keeps its place in its group */
+    /* A group serves its queues by the arrival of their next waiters. A waiter that overtakes another therefore takes
+     * over that one's arrival number, so that the job keeps its place in the group. */
+    if (waiter->has_overtaken) {
         waiter->arrival = OWNER_OF(waiter->place.next, struct waiter, place)->arrival;
     }
 }
@@ -270,6 +279,8 @@ static struct wait_order order_in_round(const struct probe *probe)
     return (struct wait_order){probe->round_s, probe->round, probe->rank};
 }
 
+/* Moves a participant to the place in its queue that the probe's round and rank give it. The probe must have a
+ * round. */
 void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe)
 {
     struct wait_queue *queue = waiter->queue;
@@ -302,6 +313,7 @@ static void take_place(struct waiter *waiter, struct lock_table *table)
     insert_in_order(waiter);
 }
 
+/* Adds the waiter to `rotating`, so that it is probed periodically until it leaves its queue. */
 void waiter_join_rotation(struct waiters *waiters, struct waiter *waiter)
 {
     if (!waiter->is_rotating) {
@@ -335,6 +347,7 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
     chain_append(&waiters->fresh, &waiter->turn);
 }
 
+/* Removes the waiter from its queue, if it is in one. Frees the queue if it is then empty. */
 void waiter_leave(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;
@@ -348,7 +361,7 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     struct waiter *after = waiter->place.next == NULL ? NULL : OWNER_OF(waiter->place.next, struct waiter, place);
     queue->next = queue->next == waiter ? after : queue->next;
     queue->sweep = queue->sweep == waiter ? after : queue->sweep;
-    if (waiter->was_next) { /* it may have blocked the queue, or chosen its group */
+    if (waiter->was_next) { /* the leaving waiter may have blocked the queue, or determined its group */
         wait_queue_recheck(waiters, queue);
     }
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_waiting -= waiter->has_waited;
@@ -386,6 +399,7 @@ static void number_leave(struct waiters *waiters, struct waiter *waiter)
     }
 }
 
+/* Returns a PASSED waiter to the QUEUED state, and removes it from its tally and from the index by number. */
 void waiter_unpass(struct waiters *waiters, struct waiter *waiter)
 {
     tally_leave(waiters, waiter);
@@ -405,7 +419,7 @@ void waiter_free(struct waiters *waiters, struct waiter *waiter)
     free(waiter);
 }
 
-/* ---- finding ---- */
+/* ---- lookup by number, and tallies of forwarded waiters ---- */
 
 static uint64_t number_hash(const struct waiters *waiters, uint64_t member_id, uint64_t number)
 {
@@ -413,6 +427,7 @@ static uint64_t number_hash(const struct waiters *waiters, uint64_t member_id, u
     return checksum_64_seeded(parts, sizeof parts, waiters->seed);
 }
 
+/* Indexes a forwarded waiter by the other member's id and the operation's number, for `waiters_find`. */
 void waiter_number(struct waiters *waiters, struct waiter *waiter, uint64_t member_id, uint64_t number)
 {
     CHECK(waiter->number == 0 && number != 0);

@@ -18,8 +18,10 @@
  * group are linked, and so are "duplicates": the waiters of one schedule, and those among them with the same occurrence
  * or idempotency key.
  *
- * To "mark" a queue is to ask the scheduler to probe its waiters in order, until one blocks the rest. A "sweep" probes
- * them all. A "hope" is a called or proposed waiter that is expected to take a free slot. */
+ * To "probe" a waiter is to predict the outcome of its acquire, without changing the lock table. To "mark" a queue is
+ * to ask the scheduler to probe its waiters in order, until one blocks the rest. A "sweep" probes them all. To "call" a
+ * waiter is to select it for a log entry. A "hope" is a called or proposed waiter that is expected to take a free
+ * slot. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
 
@@ -36,26 +38,27 @@
 struct operation;
 
 enum waiter_state {
-    WAITER_QUEUED,   /* waiting for a leader, or to be refused in the next turn */
+    WAITER_QUEUED,   /* waiting for a leader, or to be refused in the event loop's next turn */
     WAITER_PASSED,   /* sent to the leader */
     WAITER_NEW,      /* at this leader, not yet examined by the scheduler */
-    WAITER_CALLED,   /* goes into one of the next entries, unless it is dismissed */
-    WAITER_PROPOSED, /* in a batch */
+    WAITER_CALLED,   /* selected for one of the next entries, or dismissed */
+    WAITER_PROPOSED, /* packed into a log entry, and waiting for the outcome */
     WAITER_PARKED,   /* waiting until its acquire could be granted */
 };
 
 enum duplicate_kind { DUPLICATE_SCHEDULE, DUPLICATE_OCCURRENCE, DUPLICATE_KEY, DUPLICATE_KINDS };
 
-struct wait_group { /* the queues that share a group's slots; freed without queues and hopes */
+/* The queues of the jobs that share one group's slots. It is freed once it has no queues and no hopes. */
+struct wait_group {
     struct hashed_link by_name;
     struct chain queues;
     struct min_heap candidates; /* unblocked queues, by the arrival of their `next` waiter */
     struct chain_link ready;    /* in ready_groups while the group is marked */
     uint64_t n_parked;
     uint64_t n_hopes;       /* over all its queues */
-    uint64_t lapsed_token;  /* as in struct wait_queue, for the whole group */
-    uint64_t freeing_index; /* likewise */
-    bool has_blocked;       /* a pause or a reboot has blocked one of its queues since a slot was last freed */
+    uint64_t lapsed_token;  /* as in `struct wait_queue`, but for the whole group */
+    uint64_t freeing_index; /* as in `struct wait_queue`, but for the whole group */
+    bool has_blocked;       /* a turn pause or a reboot has blocked one of its queues since a slot was freed */
     size_t name_len;
     char name[];
 };
@@ -63,65 +66,68 @@ struct wait_group { /* the queues that share a group's slots; freed without queu
 struct wait_queue { /* the waiters of one job; freed when the last one leaves */
     struct hashed_link by_id;
     struct chain_link all;
-    struct chain waiters; /* by `order`, then by arrival */
+    struct chain waiters; /* sorted by their `order`, then by arrival */
     struct wait_group *group;
     struct chain_link of_group;
     struct chain_link ready;        /* in ready_queues while marked, if the queue has no group */
-    struct min_heap_link candidate; /* in its group's `candidates` while marked, if it has one */
+    struct min_heap_link candidate; /* in the group's `candidates` while marked, if the queue has a group */
     struct waiter *next;            /* the next waiter to probe; NULL: all were probed since the last mark */
     bool is_blocked;                /* no waiter can be granted until the queue is marked again */
-    struct min_heap_link cool;      /* the monotonic time at which to mark the queue again */
-    struct chain_link armed;        /* in `armed` while that time has to be determined */
+    struct min_heap_link cool;      /* in `cools`; the key is the monotonic time at which to mark the queue again */
+    struct chain_link armed;        /* in `armed` after a grant or renewal, until `cool` has been recomputed */
     struct chain_link swept;        /* in `swept` while a sweep is pending */
     struct waiter *sweep;           /* the next waiter of the sweep */
     bool is_moved;                  /* look up the queue's group again before the sweep */
-    bool is_rolling;                /* a participant has joined, so one full schedule doesn't block the rest */
+    bool is_rolling;                /* a rolling job's queue, in which one full schedule doesn't block the rest */
     bool has_several_groups;        /* its participants' groups differ, so the queue is in no group */
-    bool has_met_turn_pause;        /* a turn pause has blocked it */
+    bool has_met_turn_pause;        /* a turn pause of the job or its group has blocked the queue before */
     struct chain unrecorded;        /* parked waiters whose refusal has yet to be recorded in the log */
     struct chain_link recording;    /* in `recording` while `unrecorded` may have waiters */
-    uint64_t freeing_index;         /* of the newest entry proposed that may free one of its slots */
+    uint64_t freeing_index;         /* the newest proposed log entry that may free one of the job's slots */
     uint64_t n_parked;
     uint64_t n_hopes;
-    uint64_t lapsed_token; /* of the newest provisional grant that has lapsed; 0: none */
+    uint64_t lapsed_token; /* the fencing token of the newest provisional grant that has lapsed; 0: none */
     size_t id_len;
     char id[];
 };
 
-struct duplicates { /* waiters of one schedule, all of which one outcome may affect */
+/* Waiters that one outcome may affect together: those of one schedule, or of one of its occurrences or keys. */
+struct duplicates {
     struct hashed_link link;
     enum duplicate_kind kind;
     struct chain waiters;
     struct chain_link dirty; /* in `dirty` while all these waiters are to be probed */
     struct waiter *next;     /* the next one to probe */
-    struct chain standbys;   /* of an occurrence: waiters that stand by, without surplus and dismissed ones */
-    uint64_t n_waiting;      /* of a schedule: the waiters that were parked at least once */
-    uint64_t n_hopes;        /* of a schedule */
+    struct chain standbys;   /* DUPLICATE_OCCURRENCE: the standbys, except surplus and dismissed ones */
+    uint64_t n_waiting;      /* DUPLICATE_SCHEDULE: how many of the waiters were parked at least once */
+    uint64_t n_hopes;        /* DUPLICATE_SCHEDULE: how many of the waiters are hopes */
 };
 
-struct wait_order {       /* a waiter without one of these values inherits it from the queue's last */
-    int64_t planned_s;    /* of its firing */
-    uint64_t round, rank; /* as in struct probe */
+/* The sort key of a waiter in its queue. A waiter that has no planned firing, or no round, inherits the missing values
+ * from the queue's last waiter, so that it lines up behind that one. */
+struct wait_order {
+    int64_t planned_s;    /* the planned time of the waiter's firing */
+    uint64_t round, rank; /* a participant's round, and its place in that round (`struct probe`) */
 };
 
 struct waiter {
     enum waiter_state state;
     bool is_last;             /* its next outcome is the response, even if that is a refusal */
     bool is_hope;             /* counted in n_hopes */
-    bool has_waited;          /* was parked once */
-    bool is_cancelled;        /* its client or follower has gone, or the node stops; a grant is still sent */
+    bool has_waited;          /* it has been parked at least once */
+    bool is_cancelled;        /* its client or follower has gone, or the node is stopping; a grant is still sent */
     bool is_surplus;          /* its occurrence has enough standbys, so this one gets a single try */
     bool has_declared;        /* an earlier try installed its timetable */
-    bool has_overtaken;       /* it was put before a later firing */
-    bool is_participant;      /* its queue is named after its job, not its schedule */
-    bool is_in_round;         /* it has a round and a rank of its own */
+    bool has_overtaken;       /* it was inserted ahead of another waiter, not at the end of the queue */
+    bool is_participant;      /* it is a host of a rolling job, and waits in that job's queue */
+    bool is_in_round;         /* the round and rank in `order` are its own, not inherited */
     bool is_rotating;         /* it has joined `rotating` */
-    bool was_next;            /* it was its queue's `next` when it was last unparked */
-    bool awaits_stage;        /* by its last probe */
-    struct operation *own;    /* NULL if a follower forwarded the acquire */
+    bool was_next;            /* it was its queue's `next` when it last left the PARKED state */
+    bool awaits_stage;        /* its last probe found that an earlier stage of the round must go first */
+    struct operation *own;    /* the operation submitted on this node; NULL if a follower forwarded the acquire */
     struct chain_link origin; /* in `own` or `foreign` */
     uint64_t member_id;       /* the follower that forwarded it, or the leader that it went to */
-    uint8_t run_id[16];       /* of that follower's process */
+    uint8_t run_id[16];       /* identifies that follower's process */
     uint64_t number;          /* the follower's number for the operation */
     struct hashed_link by_number;
     struct chain_link turn; /* in fresh, called_first, called, dismissed, cancelled or unrecorded */
@@ -138,11 +144,11 @@ struct waiter {
     struct wait_group *hope_of;
     struct duplicates *duplicates[DUPLICATE_KINDS];
     struct chain_link duplicate_links[DUPLICATE_KINDS];
-    struct wait_tally *tally; /* PASSED */
+    struct wait_tally *tally; /* while PASSED: the tally that counts this waiter */
     struct acquire_command command;
-    struct declaration declaration;  /* that the command points to, if it has one */
-    char firing[INSTANT_TEXT_BYTES]; /* the occurrence that the leader named on arrival; empty: none */
-    char bytes[];                    /* of a forwarded acquire: the strings that the command points to */
+    struct declaration declaration;  /* the waiter's copy of the command's declaration, if it has one */
+    char firing[INSTANT_TEXT_BYTES]; /* the occurrence that the leader chose on arrival; empty: none */
+    char bytes[];                    /* for a forwarded acquire: the strings that `command` points to */
 };
 
 struct wait_tally { /* on a follower: the number of forwarded waiters of one schedule */
@@ -153,67 +159,65 @@ struct wait_tally { /* on a follower: the number of forwarded waiters of one sch
 };
 
 struct waiters {
-    uint64_t seed; /* of the hashes */
+    uint64_t seed; /* for the hashes of all indexes */
     struct chain own, foreign;
-    struct chain fresh;        /* NEW */
+    struct chain fresh;        /* the NEW waiters */
     struct chain called_first; /* CALLED: packed first, so that later arrivals can't take their slots */
     struct chain called;       /* CALLED: packed alternately with other operations */
     struct chain dismissed;    /* CALLED: their clients are to be told to ask again */
-    struct chain cancelled;    /* PASSED, and the leader is to be told */
-    struct chain rotating;     /* in a queue; their wait may end without an event */
+    struct chain cancelled;    /* PASSED and cancelled: the leader has yet to be sent a FRAME_CANCEL */
+    struct chain rotating;     /* waiters to probe periodically, as their obstacle may end without an event */
     struct chain queues;
     struct chain ready_queues, ready_groups, armed, swept, dirty, recording;
-    struct chain_link *scan; /* the next queue to check for a pause; NULL: none */
+    struct chain_link *scan; /* the next queue to check for a freeze; NULL: none */
     struct hashed by_id, by_name, by_duplicate, by_number, tallies;
     struct min_heap ends, cools;
     uint64_t next_arrival;
     uint64_t n_states[WAITER_PARKED + 1];
     uint64_t n_waiting;
-    uint64_t n_rolling; /* queues */
+    uint64_t n_rolling; /* the number of queues with `is_rolling` */
     uint64_t n_looks;   /* the total number of probes */
 };
 
 void waiters_close(struct waiters *waiters); /* all waiters must have been freed */
 
-/* Create a QUEUED waiter, for an operation of this node or with a copy of a forwarded acquire. */
+/* Both create a QUEUED waiter, for an operation of this node or for a forwarded acquire, which is copied. */
 struct waiter *waiter_new_own(struct waiters *waiters, struct operation *operation,
                               const struct acquire_command *command);
 struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_command *command);
 /* Removes the waiter from its queue and all indexes, and frees it. */
 void waiter_free(struct waiters *waiters, struct waiter *waiter);
-void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_state state); /* to another state */
+void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_state state);
 uint64_t waiters_count(const struct waiters *waiters);
 
-struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
+struct slice waiter_occurrence(const struct waiter *waiter);
 
-uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* the end of its WAIT_BRIEF phase */
+uint64_t waiter_hold_end_ns(const struct waiter *waiter);
 enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
 /* Adds the waiter to its job's queue as NEW. The caller has resolved its facts and set arrived_ns. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
-void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe); /* with a round */
-void waiter_leave(struct waiters *waiters, struct waiter *waiter);         /* its queue, if it is in one */
-void waiter_join_rotation(struct waiters *waiters, struct waiter *waiter); /* until it leaves its queue */
+void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe);
+void waiter_leave(struct waiters *waiters, struct waiter *waiter);
+void waiter_join_rotation(struct waiters *waiters, struct waiter *waiter);
 
-/* Numbers the waiter, so that waiters_find can find it. */
 void waiter_number(struct waiters *waiters, struct waiter *waiter, uint64_t member_id, uint64_t number);
 struct waiter *waiters_find(const struct waiters *waiters, uint64_t member_id, uint64_t number, bool own);
 /* Counts a PASSED waiter in its schedule's tally, which waiters_passed reads. */
 void waiter_count_passed(struct waiters *waiters, struct waiter *waiter);
-void waiter_unpass(struct waiters *waiters, struct waiter *waiter); /* back to QUEUED, without number or count */
+void waiter_unpass(struct waiters *waiters, struct waiter *waiter);
 uint64_t waiters_passed(const struct waiters *waiters, struct slice schedule_id);
 
 struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice job); /* NULL: no waiters */
 struct wait_group *waiters_group(const struct waiters *waiters, struct slice name);
 uint64_t waiters_hash(const struct waiters *waiters, struct slice text);
-/* Called when a waiter enters and leaves its queue. */
 void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
 void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
 struct duplicates *duplicates_find(const struct waiters *waiters, struct slice schedule_id, enum duplicate_kind kind,
                                    struct slice text);
-struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id); /* NULL: none */
-void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* unless it has queues or hopes */
-void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name); /* absent: none */
+struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id);
+void wait_group_drop(struct waiters *waiters, struct wait_group *group);
+void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name);
 
 /* ---- marks: what the scheduler must probe ---- */
 
@@ -222,24 +226,25 @@ void wait_queue_mark(struct waiters *waiters, struct wait_queue *queue);
 void wait_group_mark(struct waiters *waiters, struct wait_group *group);
 /* Has the scheduler look up the queue's group again, and then mark the queue. */
 void wait_queue_recheck(struct waiters *waiters, struct wait_queue *queue);
-/* Has the scheduler probe every waiter, after a change that may have decided any of them. */
+/* Has the scheduler probe all parked waiters of the queue, after a change that may make their outcomes final. */
 void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue);
 void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates);
-/* Returns the next parked waiter from queue->next on, and updates the queue's place among the marked ones. Returns
- * NULL, and unmarks the queue, if there is no such waiter or the queue is blocked. */
 struct waiter *wait_queue_next(struct waiters *waiters, struct wait_queue *queue);
-void wait_queue_block(struct waiters *waiters, struct wait_queue *queue); /* until it is marked again */
+void wait_queue_block(struct waiters *waiters, struct wait_queue *queue); /* until the queue is marked again */
 
 /* ---- state changes on the leader ---- */
 
 void waiter_park(struct waiters *waiters, struct waiter *waiter);
 enum call { CALL_HOPEFUL, CALL_NEW, CALL_LAST, CALL_RECORD };
-/* Selects a waiter for the next entry. HOPEFUL and NEW count as hopes. LAST expects a refusal or a repeated response,
- * and RECORD a refusal that the log must record. HOPEFUL and RECORD are packed before other operations. */
+/* Selects a NEW or PARKED waiter for the next entry. `call` gives the reason:
+ * - CALL_HOPEFUL: a probe predicts a grant.
+ * - CALL_NEW: the waiter is new, and no others are waiting.
+ * - CALL_LAST: a refusal, or the repeat of an earlier grant, is expected, or this is the waiter's last try.
+ * - CALL_RECORD: a refusal is expected that the log must record.
+ * The first two count as hopes. CALL_HOPEFUL and CALL_RECORD are packed before other operations. */
 void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call);
-/* Tells the client of a parked waiter to send its request again. */
+/* Ends a parked waiter's wait. `wait_ops_turn` then sends a response that makes the client repeat its request. */
 void waiter_dismiss(struct waiters *waiters, struct waiter *waiter);
-/* Ends the waiter's hope, if it is one. If it took no slot, its queue and group are marked for the next waiter. */
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot);
 
 #endif

@@ -26,6 +26,8 @@ static void want_no_look(struct wait_queue *queue)
     }
 }
 
+/* Returns the next parked waiter from `queue->next` on, and updates the queue's place among the marked ones. Returns
+ * NULL, and unmarks the queue, if there is no such waiter or the queue is blocked. */
 struct waiter *wait_queue_next(struct waiters *waiters, struct wait_queue *queue)
 {
     while (queue->next != NULL && queue->next->state != WAITER_PARKED) {
@@ -98,6 +100,8 @@ void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates)
 
 /* ---- state changes ---- */
 
+/* If the waiter counts as a hope (queue.h), stops counting it. Unless it took a slot, its queue and group are then
+ * marked, so that the next waiter can get the slot. */
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot)
 {
     struct wait_queue *queue = waiter->queue;
@@ -122,7 +126,8 @@ void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slo
     wait_group_drop(waiters, group);
 }
 
-/* A waiter that was just refused marks its queue, because the obstacle may already be gone. */
+/* If the waiter was proposed and refused, parking it marks its queue, because the obstacle may already be gone. The
+ * queue is also marked if the waiter has overtaken others. */
 void waiter_park(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;

@@ -21,7 +21,7 @@ void waiter_dismiss(struct waiters *waiters, struct waiter *waiter)
     chain_append(&waiters->dismissed, &waiter->turn);
 }
 
-/* ---- after a lapse ---- */
+/* ---- dismissal after a provisional grant has lapsed ---- */
 
 void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token)
 {
@@ -45,7 +45,7 @@ bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter)
     return true;
 }
 
-/* ---- when all places are taken ---- */
+/* ---- dismissal when a firing has too many standbys ---- */
 
 static bool has_old_standby(const struct chain *standbys, uint64_t now_ns)
 {
@@ -58,8 +58,9 @@ static bool has_old_standby(const struct chain *standbys, uint64_t now_ns)
     return false;
 }
 
-/* The recent ones go too. Otherwise they could be old when the others return, and nine live hosts would displace each other
- * without end. */
+/* Dismisses all standbys of an occurrence that may be dismissed, including those that arrived recently. If the recent
+ * ones stayed, they could count as old by the time the others return. Then nine live hosts (LIMIT_STANDBYS + 1) would
+ * displace each other without end. */
 static void dismiss_all(struct waiters *waiters, const struct chain *standbys)
 {
     for (struct chain_link *link = standbys->first, *next; link != NULL; link = next) {
