@@ -20,7 +20,7 @@ uint64_t checksum_64_seeded(const void *bytes, size_t len, uint64_t seed);
 struct digest128 checksum_128(const void *bytes, size_t len);
 bool digest128_equal(const struct digest128 *a, const struct digest128 *b);
 
-/* 32 lower-case hexadecimal digits and a zero. */
+/* Writes the digest as 32 lower-case hexadecimal digits and a NUL byte. */
 void digest128_print(const struct digest128 *digest, char text[33]);
 
 #endif

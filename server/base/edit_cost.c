@@ -6,7 +6,7 @@
 
 size_t edit_cost(struct slice typed, const char *name)
 {
-    size_t row[EDIT_COST_NAME_MAX + 1]; /* of the table of Levenshtein's algorithm */
+    size_t row[EDIT_COST_NAME_MAX + 1]; /* the current row of the Levenshtein matrix */
     size_t columns = strlen(name);
     CHECK(columns <= EDIT_COST_NAME_MAX);
     for (size_t j = 0; j <= columns; j++) {

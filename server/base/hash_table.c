@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 
-#define BUCKETS 65536u /* half a MiB, of which the kernel gives what is touched */
+#define BUCKETS 65536u /* 512 KiB of pointers, but only the pages that are touched take memory */
 
 void hashed_close(struct hashed *hashed)
 {

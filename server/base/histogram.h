@@ -7,13 +7,14 @@
 
 #define HISTOGRAM_CLASSES 18u
 
-/* counts[i]: values in the class i alone (not cumulative); counts[HISTOGRAM_CLASSES]: those above the last bound. */
+/* `counts[i]` is the number of values in bucket i alone, so the counts are not cumulative. `counts[HISTOGRAM_CLASSES]`
+ * is the number of values above the last bound. */
 struct histogram {
     uint64_t counts[HISTOGRAM_CLASSES + 1];
     uint64_t sum_ns;
 };
 
-/* The upper bounds (inclusive) of the classes in ns, ascending, 50 µs to 10 s, and the same as text in seconds. */
+/* The inclusive upper bounds of the buckets, ascending from 50 µs to 10 s: in nanoseconds, and as text in seconds. */
 extern const uint64_t histogram_bounds_ns[HISTOGRAM_CLASSES];
 extern const char *const histogram_bounds_s[HISTOGRAM_CLASSES];
 

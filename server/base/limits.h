@@ -1,12 +1,16 @@
-/* limits: every bound of the server, each under one name (law 10). Modules use these names instead of numbers of their
- * own. Each comment says what is bounded and, after "Past it:", what happens beyond the bound. tests/checks/limits.py
- * checks these comments, and that tests/limits.txt names a test that reaches each bound. */
+/* limits: every bound of the server, each under one name (law 10 in ARCHITECTURE.md). Modules use these names instead
+ * of numbers of their own.
+ *
+ * Each comment says what is bounded and, after "Past it:", what happens beyond the bound. There, "400 `invalid_field`"
+ * is the HTTP status and error code of the response, and "exit 64" is batond's exit code. tests/checks/limits.py checks
+ * these comments, and that tests/limits.txt names a test that reaches each bound. */
 #ifndef BATON_BASE_LIMITS_H
 #define BATON_BASE_LIMITS_H
 
-/* ---- What clients send ---- */
+/* ---- Input from clients ---- */
 
-/* Bytes of a schedule id, node, holder or actor. Past it: 400 `invalid_name` or `invalid_field`; for a node exit 64. */
+/* Bytes of a schedule id, or of the name of a node, holder or actor. Past it: 400 `invalid_name` or `invalid_field`;
+ * exit 64 for a node's name in batond's options. */
 #define LIMIT_NAME_BYTES        256u
 /* Bytes of an occurrence or an Idempotency-Key. Past it: 400 `invalid_field`. */
 #define LIMIT_OCCURRENCE_BYTES  128u
@@ -14,131 +18,148 @@
 #define LIMIT_REASON_BYTES      1024u
 /* Bytes of a lock's metadata, as compact JSON. Past it: 400 `invalid_field`. */
 #define LIMIT_METADATA_BYTES    1024u
-/* Numbers, 2^53 - 1: what every JSON parser keeps exactly. Past it: 400 `invalid_field`; fencing tokens: 507
- * `capacity`. */
+/* The largest number in the API, 2^53 - 1, up to which every JSON parser keeps integers exact. Past it: 400
+ * `invalid_field`; when the fencing tokens reach it, an acquire gets 507 `capacity`. */
 #define LIMIT_NUMBER_MAX        9007199254740991ull
-/* Arrays and objects inside each other in a lock's metadata. Past it: 400 `invalid_field`. */
+/* Nesting depth of arrays and objects in a lock's metadata. Past it: 400 `invalid_field`. */
 #define LIMIT_JSON_DEPTH        32u
-/* Values in one body, those of arrays and objects included. Past it: 400 `invalid_field`. */
+/* JSON values in one request body, including those inside arrays and objects. Past it: 400 `invalid_field`. */
 #define LIMIT_JSON_VALUES       8192u
-/* The same in a batch of acquires. Past it: 400 `invalid_field`. */
+/* JSON values in the body of a batch of acquires, or of a heartbeat. Past it: 400 `invalid_field`. */
 #define LIMIT_BATCH_JSON_VALUES 32768u
-/* Items on one page of a list; also the default. Past it: 400 `invalid_field` for a limit asked for, `next` for the items. */
+/* Items on one page of a list; also the default page size. Past it: a larger `limit` parameter gets 400
+ * `invalid_field`, and a longer list continues at the cursor `next`. */
 #define LIMIT_LIST              1000u
 
 /* ---- HTTP ---- */
 
-/* Bytes of a body. Past it: 413 `body_too_large`, and the connection closes. */
+/* Bytes of a request body. Past it: 413 `body_too_large`, and the connection closes. */
 #define LIMIT_BODY_BYTES           (64u * 1024u)
-/* Bytes of the body of a batch. Past it: 413 `body_too_large`, and the connection closes. */
+/* Bytes of the body of a batch, a heartbeat or a notifier's state. Past it: 413 `body_too_large`, and the connection
+ * closes. */
 #define LIMIT_BATCH_BODY_BYTES     (512u * 1024u)
 /* Bytes of results in the response to a batch of acquires. Past it: further refusals list only their first holder. */
 #define LIMIT_BATCH_RESPONSE_BYTES (4u * 1024u * 1024u)
-/* Bytes of a body over its bound that are read and thrown away so that the client sees the 413. Past it: the connection is
- * cut. */
+/* Bytes of an oversized body that are read and discarded, so that the client sees the 413 instead of a reset. Past it:
+ * the connection is closed. */
 #define LIMIT_BODY_DISCARD_BYTES   (1024u * 1024u)
-/* Bytes of memory for one connection's request line, headers and query parameters, each of which takes some more than its
- * text. Past it: 414 or 431, for too many query parameters no answer, and the connection closes. */
+/* Bytes of memory for one connection's request line, headers and query parameters. Each of them takes a little more
+ * memory than its text. Past it: 414 or 431, or no response if there are too many query parameters, and the connection
+ * closes. */
 #define LIMIT_HTTP_HEADER_BYTES    (32u * 1024u)
-/* Bytes of a response's status line and headers, which must fit into the same memory. Past it: a request that leaves
- * less room gets 431 before it is executed, and the connection closes. */
+/* Bytes of a response's status line and headers, which share LIMIT_HTTP_HEADER_BYTES with those of the request. Past
+ * it: a request that leaves less room than this gets 431 before it is executed, and the connection closes. */
 #define LIMIT_HTTP_ANSWER_BYTES    2048u
-/* Connections of clients; fewer when the process may open fewer files. Past it: new ones wait in the kernel's queue until
- * another one closes, or stalls and is evicted. */
+/* Open client connections; fewer if the process has a low limit of open files. Past it: new connections wait in the
+ * kernel's accept queue until another one closes, or stalls and is evicted. */
 #define LIMIT_CONNECTIONS          11000u
-/* Connections, of those, that waiting requests, event streams and backups can't take; at most a quarter of all. Past it: these
- * get 503 `overloaded`, and from half of the reserve on each response closes its connection. */
+/* Connections that are reserved for short requests, and at most a quarter of all. Waiting requests, event streams and
+ * backups can't use them. Past it: such long requests get 503 `overloaded`. Once half of the reserve is in use, each
+ * response also closes its connection. */
 #define LIMIT_HTTP_RESERVE         500u
-/* Milliseconds that a connection may be idle, or take to send a request or read a response, while all connections are in use and
- * another client waits. Past it: it may be closed to make room. */
+/* Milliseconds that a connection may be idle, or take to send a request or read a response, while all connections are
+ * in use and another client waits. Past it: the connection may be closed to make room. */
 #define LIMIT_HTTP_STALL_MS        250u
-/* Seconds in which no byte moves on a connection that isn't waiting for its answer. Past it: the connection is closed. */
+/* Seconds without any traffic on a connection that isn't waiting for a response. Past it: the connection is closed. */
 #define LIMIT_HTTP_IDLE_S          120u
-/* Refused uploads that are read out at once; at most one for every eight connections. Past it: their connections are cut at once. */
+/* Rejected uploads whose remaining body is being read and discarded at the same time; at most one for every eight
+ * connections. Past it: the connection of a further one is closed immediately. */
 #define LIMIT_HTTP_DRAINS          64u
-/* Connections accepted in one turn of the loop. Past it: the rest is accepted in the next turn. */
+/* Connections accepted in one iteration of the event loop. Past it: the rest is accepted in the next iteration. */
 #define LIMIT_HTTP_ACCEPTS         64u
-/* Connections accepted in one turn of the loop if each begins a TLS handshake. Past it: the rest is accepted in the
- * next turn. */
+/* TLS connections accepted in one iteration of the event loop; each begins a handshake. Past it: the rest is accepted
+ * in the next iteration. */
 #define LIMIT_HTTP_GREETINGS       2u
-/* Suspended TLS handshakes that are continued in one turn of the loop. Past it: the rest is continued in the next turns. */
+/* Suspended TLS handshakes that are resumed in one iteration of the event loop. Past it: the rest is resumed in later
+ * iterations. */
 #define LIMIT_HTTP_HANDSHAKES      16u
 /* HTTPS clients that have not sent a request yet, in libmicrohttpd compatibility mode. Past it: the next client is
  * accepted when one of them sends a request or closes, or replaces one that has been silent for a second. */
 #define LIMIT_HTTP_SILENT          256u
-/* Rounds of work that the HTTP library gets in one turn of the loop. Past it: the rest is done in the next turn. */
+/* Runs of libmicrohttpd in one iteration of the event loop. Past it: its remaining work is done in the next
+ * iteration. */
 #define LIMIT_HTTP_ROUNDS          4u
-/* Newly read requests that are executed in one turn of the loop, and as many deferred ones. Past it: they are deferred to the next
- * turns, FIFO. */
+/* Newly read requests that are executed in one iteration of the event loop. As many deferred requests are executed in
+ * addition. Past it: requests are deferred to later iterations, in order of arrival. */
 #define LIMIT_HTTP_REQUESTS        512u
-/* Requests that wait for their answers without being suspended in the HTTP library. Past it: they are suspended, which costs four
- * system calls each. */
+/* Requests that wait for their responses without being suspended in libmicrohttpd. Past it: further ones are suspended,
+ * which costs four system calls each. */
 #define LIMIT_HTTP_HELD            512u
-/* Checks of disconnected or silent connections, idle connections that leave the HTTP library, and callbacks for
- * disconnects and streams, each in one turn of the loop. Past it: the rest follows in the next turn. */
+/* Work of each of these kinds in one iteration of the event loop: checks of disconnected or silent connections, idle
+ * connections that are detached from libmicrohttpd, and callbacks for disconnects and streams. Past it: the rest
+ * follows in the next iteration. */
 #define LIMIT_HTTP_CALLS           64u
-/* Waiting requests that leave the HTTP library in one turn of the loop; and as many that are answered and come back. Past
- * it: the rest follows in the next turns. */
+/* Waiting requests that are detached from libmicrohttpd in one iteration of the event loop (http/detached.c). As many
+ * detached connections can be handed back after their responses. Past it: the rest follows in later iterations. */
 #define LIMIT_HTTP_MOVES           32u
-/* Plain connections that the HTTP library keeps between requests, each with the memory of one. Past it: they stay open without
- * either, and their next request costs some system calls more. */
+/* Idle connections without TLS that stay in libmicrohttpd between requests, where each keeps a buffer. Past it: further
+ * ones stay open, but are detached from the library. That frees the buffer, and costs their next request a few more
+ * system calls. */
 #define LIMIT_HTTP_KEPT            256u
-/* Requests under way on one node: one of each connection, and the grants that are being given back. Past it: 503
- * `overloaded`. */
+/* Requests in progress on one node: one for each connection, plus the node's own releases (LIMIT_GIVE_BACKS). Past it:
+ * 503 `overloaded`. */
 #define LIMIT_REQUESTS             12000u
-/* Grants that are being given back because their client hung up. Past it: they stay until their TTL. */
+/* Grants that the node is releasing by itself because no client can claim them, for example after a disconnect. Past
+ * it: further ones stay until their TTL ends. */
 #define LIMIT_GIVE_BACKS           1000u
-/* Bytes of memory that one request may take once it is parsed, more than the bounds above let through. Past it: 400
+/* Bytes of memory for one parsed request. This is more than a request within the limits above can need. Past it: 400
  * `invalid_field` or 413 `body_too_large`. */
 #define LIMIT_REQUEST_BYTES        (4u * 1024u * 1024u)
 
 /* ---- Locks ---- */
 
-/* Milliseconds of the longest TTL that a policy may allow, and of the longest without one. Past it: 422 `ttl_too_long`; in a
- * policy 400 `invalid_field`. */
+/* The longest TTL in milliseconds, both for a policy's maximum and for a schedule without a policy. Past it: 422
+ * `ttl_too_long`, or 400 `invalid_field` in a policy. */
 #define LIMIT_TTL_MS                   (7ull * 24u * 3600u * 1000u)
 /* Milliseconds of the safety margin of a schedule without a policy. Past it: nothing, it is a default. */
 #define LIMIT_DEFAULT_MARGIN_MS        30000u
 /* Slots of a schedule. Past it: 400 `invalid_field` in a policy, 409 `lock_held` for a grant. */
 #define LIMIT_SLOTS                    256u
-/* Attempts at one occurrence that a policy may allow. Past it: 400 `invalid_field` in a policy, 409 `attempts_exhausted`. */
+/* Attempts at one occurrence that a policy may allow. Past it: 400 `invalid_field` in a policy, 409
+ * `attempts_exhausted`. */
 #define LIMIT_ATTEMPTS                 1000000u
-/* Schedules that are remembered. Past it: 507 `capacity` for a new one. */
+/* Schedules in the lock table. Past it: 507 `capacity` for a new one. */
 #define LIMIT_SCHEDULES                1000000u
-/* Further schedules, reserved for those with a policy. Past it: 507 `capacity` for a new one. */
+/* Schedules beyond LIMIT_SCHEDULES, reserved for those with a policy. Past it: 507 `capacity` for a new one. */
 #define LIMIT_SCHEDULES_RESERVE        10000u
-/* Bytes of state, counted the same on every node. Past it: 507 `capacity` for what would grow; renew, release, revoke and
- * delete always work, but a revocation's actor and reason aren't kept. */
+/* Bytes of replicated state, counted in the same way on every node. Past it: 507 `capacity` for a command that would
+ * enlarge the state. Renew, release, revoke and delete always work, but a revocation's actor and reason aren't kept. */
 #define LIMIT_STATE_BYTES              (1024ull * 1024u * 1024u)
-/* Bytes of these that only schedules with a policy may use. Past it: 507 `capacity` for the others. */
+/* The part of LIMIT_STATE_BYTES that only schedules with a policy may use. Past it: 507 `capacity` for the other
+ * schedules. */
 #define LIMIT_STATE_RESERVE_BYTES      (64ull * 1024u * 1024u)
-/* Runs of a schedule that are kept; or one fewer, and all live ones. Past it: the one that ended first is forgotten. */
+/* Runs that a schedule keeps. While some runs are live, it keeps all of those, plus up to LIMIT_RUNS_PER_SCHEDULE - 1
+ * ended runs. Past it: the run that ended first is forgotten. */
 #define LIMIT_RUNS_PER_SCHEDULE        16u
-/* Past instants, future instants and other occurrences that a schedule remembers, each; or one fewer, and all running ones. Past
- * it: the earliest past instant is forgotten and raises the floor; of the other two kinds, the oldest. */
+/* Occurrences of each kind that a schedule remembers: past instants, future instants and other names. Running
+ * occurrences are never forgotten, and may exceed the limit. Past it: the earliest past instant is forgotten and
+ * becomes the floor, up to which no instant can run. Of the other two kinds, the oldest record is forgotten. */
 #define LIMIT_OCCURRENCES_PER_SCHEDULE 64u
-/* Milliseconds for which a schedule without policy, timetable and lock is remembered, 40 days. Past it: it is forgotten. */
+/* Milliseconds for which a schedule that has no policy, timetable, lock or halt is remembered, 40 days. Past it: the
+ * schedule is forgotten. */
 #define LIMIT_FORGET_MS                (40ull * 24u * 3600u * 1000u)
 
 /* Renewals in one batch. Past it: 400 `invalid_field`. */
 #define LIMIT_RENEWALS      1000u
 /* Acquires in one batch. Past it: 400 `invalid_field`. */
 #define LIMIT_ACQUISITIONS  1000u
-/* Cost of the items of one batch that are decided together, in bytes of the schedules that they touch. Past it: the rest follows
- * when these are decided. */
+/* Cost of the items of one batch that are submitted together, in bytes of the schedules that they touch
+ * (service/portion.h). Past it: the remaining items are submitted when these have been decided. */
 #define LIMIT_PORTION_COST  (32u * 1024u * 1024u)
 /* Groups. Past it: 507 `capacity` for a new one. */
 #define LIMIT_GROUPS        10000u
 /* Slots of a group. Past it: 400 `invalid_field`. */
 #define LIMIT_GROUP_SLOTS   10000u
-/* Holders that a refusal by a full group shows. Past it: the oldest are shown, and `held` counts all. */
+/* Holders that are listed when a full group refuses an acquire. Past it: the oldest are listed, and `held` counts
+ * all. */
 #define LIMIT_GROUP_HOLDERS 64u
 /* Freezes. Past it: 507 `capacity` for a new one. */
 #define LIMIT_FREEZES       1000u
-/* Milliseconds of a freeze, a year. Past it: 400 `invalid_field`. */
+/* Milliseconds of a freeze, a drain or an acknowledgement, a year. Past it: 400 `invalid_field`. */
 #define LIMIT_FREEZE_MS     (365ull * 24u * 3600u * 1000u)
 
-/* Planned pauses that have not ended. Each of their scopes also counts as one freeze. Past it: 507 `capacity` for a new one. */
+/* Planned pauses that have not ended. Each of their scopes also counts as one freeze. Past it: 507 `capacity` for a new
+ * one. */
 #define LIMIT_PLANNED_PAUSES     10000u
 /* Planned pauses in the status of one job. Past it: the earliest are shown. */
 #define LIMIT_JOB_PLANNED_PAUSES 400u
@@ -159,37 +180,48 @@
 #define LIMIT_LIST_JOB_DETAILS 100u
 /* Bytes of a page of jobs. Past it: the page ends early, and gives `next`. */
 #define LIMIT_JOB_PAGE_BYTES   (2u * 1024u * 1024u)
-/* Missed and failed firings and mismatches that a node logs in a minute, per prefix of the schedule id. Past it: one line counts
- * the rest. */
+/* Warnings about missed and failed firings, halts and mismatches that a node logs in a minute, per prefix of the
+ * schedule id. Past it: one line counts the rest. */
 #define LIMIT_FIRING_WARNINGS  100u
-/* Prefixes with such an allowance of their own in one minute. Past it: further ones share one. */
+/* Prefixes that each get their own LIMIT_FIRING_WARNINGS in one minute. Past it: all further prefixes share one such
+ * allowance. */
 #define LIMIT_WARNING_PREFIXES 100u
-/* Declarers that a timetable remembers. Past it: a new one replaces one that was not seen for a day, or is not listed. */
+/* Declarers, the hosts that have sent a timetable, that the timetable lists by name. Past it: a new declarer replaces
+ * the one that was seen longest ago, if that was a day ago or the new one has changed the definition. Otherwise the new
+ * one is not listed. */
 #define LIMIT_DECLARERS        16u
-/* Declarers without heartbeats beyond those, of which it remembers a hash. Past it: the timetable stays until they are stale. */
+/* Declarers that don't fit into a timetable's list (LIMIT_DECLARERS) and are not agents. The timetable keeps a hash of
+ * each one's name, so that it is not deleted while they use it. Past it: further ones share one hash and can't
+ * withdraw, so the timetable stays until they are stale. */
 #define LIMIT_UNLISTED         256u
-/* Records in a ledger. Past it: the oldest closed one is dropped. */
+/* Records of firings in a schedule's ledger. Past it: the oldest closed one is dropped. */
 #define LIMIT_FIRINGS          256u
-/* Records that a ledger may grow to when the state has reached half its limit. Past it: the oldest closed one is dropped. */
+/* Records that a ledger may grow to when the state has reached half its limit. Past it: the oldest closed one is
+ * dropped. */
 #define LIMIT_FIRINGS_ASSURED  16u
-/* Records in a ledger, beyond those, that were granted ahead of time. Past it: the one granted first is dropped. */
+/* Records in a ledger, in addition to LIMIT_FIRINGS, of firings that were granted more than LIMIT_AHEAD_MS early. Past
+ * it: the one granted first is dropped. */
 #define LIMIT_AHEAD_FIRINGS    64u
-/* Milliseconds by which an occurrence may lie ahead of the service's clock. Past it: 409 `outside_window` under an enforced
- * timetable; otherwise it is granted, and marked `ahead`. */
+/* Milliseconds by which an occurrence may lie ahead of the service's clock. Past it: 409 `outside_window` under an
+ * enforced timetable; otherwise it is granted, and marked `ahead`. */
 #define LIMIT_AHEAD_MS         3600000u
 /* Planned firings of a schedule that are open at once. Past it: the oldest is closed before its window ends. */
 #define LIMIT_OPEN_FIRINGS     64u
-/* Firings in a row that were missed for one reason and have a record each. Past it: they become one record with a count. */
+/* Consecutive firings that were missed for the same reason and have a record each. Past it: they become one record with
+ * a count. */
 #define LIMIT_SINGLE_MISSES    16u
 /* Triggers of a schedule that are open or running. Past it: 507 `capacity`. */
 #define LIMIT_TRIGGERS         8u
-/* Firings that one tick opens. Past it: the rest goes into the next tick, or into a gap. */
+/* Firings that one tick command opens. Past it: the rest goes into the next tick, or is recorded as one gap of missed
+ * firings. */
 #define LIMIT_TICK_INSTANTS    16u
-/* Requests that stand by for one firing. Past it: another one is tried once, and refused with `"standby": false`. */
+/* Acquires that wait as standbys for one firing. Past it: a further acquire is tried once without waiting, and its
+ * refusal has `"standby": false`. */
 #define LIMIT_STANDBYS         8u
 /* Milliseconds in which a provisional grant must be confirmed. Past it: it ends as `abandoned`. */
 #define LIMIT_PROVISIONAL_MS   5000u
-/* Outages that are remembered for cool-downs and `overdue`. Past it: the shortest is added to the one before it. */
+/* Outages of the cluster that are remembered, to correct cool-downs and `overdue` for the lost time. Past it: the
+ * shortest outage is merged into the one before it. */
 #define LIMIT_OUTAGES          16u
 
 /* ---- Hosts ---- */
@@ -200,13 +232,15 @@
 #define LIMIT_HOST_AGENTS         64u
 /* Jobs in one heartbeat. Past it: 400 `invalid_field`. */
 #define LIMIT_AGENT_JOBS          10000u
-/* Bytes of their ids, and one more for each. Past it: 400 `invalid_field`. */
+/* Bytes of the job ids in one heartbeat, plus one for each id. Past it: 400 `invalid_field`. */
 #define LIMIT_AGENT_JOBS_BYTES    (400u * 1024u)
-/* Jobs in all job lists; agents with the same jobs share one. Past it: 507 `capacity` for a new list. */
+/* Jobs in the job lists of all agents. Agents with the same jobs share one list. Past it: 507 `capacity` for a new
+ * list. */
 #define LIMIT_LISTED_JOBS         1000000u
 /* Bytes of an agent's version. Past it: 400 `invalid_field`. */
 #define LIMIT_AGENT_VERSION_BYTES 64u
-/* Jobs that one heartbeat reports as unable to start. Past it: 400 `invalid_field`. */
+/* Jobs that one heartbeat reports as unable to start; also the warnings in one heartbeat. Past it: 400
+ * `invalid_field`. */
 #define LIMIT_CANNOT_START        16u
 /* Milliseconds of an agent's forget_after, a year. Past it: 400 `invalid_field`. */
 #define LIMIT_AGENT_FORGET_MS     (365ull * 24u * 3600u * 1000u)
@@ -214,15 +248,18 @@
 #define LIMIT_HEARTBEAT_MS        30000u
 /* Drained hosts. Past it: 507 `capacity` for a new one. */
 #define LIMIT_DRAINS              10000u
-/* Recorded admin actions: so many operations, and as many changes of settings. Past it: the oldest of that class is dropped. */
+/* Recorded admin actions of each of two classes: changes of settings, and all other operations. Past it: the oldest
+ * action of that class is dropped. */
 #define LIMIT_ACTIONS             10000u
-/* The same for one job, scope, host, group or member. Past it: its oldest of that class is dropped. */
+/* Recorded admin actions of each class for one job, scope, host, group or member. Past it: that subject's oldest action
+ * of the class is dropped. */
 #define LIMIT_SUBJECT_ACTIONS     64u
 /* Acknowledged jobs. Past it: 507 `capacity` for a new one. */
 #define LIMIT_ACKS                10000u
 /* Pairs of a cause and a host that one acknowledgement covers. Past it: 400 `invalid_field`. */
 #define LIMIT_ACK_CAUSES          1000u
-/* Milliseconds of an acknowledgement that waits for a success, a week. Past it: it ends. */
+/* Milliseconds for which an acknowledgement without a TTL waits for the job's next success, a week. Past it: the
+ * acknowledgement ends. */
 #define LIMIT_ACK_MS              (7ull * 24u * 3600u * 1000u)
 /* Remembered jobs that were removed from all hosts. Past it: the oldest is dropped. */
 #define LIMIT_REMOVALS            10000u
@@ -230,46 +267,53 @@
 #define LIMIT_JOB_HOSTS           10000u
 /* The highest stage of a participant. Past it: 400 `invalid_field`. */
 #define LIMIT_STAGE               1000000u
-/* How long a waiting participant leaves its turn to one that has an older last start and does not ask. It outlasts an agent's longest
- * delay between polls. Past it: the participant takes the turn. */
+/* Milliseconds for which a waiting participant of a rolling job yields to another one whose last start is older, but
+ * which has not requested the lock yet. This is longer than an agent's longest delay between polls. Past it: the
+ * waiting participant takes the turn. */
 #define LIMIT_TURN_HOLD_MS        5000u
 /* Parents of a job. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u
-/* TTL of a notifier's lock since rules 6, unless its policy needs more. Past it: the lock gets this TTL. */
+/* Milliseconds of the TTL of a notifier's lock since feature version 6, unless the policy's minimum is higher. Past it:
+ * the TTL is cut to this value. */
 #define LIMIT_NOTIFIER_TTL_MS     9000u
 /* Bytes of a notifier's state. Past it: 400 `invalid_field`. */
 #define LIMIT_NOTIFIER_BYTES      (128u * 1024u)
-/* Jobs, and locks, that a list shows of each host. Past it: they are left out; GET /hosts/{host} shows more. */
+/* Jobs, and likewise locks, that the list of hosts shows for each host. Past it: the rest is left out; GET
+ * /hosts/{host} shows more. */
 #define LIMIT_LIST_HOST_JOBS      100u
 /* Bytes of a page of hosts. Past it: the page ends early, with `next`. */
 #define LIMIT_LIST_HOSTS_BYTES    (2u * 1024u * 1024u)
-/* Steps to merge the job lists of one host. Past it: no more ids are shown, and a job of several agents counts for each. */
+/* Steps to merge the job lists of one host's agents. Past it: no more ids are shown, and a job that several agents list
+ * is counted once for each. */
 #define LIMIT_MERGE_STEPS         200000u
-/* Changes of agents that the leader logs in a minute, per state. Past it: one line counts the rest. */
+/* State changes of agents that the leader logs in a minute, per new state. Past it: one line counts the rest. */
 #define LIMIT_AGENT_LOG_LINES     100u
 
-/* ---- Tokens ---- */
+/* ---- API tokens ---- */
 
-/* Tokens in one file. Past it: the file is refused, exit 64 at the start. */
+/* API tokens in the tokens file. Past it: the file is rejected, at startup with exit 64. */
 #define LIMIT_TOKENS            1000u
-/* Bytes of that file. Past it: it is refused in the same way. */
+/* Bytes of the tokens file. Past it: the file is rejected, at startup with exit 64. */
 #define LIMIT_TOKENS_FILE_BYTES (1024u * 1024u)
-/* Prefixes of one token. Past it: the file is refused in the same way. */
+/* Prefixes of one API token. Past it: the tokens file is rejected, at startup with exit 64. */
 #define LIMIT_TOKEN_PREFIXES    16u
-/* Unknown tokens from one address in a minute. Past it: 429 `too_many_failures` for more of them; known ones work. */
+/* Requests with an unknown API token from one address in a minute. Past it: further ones get 429 `too_many_failures`;
+ * known tokens still work. */
 #define LIMIT_TOKEN_FAILURES    10u
-/* Addresses with such failures that are remembered. Past it: the one whose minute ends first is forgotten.
- * Also the users of expiring tokens that are logged in an hour. Past it: the others are not logged. */
+/* Client addresses whose requests with unknown API tokens are counted. Past it: the address whose minute ends first is
+ * forgotten.
+ * Also the pairs of an expiring token and an address that are logged in an hour. Past it: further pairs are not
+ * logged. */
 #define LIMIT_TOKEN_ADDRESSES   1024u
 
 /* ---- Waiting ---- */
 
 /* Milliseconds for which a request may wait for a lock. Past it: 400 `invalid_field`. */
 #define LIMIT_WAIT_MS      3600000u
-/* Requests that may wait for a lock at the leader, those of all nodes; and as many at any other node. Past it: 503
- * `overloaded`. */
+/* Requests that may wait for a lock at one node. The leader counts those of all nodes. Past it: 503 `overloaded`. */
 #define LIMIT_WAITERS      100000u
-/* Waiting requests that are looked at in one turn of the loop. Past it: the rest is looked at in the next turns. */
+/* Waiting requests that are examined in one iteration of the event loop. Past it: the rest is examined in later
+ * iterations. */
 #define LIMIT_WAITER_LOOKS 512u
 
 /* ---- Events ---- */
@@ -277,37 +321,42 @@
 /* Events that a node keeps for readers that reconnect. Past it: the oldest is dropped, and a reader that asks for it
  * gets `reset`. */
 #define LIMIT_EVENTS              65536u
-/* Bytes of these. Past it: the oldest are dropped earlier. */
+/* Bytes of the events that a node keeps. Past it: the oldest are dropped before LIMIT_EVENTS is reached. */
 #define LIMIT_EVENT_BYTES         (64u * 1024u * 1024u)
 /* Readers of events at one node. Past it: 503 `overloaded`. */
 #define LIMIT_EVENT_READERS       1000u
-/* Bytes of events that a reader gets at once, and one event more. Past it: the rest comes in the next turns of the loop, but
- * refusals, which aren't kept, are left out when they alone are half of it. */
+/* Bytes of events that a reader gets at once; the last event may exceed this. Past it: the rest follows in later
+ * iterations of the event loop. Refusals and admin requests are not stored for later, so they are dropped once they
+ * fill half of a portion. */
 #define LIMIT_EVENT_PORTION_BYTES (64u * 1024u)
-/* Readers that are notified of new events in one turn of the loop. Past it: the others are notified in the next
- * turns. */
+/* Readers that are sent new events in one iteration of the event loop. Past it: the others follow in later
+ * iterations. */
 #define LIMIT_EVENT_TURN_READERS  64u
 /* Unsent bytes of a streaming response. Past it: the connection is closed. */
 #define LIMIT_STREAM_BYTES        (256u * 1024u)
-/* Schedules with a policy that the metrics list by name. Past it: they are left out and counted. */
+/* Schedules with a policy that the metrics list by name; the same limit applies to timetables, job states, down agents
+ * and rebooting hosts. Past it: the rest is only counted. */
 #define LIMIT_METRIC_SCHEDULES    10000u
 
 /* ---- Replication ---- */
 
-/* Bytes of one log entry. Past it: the rest of a turn's operations waits for the next entry. */
+/* Bytes of one log entry. Past it: the remaining operations wait for the next entry. */
 #define LIMIT_ENTRY_BYTES         (512u * 1024u)
 /* Entries that are proposed and not applied. Past it: operations wait in their queue. */
 #define LIMIT_ENTRIES_IN_FLIGHT   2u
-/* Schedules whose locks expire, or that are forgotten, in one entry, rounded up to a whole millisecond. Past it: no-op
- * entries advance the time in portions first, and operations wait in their queue. */
+/* Schedules whose locks expire, or that are forgotten, when one entry is applied. Those that are due in the same
+ * millisecond stay together, and may exceed this. Past it: no-op entries first advance the time in steps, and
+ * operations wait in their queue. */
 #define LIMIT_ENTRY_ENDS          500u
-/* Undecided operations on one node, including forwarded ones on the leader, but not those that may wait for a lock; and
- * as many reads, and items of unanswered batches of acquires. Past it: 503 `overloaded`. */
+/* Undecided operations on one node. This includes forwarded ones on the leader, but not those that may wait for a lock.
+ * The same limit applies to pending reads, and to the items of pending batches of acquires. Past it: 503
+ * `overloaded`. */
 #define LIMIT_OPERATIONS_QUEUED   16384u
-/* Read-index requests that the leader hasn't answered; each covers all reads that wait at one member. Past it: the
- * reads wait at the members, which ask again. */
+/* Read-index requests that are pending at the leader; each covers all reads that wait at one member. Past it: the
+ * leader rejects the request, and the member's reads wait until it has repeated it. */
 #define LIMIT_READ_REQUESTS       1024u
-/* Schedules whose waiters one read-index request counts. Past it: the rest goes into the next request. */
+/* Schedules for which one read-index request asks the leader to count the waiters. Past it: the rest goes into the next
+ * request. */
 #define LIMIT_READ_COUNTS         1024u
 /* Waiting operations that one frame cancels. Past it: the sender begins another frame. */
 #define LIMIT_CANCELS             4096u
@@ -317,51 +366,55 @@
 #define LIMIT_APPEND_ENTRIES      32u
 /* Members of a cluster. Past it: exit 64 at the start. */
 #define LIMIT_MEMBERS             31u
-/* Bytes of HOST:PORT, enough for the longest host. Past it: exit 64 at the start; a member that announces more is
- * rejected. */
+/* Bytes of an address as HOST:PORT, enough for the longest host. Past it: exit 64 at startup; a member that announces a
+ * longer one is rejected. */
 #define LIMIT_ADDRESS_BYTES       272u
-/* Bytes of a SPEC, enough for the longest names and hosts of all members. Past it: exit 64 at the start; a member that
- * announces more is rejected. */
+/* Bytes of a SPEC, the member list of --cluster, enough for the longest names and hosts of all members. Past it: exit
+ * 64 at startup; a member that announces a longer one is rejected. */
 #define LIMIT_SPEC_BYTES          (17u * 1024u)
-/* Bytes of the members as libraft encodes them. Past it: a snapshot that has more is refused as damaged, and a message
- * closes its connection. */
+/* Bytes of the Raft configuration as libraft encodes it. Past it: a snapshot with a larger one is rejected as damaged,
+ * and a message with a larger one closes its connection. */
 #define LIMIT_CONFIGURATION_BYTES (64u * 1024u)
 /* Bytes of a cluster key file. Past it: exit 64 at the start. */
 #define LIMIT_CLUSTER_KEY_BYTES   4096u
 
 /* ---- Snapshots ---- */
 
-/* Bytes of one chunk. Past it: the next schedule begins another chunk. */
+/* Bytes up to which a chunk of a snapshot is filled. Past it: the next schedule begins another chunk. */
 #define LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES (256u * 1024u)
-/* Bytes of a chunk that a single schedule fills: with every slot taken, and the longest names and texts, 1.1 MiB. Past it: a
- * chunk that claims more is refused as damaged, or closes its connection. */
+/* Bytes of any chunk. This has room for the largest schedule, which takes 1.1 MiB with every slot in use and the
+ * longest names and texts. Past it: a chunk that claims more is rejected as damaged, or closes its connection. */
 #define LIMIT_SNAPSHOT_CHUNK_BYTES        (1280u * 1024u)
-/* Entries that the log keeps behind a snapshot for slow followers, on disk and in memory. Past it: they are dropped, and
- * their segments recycled. */
+/* Entries from before a snapshot that the log keeps for slow followers, on disk and in memory. Past it: older entries
+ * are dropped, and their segments recycled. */
 #define LIMIT_SNAPSHOT_TRAILING           2048u
-/* Bytes of log records that hold these entries; half a segment on a disk without its reserve. One entry always stays. Past
- * it: the same. */
+/* Bytes of the log records that hold those trailing entries; only half a segment if the disk's reserve of free space is
+ * gone. One entry always stays. Past it: older entries are dropped, and their segments recycled. */
 #define LIMIT_SNAPSHOT_TRAILING_BYTES     (16u * 1024u * 1024u)
-/* Milliseconds for which a leader proposes nothing because a snapshot is due, and its own disk is behind those of its followers.
- * Past it: it goes on without the snapshot, and tries again each minute. */
+/* Milliseconds for which a leader stops proposing, so that its own disk can catch up with its followers' before a
+ * snapshot that is due. Past it: the leader continues without the snapshot, and tries again each minute. */
 #define LIMIT_SNAPSHOT_HOLD_MS            1000u
 
 /* Backups that are being read from one node. Past it: 503 `overloaded`. */
 #define LIMIT_BACKUPS        1u
-/* Milliseconds for which a snapshot that is due waits for a backup's reader. Past it: the backup is cut, and can't be restored. */
+/* Milliseconds for which a snapshot that is due waits for a client that is reading a backup. Past it: the download is
+ * aborted, and the partial backup can't be restored. */
 #define LIMIT_BACKUP_HOLD_MS 60000u
 
-/* ---- Frames between members, their bodies ---- */
+/* ---- Bodies of frames between members ---- */
 
-/* Bytes of a frame of a few numbers. Past it: the connection is closed before anything is allocated. */
+/* Bytes of a frame that holds only a few numbers, such as a vote. Past it: the connection is closed before anything is
+ * allocated. */
 #define LIMIT_FRAME_SMALL_BYTES           1024u
 /* Bytes of a handshake's frame. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_HANDSHAKE_BYTES       (32u * 1024u)
 /* Bytes of a frame of log entries. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_RAFT_BYTES            (LIMIT_APPEND_ENTRIES * (LIMIT_ENTRY_BYTES + 1024u) + 65536u)
-/* Bytes of a frame of operations. Past it: the sender begins another one; a connection that announces more is closed. */
+/* Bytes of a frame of operations. Past it: the sender begins another frame, and the receiver of a larger one closes the
+ * connection. */
 #define LIMIT_FRAME_OPERATIONS_BYTES      (LIMIT_ENTRY_BYTES + 65536u)
-/* Bytes of a frame of outcomes. Past it: the sender begins another one; a connection that announces more is closed. */
+/* Bytes of a frame of outcomes. Past it: the sender begins another frame, and the receiver of a larger one closes the
+ * connection. */
 #define LIMIT_FRAME_OUTCOMES_BYTES        (4u * 1024u * 1024u)
 /* Bytes of a read-index request or its result: LIMIT_READ_COUNTS of the longest ids. Past it: the connection is closed
  * before anything is allocated. */
@@ -370,62 +423,69 @@
 #define LIMIT_FRAME_CANCEL_BYTES          (LIMIT_FRAME_SMALL_BYTES + LIMIT_CANCELS * 8u)
 /* Bytes of a frame with the digests of time zones. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_ZONES_BYTES           (LIMIT_FRAME_SMALL_BYTES + LIMIT_COMPARED_ZONES * 16u)
-/* Bytes of a frame with the agents that the leader has heard. Past it: the connection is closed before anything is allocated. */
+/* Bytes of a frame that lists the agents whose heartbeats the leader has received. Past it: the connection is closed
+ * before anything is allocated. */
 #define LIMIT_FRAME_SEEN_BYTES            (LIMIT_FRAME_SMALL_BYTES + LIMIT_AGENTS * 8u)
-/* Bytes of the code of a problem. Past it: a member's connection is closed. */
+/* Bytes of a problem's code in a member's health report. Past it: the connection to that member is closed. */
 #define LIMIT_PROBLEM_CODE_BYTES          64u
-/* Reasons in a node's health, which has at most four for each member. Past it: a member's connection is closed. */
+/* Reasons in a node's health report, which has at most four for each member. Past it: the connection to the member that
+ * sends more is closed. */
 #define LIMIT_HEALTH_REASONS              (4u * LIMIT_MEMBERS + 32u)
-/* Bytes of the text of one of them. Past it: the text is cut; a member's connection that sends more is closed. */
+/* Bytes of the text of one reason in a health report. Past it: the text is truncated, and the connection to a member
+ * that sends more is closed. */
 #define LIMIT_HEALTH_TEXT_BYTES           (LIMIT_NAME_BYTES + 383u)
 /* Bytes of a frame with a member's health. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_HEALTH_BYTES          (LIMIT_HEALTH_REASONS * 2304u)
 /* Bytes of a frame with a chunk of a snapshot. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CHUNK_BYTES           (LIMIT_SNAPSHOT_CHUNK_BYTES + 1024u)
-/* Bytes of memory that one frame may take once it is decoded; nor more than 64 times its own, of outcomes 256 times. Past it:
- * the connection is closed. */
+/* Bytes of memory for one decoded frame. A frame is also limited to 64 times its encoded size, or 256 times if it holds
+ * outcomes. Past it: the connection is closed. */
 #define LIMIT_FRAME_DECODED_BYTES         (256u << 20)
-/* Bytes of Raft's messages queued to one member. Past it: they are dropped, and libraft repeats them; after two election
- * time-outs in which no byte was taken the connection is closed, which empties all queues. */
+/* Bytes of Raft messages queued for one member. Past it: further messages are dropped, and libraft repeats them. If the
+ * kernel accepts no byte for two election timeouts, the connection is closed, which empties all its queues. */
 #define LIMIT_PEER_RAFT_QUEUE_BYTES       (2u * LIMIT_FRAME_RAFT_BYTES)
-/* Bytes of operations and outcomes queued to one member. Past it: operations wait where they are, in the end for a 503
- * `no_leader`; outcomes are dropped, which is a 504 `outcome_unknown`. */
+/* Bytes of operations and outcomes queued for one member. Past it: operations wait in the replica's queue, and finally
+ * get 503 `no_leader`; outcomes are dropped, so their requests get 504 `outcome_unknown`. */
 #define LIMIT_PEER_OPERATIONS_QUEUE_BYTES (8u * 1024u * 1024u)
-/* Bytes of chunks queued to one member, room for those of a transfer that are under way at once. Past it: the transfer is
- * offered again, and goes on where it was. */
+/* Bytes of snapshot chunks queued for one member, enough for all chunks that a transfer has in flight. Past it: the
+ * snapshot is offered again, and the transfer resumes where it stopped. */
 #define LIMIT_PEER_CHUNK_QUEUE_BYTES      (5u * LIMIT_FRAME_CHUNK_BYTES)
-/* Bytes given to the network ahead of the kernel. Past it: the rest stays in the queues, sorted by urgency. */
+/* Bytes that a connection's send buffer may hold beyond what the kernel has accepted. Past it: the rest stays in the
+ * queues, where urgent frames can overtake others. */
 #define LIMIT_PEER_SEND_AHEAD_BYTES       (256u * 1024u)
-/* Milliseconds for which entries wait for a follower that the quorum doesn't need. Past it: they are sent. */
+/* Milliseconds for which the leader delays entries to a follower that the quorum doesn't need. Past it: they are
+ * sent. */
 #define LIMIT_PEER_DEFER_MS               4u
 /* Peer connections that have not completed the handshake. Past it: the oldest is closed. */
 #define LIMIT_PEER_HALF_OPEN              64u
 /* Milliseconds for a handshake. Past it: the connection is closed. */
 #define LIMIT_PEER_HANDSHAKE_MS           5000u
-/* Bytes of unsent answers to questions about the founders. Past it: the asker is closed. */
+/* Bytes of unsent responses to a peer that asks which nodes founded the cluster. Past it: the connection is closed. */
 #define LIMIT_PEER_ANSWERS_BYTES          (64u * 1024u)
-/* Lines in the log about peers, of one cause in one second. Past it: the rest is counted. */
+/* Log lines about peers, per cause and second. Past it: further lines are only counted. */
 #define LIMIT_PEER_NOTES_PER_SECOND       3u
 
 /* ---- Disk ---- */
 
-/* Bytes that are written at once, and their alignment. Past it: more blocks. */
+/* Bytes of a block, the unit and alignment of writes to the log. Past it: the write takes several blocks. */
 #define LIMIT_BLOCK_BYTES      4096u
-/* Bytes of one file of the log. Past it: the next file; a snapshot is due after 128 MiB of files, or 16 MiB of entries and
- * half as many as the newest snapshot has. */
+/* Bytes of a segment, which is one file of the log. Past it: the log continues in the next segment. A snapshot is due
+ * after 128 MiB of segments, or when the entries since the last snapshot exceed both 16 MiB and half of that snapshot's
+ * size. */
 #define LIMIT_SEGMENT_BYTES    (16u * 1024u * 1024u)
 /* Bytes of one record of the log. Past it: the rest goes into the next record. */
 #define LIMIT_RECORD_BYTES     (2u * 1024u * 1024u)
-/* Records that are being written. Past it: what comes meanwhile is merged into the next one. */
+/* Records of the log that are being written at the same time. Past it: entries that arrive meanwhile are merged into
+ * the next record. */
 #define LIMIT_LOG_WRITES       2u
-/* Files of the log that wait to be used again. Past it: they are removed. */
+/* Old segments that are kept for reuse. Past it: further ones are deleted. */
 #define LIMIT_SPARE_SEGMENTS   8u
 /* Idle milliseconds after the last record of the log. Past it: a marker record is written, which shows that the last
  * record was complete. */
 #define LIMIT_MARKER_MS        1000u
 /* Free bytes that the disk should have. Past it: `/health` is degraded by `disk_low`. */
 #define LIMIT_DISK_LOW_BYTES   (64u * 1024u * 1024u)
-/* Percent of the disk that should be free. Past it: the same. */
+/* Percent of the disk that should be free. Past it: `/health` is degraded by `disk_low`. */
 #define LIMIT_DISK_LOW_PERCENT 10u
 /* Bytes of the identity file. Past it: it is refused as damaged, exit 65. */
 #define LIMIT_IDENTITY_BYTES   (1024u * 1024u)

@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 
-/* `previous` NULL: at the beginning. */
+/* If `previous` is NULL, `link` becomes the first of the chain. */
 static void insert_after(struct chain *chain, struct chain_link *previous, struct chain_link *link)
 {
     CHECK(link->chain == NULL);

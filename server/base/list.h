@@ -11,7 +11,7 @@ struct chain;
 
 struct chain_link {
     struct chain_link *next, *previous;
-    struct chain *chain; /* NULL: in none */
+    struct chain *chain; /* NULL: the link is in no chain */
 };
 
 struct chain {
@@ -26,7 +26,7 @@ void chain_append(struct chain *chain, struct chain_link *link); /* `link` must 
 /* Inserts `link` into a sorted chain, searching from the end. Equal links keep their order of arrival. */
 void chain_insert_sorted(struct chain *chain, struct chain_link *link,
                          bool (*precedes)(struct chain_link *link, struct chain_link *other));
-void chain_move_all(struct chain *from, struct chain *to); /* appends them to `to`, in order */
+void chain_move_all(struct chain *from, struct chain *to); /* appends the links to `to`, in order */
 void chain_remove(struct chain_link *link);                /* does nothing if it is in no chain */
 
 #endif

@@ -31,8 +31,10 @@ static void put_two_digits(char *text, uint32_t value)
     text[1] = (char)('0' + value % 10);
 }
 
-/* gmtime_r takes a lock and a thousand instructions, and each lock in an answer has two instants. Years are counted from
- * March here, so that a leap day is the last of its year, and from the year −400, so that no number is negative. */
+/* Writes the digits of YYYY-MM-DD into `text`. This avoids gmtime_r, which takes a lock and about a thousand
+ * instructions, because a response has two timestamps for each lock that it lists. The calculation starts each year in
+ * March, so that a leap day is the last day of its year, and counts from the year −400, so that no number is
+ * negative. */
 static void put_date(char *text, uint32_t days_since_year_0)
 {
     const uint32_t days_of_400_years = 146097;
@@ -65,8 +67,8 @@ void log_render_time(int64_t wall_ms, char text[25])
     text[22] = (char)('0' + ms % 10);
 }
 
-/* Bytes of the control character that begins at `i`, 0 when none does: one for ASCII's, two for U+0080 to U+009F, which a
- * terminal obeys as well. */
+/* Returns the length in bytes of the control character at offset `i`, or 0 if there is none. An ASCII control character
+ * has one byte. U+0080 to U+009F, which terminals also interpret, have two in UTF-8. */
 static size_t control_length(struct slice value, size_t i)
 {
     const uint8_t *c = value.base + i;
@@ -88,7 +90,7 @@ static void render_value(struct slice value, struct buffer *line)
         return;
     }
     buffer_append(line, "\"", 1);
-    size_t control = 0; /* bytes that are left of one */
+    size_t control = 0; /* bytes of the current control character that are still to be escaped */
     for (size_t i = 0; i < value.len; i++) {
         uint8_t byte = value.base[i];
         control = control > 0 ? control : control_length(value, i);

@@ -2,8 +2,8 @@
  *
  * batond creates one struct log at startup, with its level, its output and its renderer (text here, JSON in api). core,
  * codec, storage, peer and api don't log: they return facts to their callers. A log call has a constant message, and
- * puts what varies into fields. The exception is the message about a skipped schedule, whose wording the contract
- * fixes. */
+ * puts what varies into fields. The exceptions are sentences that another module has formatted, such as an error's
+ * text, and the message about a skipped schedule, whose wording is documented and must not change. */
 #ifndef BATON_BASE_LOG_H
 #define BATON_BASE_LOG_H
 
@@ -21,7 +21,7 @@ struct log_field {
     const char *key;
     enum log_kind kind;
     struct slice text;
-    uint64_t number; /* a signed one is stored as its two's complement */
+    uint64_t number; /* a signed value is stored as its two's complement */
 };
 
 struct log_record {
@@ -33,7 +33,7 @@ struct log_record {
 };
 
 struct log {
-    enum log_level level; /* records above it are dropped before they are rendered */
+    enum log_level level; /* more verbose records are dropped before they are rendered */
     void *data;
     int64_t (*wall_ms)(void *data);
     void (*write)(void *data, const char *line, size_t len); /* the line ends with '\n' */
@@ -41,7 +41,8 @@ struct log {
     void (*render)(const struct log_record *record, struct buffer *line);
 };
 
-/* time=… level=… msg="…" key=value …; values with spaces, quotes or control bytes are quoted and escaped. */
+/* Appends the record as `time=… level=… msg="…" key=value …`. A value is quoted and escaped if it is empty, or has a
+ * space, a quote, `=`, a backslash or a control character. */
 void log_render_text(const struct log_record *record, struct buffer *line);
 
 void log_write(const struct log *log, enum log_level level, struct slice message, const struct log_field *fields,
@@ -52,7 +53,8 @@ static inline bool log_would_write(const struct log *log, enum log_level level)
 }
 bool log_level_parse(const char *name, enum log_level *level); /* error, warning (warn), info, debug */
 const char *log_level_name(enum log_level level);
-/* RFC 3339 UTC with milliseconds: 2026-01-02T03:04:05.678Z and a zero, 25 bytes. Years outside 0000…9999 are clamped. */
+/* Writes the time in UTC as RFC 3339 with milliseconds, such as 2026-01-02T03:04:05.678Z, and a NUL byte. A time
+ * outside the years 0000 to 9999 is clamped. */
 void log_render_time(int64_t wall_ms, char text[25]);
 
 #define LOG_TEXT(key_, value_)  ((struct log_field){.key = (key_), .kind = LOG_KIND_TEXT, .text = slice_of(value_)})
@@ -62,7 +64,7 @@ void log_render_time(int64_t wall_ms, char text[25]);
 #define LOG_I64(key_, value_)                                                                                          \
     ((struct log_field){.key = (key_), .kind = LOG_KIND_SIGNED, .number = (uint64_t)(int64_t)(value_)})
 
-/* log_info(log, "leader elected", LOG_U64("term", term), LOG_SLICE("node", name)); at least one field. */
+/* The logging macros need at least one field. Example: log_info(log, "leader elected", LOG_U64("term", term)); */
 #define LOG_AT(log_, level_, message_, ...)                                                                            \
     do {                                                                                                               \
         if (log_would_write((log_), (level_))) {                                                                       \

@@ -5,7 +5,8 @@
 uint64_t loop_random_below(const struct loop *loop, uint64_t bound)
 {
     CHECK(bound > 0);
-    uint64_t usable = UINT64_MAX - UINT64_MAX % bound; /* what is above would favour small numbers */
+    /* A drawn number of `usable` or more is rejected, because the modulo would otherwise favour small results. */
+    uint64_t usable = UINT64_MAX - UINT64_MAX % bound;
     uint64_t drawn;
     do {
         loop_random(loop, &drawn, sizeof drawn);

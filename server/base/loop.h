@@ -43,8 +43,8 @@ struct loop {
     void (*random)(void *impl, void *bytes, size_t len);
     struct timer *(*timer_open)(void *impl, void (*fired)(void *arg), void *arg); /* never NULL */
     void (*timer_start)(struct timer *timer, uint64_t delay_ms); /* one-shot; a restart replaces the delay */
-    void (*timer_stop)(struct timer *timer);                     /* idle timers may be stopped */
-    void (*timer_close)(struct timer *timer);                    /* frees; it doesn't fire any more; NULL is allowed */
+    void (*timer_stop)(struct timer *timer);                     /* allowed on a timer that isn't running */
+    void (*timer_close)(struct timer *timer);                    /* stops and frees the timer; NULL is allowed */
     void (*post)(void *impl, struct post *post);
     void (*post_cancel)(void *impl, struct post *post);
     void (*work)(void *impl, struct work *work);

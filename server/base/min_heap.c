@@ -23,7 +23,7 @@ static void set(struct min_heap *heap, size_t at, struct min_heap_link *link)
     link->place = at + 1;
 }
 
-/* `link` belongs somewhere from the free place `at` up, or down. */
+/* Puts `link` into the vacant index `at`, and sifts it up or down until the heap is in order. */
 static void settle(struct min_heap *heap, size_t at, struct min_heap_link *link)
 {
     while (at > 0 && heap->links[(at - 1) / 2]->key > link->key) {
@@ -75,6 +75,6 @@ void min_heap_remove(struct min_heap *heap, struct min_heap_link *link)
         settle(heap, at, last);
     }
     if (heap->capacity > CAPACITY_LEAST && heap->n < heap->capacity / 4) {
-        resize(heap, heap->capacity / 2); /* what many that waited took isn't kept */
+        resize(heap, heap->capacity / 2); /* return the memory that a peak has taken */
     }
 }

@@ -9,7 +9,7 @@
 
 struct min_heap_link {
     uint64_t key;
-    size_t place; /* counted from 1; 0: in no heap */
+    size_t place; /* the index in `links` plus 1; 0: in no heap */
 };
 
 struct min_heap {
@@ -20,7 +20,8 @@ struct min_heap {
 void min_heap_close(struct min_heap *heap); /* frees the heap's array, but not the items */
 /* Inserts the item, or moves it if it is in the heap already. */
 void min_heap_put(struct min_heap *heap, struct min_heap_link *link, uint64_t key);
-void min_heap_remove(struct min_heap *heap, struct min_heap_link *link); /* if it is in it */
-struct min_heap_link *min_heap_first(const struct min_heap *heap);       /* NULL: empty */
+void min_heap_remove(struct min_heap *heap, struct min_heap_link *link); /* does nothing if it is in no heap */
+/* Returns the item with the smallest key, or NULL if the heap is empty. */
+struct min_heap_link *min_heap_first(const struct min_heap *heap);
 
 #endif

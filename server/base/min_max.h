@@ -1,4 +1,5 @@
-/* min_max: for the modules that may include no system header. Both evaluate an argument twice. */
+/* min_max: MIN and MAX for the modules that may not include <sys/param.h>, such as core. Both macros evaluate an
+ * argument twice. */
 #ifndef BATON_BASE_MIN_MAX_H
 #define BATON_BASE_MIN_MAX_H
 

@@ -9,7 +9,7 @@ bool ascii_is_alphanumeric(uint8_t byte)
     return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
 }
 
-/* A table, because each name of a request is checked when it is parsed and again on every node. */
+/* This uses a lookup table for speed: each name in a request is checked when it is parsed, and again on every node. */
 bool name_bytes_are_valid(struct slice name)
 {
     static const bool is_allowed[UINT8_MAX + 1] = {

@@ -9,10 +9,10 @@
 /* A-Z, a-z or 0-9, in any locale. */
 bool ascii_is_alphanumeric(uint8_t byte);
 
-/* Only A-Z a-z 0-9 . _ : @ ~ -; true for the empty name. */
+/* True if `name` consists only of A-Z a-z 0-9 . _ : @ ~ -, or is empty. */
 bool name_bytes_are_valid(struct slice name);
 
-/* 1 to 256 such bytes, the first a letter or digit. */
+/* True if `name` has 1 to 256 bytes that name_bytes_are_valid accepts, and begins with a letter or digit. */
 bool node_name_is_valid(struct slice name);
 
 /* True for an IPv4 or IPv6 address without brackets. */

@@ -75,8 +75,8 @@ struct slice buffer_slice(const struct buffer *buffer)
     return slice;
 }
 
-/* Newest first. The first one is small, for what needs little may be kept for hours by thousands; what is larger than a block
- * gets one of its own. */
+/* An arena's first block is small, because thousands of arenas that hold little may live for hours. An allocation that
+ * is larger than a block gets a block of its own. */
 #define ARENA_FIRST_BYTES 512u
 #define ARENA_BLOCK_BYTES 4096u
 struct arena_block {

@@ -18,7 +18,8 @@ struct slice {
     size_t len;
 };
 
-/* The inline functions here run hundreds of times per request, mostly with lengths that the compiler knows. */
+/* The small functions in this header are inline because they run hundreds of times per request, mostly with lengths
+ * that the compiler knows. */
 
 static inline struct slice slice_of(const char *text) /* NULL gives the absent slice */
 {
@@ -28,7 +29,7 @@ static inline bool slice_is_present(struct slice slice)
 {
     return slice.base != NULL;
 }
-static inline bool slice_equal(struct slice a, struct slice b) /* absent equals absent only */
+static inline bool slice_equal(struct slice a, struct slice b) /* an absent slice equals only an absent one */
 {
     if (a.base == NULL || b.base == NULL) {
         return a.base == b.base;
@@ -56,7 +57,8 @@ void buffer_init(struct buffer *buffer);
 void buffer_close(struct buffer *buffer);                /* frees, and leaves it initialised */
 void buffer_clear(struct buffer *buffer);                /* keeps the memory */
 void buffer_reserve(struct buffer *buffer, size_t more); /* makes room to append `more` bytes */
-/* Appends `len` bytes, their content undefined, and returns where they begin (never NULL; valid until the next growth). */
+/* Appends `len` bytes, their content undefined, and returns where they begin (never NULL; valid until the next
+ * growth). */
 static inline uint8_t *buffer_extend(struct buffer *buffer, size_t len)
 {
     if (buffer->base == NULL || len > buffer->capacity - buffer->len) {

@@ -8,10 +8,10 @@
 
 #define TEXT_BOM "\xef\xbb\xbf"
 
-/* Without a leading UTF-8 byte order mark. */
+/* Returns `text` without a leading UTF-8 byte order mark. */
 struct slice text_skip_bom(struct slice text);
 
-/* Without leading and trailing spaces, tabs, CRs and LFs. */
+/* Returns `text` without leading and trailing spaces, tabs, CRs and LFs. */
 struct slice text_trim(struct slice text);
 
 /* True when `text` begins with a UTF-16 byte order mark, or with two ASCII characters in UTF-16. */
