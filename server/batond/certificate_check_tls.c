@@ -13,13 +13,13 @@
 enum { NAME_BYTES = 256 };
 
 struct x509_chain {
-    gnutls_x509_crt_t *list; /* the server's own first */
-    unsigned n;              /* 0: there is none */
+    gnutls_x509_crt_t *list; /* the server's own certificate is first */
+    unsigned n;              /* 0: no certificate could be parsed */
 };
 
 /* ---- PEM ---- */
 
-/* Where the last `marker` of `text` begins, or NULL. */
+/* Returns the start of the last occurrence of `marker` in `text`, or NULL. */
 static const uint8_t *find_last(struct slice text, const char *marker)
 {
     size_t len = strlen(marker);
@@ -129,7 +129,8 @@ enum error certificate_check_period(const char *path, struct slice pem, struct e
 
 /* ---- names ---- */
 
-/* Its alternative name number `i`, empty unless it is a host or an address; the common name if it has none. False: no more. */
+/* Copies the certificate's subject alternative name number `i` into `name`, or "" if that is not a DNS name or an IP
+ * address. A certificate without alternative names yields its common name instead. Returns false past the last name. */
 static bool name_at(gnutls_x509_crt_t certificate, unsigned i, char name[NAME_BYTES])
 {
     char raw[NAME_BYTES] = "";
@@ -147,7 +148,7 @@ static bool name_at(gnutls_x509_crt_t certificate, unsigned i, char name[NAME_BY
     return kind >= 0 || kind == GNUTLS_E_SHORT_MEMORY_BUFFER;
 }
 
-/* "a, b, c", cut to fit. */
+/* Returns the certificate's names as "a, b, c", truncated to fit `text`, or "no name". */
 static const char *names_print(gnutls_x509_crt_t certificate, char *text, size_t size)
 {
     char name[NAME_BYTES];
@@ -177,23 +178,24 @@ static bool shares_name(gnutls_x509_crt_t certificate, const char *except, gnutl
     return false;
 }
 
-/* The node's name is there for its peers. It counts for clients only if the certificate in use has no other. */
+/* Whether `next` still covers a name by which clients may know `current`. The node name is in a certificate for the
+ * peers' sake, so it counts as a name for clients only if `current` has no other. */
 static bool keeps_a_name(gnutls_x509_crt_t current, gnutls_x509_crt_t next, const char *node)
 {
     if (!shares_name(current, node, current)) {
         return !covers(current, node) || covers(next, node);
     }
-    return shares_name(current, node, next) || shares_name(next, node, current); /* either may have the wildcard */
+    return shares_name(current, node, next) || shares_name(next, node, current); /* either may be a wildcard */
 }
 
-/* The rule of the peer handshake. */
+/* Whether the peer handshake would accept the certificate: it must list the node's name or host, without a wildcard. */
 static bool peers_accept(gnutls_x509_crt_t certificate, const struct certificate_change *change)
 {
     return gnutls_x509_crt_check_hostname2(certificate, change->node, GNUTLS_VERIFY_DO_NOT_ALLOW_WILDCARDS) != 0 ||
            gnutls_x509_crt_check_hostname2(certificate, change->peer_host, GNUTLS_VERIFY_DO_NOT_ALLOW_WILDCARDS) != 0;
 }
 
-/* Of HOST:PORT; without the brackets of an IPv6 address. */
+/* Copies the HOST of a HOST:PORT address, without the brackets of an IPv6 address. */
 static void host_print(const char *address, char host[NAME_BYTES])
 {
     bool has_brackets = address[0] == '[';
@@ -235,9 +237,10 @@ static enum error check_names(const struct certificate_change *change, gnutls_x5
     return ERROR_NONE;
 }
 
-/* ---- the change ---- */
+/* ---- the whole check ---- */
 
-/* The intermediate that is sent today issued the new certificate too, but the new file lacks it. */
+/* Whether the new file lacks an intermediate CA that the current chain includes, and that issued the new certificate
+ * too. */
 static bool loses_intermediate(const struct x509_chain *current, const struct x509_chain *next)
 {
     return next->n == 1 && current->n > 1 && gnutls_x509_crt_check_issuer(next->list[0], current->list[1]) != 0 &&

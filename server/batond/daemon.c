@@ -26,20 +26,20 @@
 #include "sys/sd_notify.h"
 
 enum {
-    STOP_MS = 4500,         /* from the signal to the end, at most; the contract says 5 s */
-    STOP_REPLICA_MS = 2500, /* what of it operations in flight may take */
-    STOP_ANSWERS_MS = 1000, /* and then their answers, on their way to slow clients */
+    STOP_MS = 4500,         /* the longest time from the signal to the exit; 5 s are documented */
+    STOP_REPLICA_MS = 2500, /* the part of STOP_MS that operations in flight may take */
+    STOP_ANSWERS_MS = 1000, /* the further time for responses to reach slow clients */
     STOP_POLL_MS = 5,
-    LOG_WRITER_DELAY_MS = 100,        /* until lines that wait are tried again */
-    LOG_WRITER_LEAVE_MS = 250,        /* what they get at the end */
-    SLOW_TURN_MS = 5,                 /* a turn of the loop that took as long is worth a line at debug, … */
-    STALL_MS = 250,                   /* … and this long a warning: elections are near */
-    STALL_WARNING_INTERVAL_MS = 1000, /* at most one in this time */
-    OTHER_FILES = 256,                /* what the log, snapshots and the streams of the members may need at once */
+    LOG_WRITER_DELAY_MS = 100,        /* the delay before blocked log lines are retried */
+    LOG_WRITER_LEAVE_MS = 250,        /* the time to flush the log lines at exit */
+    SLOW_TURN_MS = 5,                 /* a loop iteration this long is logged at debug level */
+    STALL_MS = 250,                   /* an iteration this long logs a warning: it is near the election timeout */
+    STALL_WARNING_INTERVAL_MS = 1000, /* at most one such warning in this time */
+    OTHER_FILES = 256,                /* descriptors for the Raft log, snapshots and peer connections */
     OPEN_FILES = LIMIT_CONNECTIONS + OTHER_FILES,
 };
 
-/* ---- what ends the process on the spot ---- */
+/* ---- fatal errors ---- */
 
 static _Noreturn void node_leave(struct node *node, int exit_code)
 {
@@ -61,8 +61,9 @@ void node_storage_noted(void *arg, const char *sentence)
     log_write(&node->log, LOG_LEVEL_WARNING, slice_of(sentence), NULL, 0);
 }
 
-/* The same program once more, in this process: that it is to join is on the disk by then (startup.c), joining comes before
- * everything else of a node's life, and what was opened for founding a cluster is gone with an exec. */
+/* Re-executes batond in this process, so that it joins the cluster as --rejoin asks. The intent to join is stored on
+ * disk first, where startup.c finds it. An exec is used because joining must precede the rest of the startup, and it
+ * closes everything that was opened to bootstrap a cluster. Returns only if the intent can't be stored. */
 static void node_rejoin(struct node *node)
 {
     struct error_text error;
@@ -75,14 +76,15 @@ static void node_rejoin(struct node *node)
     log_writer_close(&node->log_writer, LOG_WRITER_LEAVE_MS);
     char program[PATH_MAX];
     (void)execv(own_program_path(program), node->options->arguments);
-    _exit(EXIT_RUNTIME); /* whoever starts it again does the same */
+    _exit(EXIT_RUNTIME); /* the exec failed, but the next start will also join */
 }
 
 void node_replica_failed(void *arg, enum replica_exit code, const char *sentence)
 {
     struct node *node = arg;
     const struct storage_identity *identity = storage_identity(node->storage);
-    /* A directory that never belonged to a cluster is of no use when the others know this node with another one. */
+    /* The node has lost its data if its data directory never belonged to a cluster, but the other members know the node
+     * with a different data directory. */
     bool is_lost = code == REPLICA_EXIT_DATA && identity != NULL && !identity->initialised && !identity->removed;
     log_write(&node->log, LOG_LEVEL_ERROR, slice_of(sentence), NULL, 0);
     if (is_lost && node->options->rejoin != NULL) {
@@ -91,7 +93,7 @@ void node_replica_failed(void *arg, enum replica_exit code, const char *sentence
     node_leave(node, code == REPLICA_EXIT_DATA ? EXIT_DATA : EXIT_RUNTIME);
 }
 
-/* ---- the log, when who reads it is slow ---- */
+/* ---- retries of blocked log output ---- */
 
 static void log_writer_waits(void *arg)
 {
@@ -107,7 +109,7 @@ static void log_writer_timer_fired(void *arg)
     }
 }
 
-/* ---- the loop's own pace ---- */
+/* ---- event loop stalls ---- */
 
 static void turn_ended(void *arg, const struct loop_uv_turn *turn)
 {
@@ -129,7 +131,7 @@ static void turn_ended(void *arg, const struct loop_uv_turn *turn)
 
 /* ---- readiness ---- */
 
-/* What `systemctl status` shows. */
+/* Sends systemd the status line that `systemctl status` shows. */
 static void tell_manager(const struct replica_status *status)
 {
     if (status->ready) {
@@ -189,7 +191,7 @@ void node_replica_skipped(void *arg)
     service_skip_events(node->service);
 }
 
-/* ---- the way out ---- */
+/* ---- shutdown ---- */
 
 static void node_close_next(void *arg);
 
@@ -239,7 +241,8 @@ static void node_close_last(struct node *node)
     }
 }
 
-/* Closes what is open, one room at a time, those first that need the others. */
+/* Closes the next module that is still open, and is called again when that is done. A module is closed before those
+ * that it depends on. */
 static void node_close_next(void *arg)
 {
     struct node *node = arg;
@@ -304,8 +307,9 @@ static void reload_asked(void *arg)
     }
 }
 
-/* Without a file to read again SIGHUP means what it means to any program whose terminal is closed. A service has none, and
- * goes on: whoever reloads it needn't know what it has. */
+/* Whether the process has a controlling terminal. If it has one and there are no files to reload, SIGHUP ends the
+ * process, as it ends any program whose terminal is closed. A service has no terminal and always survives SIGHUP, so an
+ * operator can reload it without knowing whether it uses such files. */
 static bool has_terminal(void)
 {
     int terminal = open("/dev/tty", O_RDONLY | O_NOCTTY | O_CLOEXEC);
@@ -315,11 +319,12 @@ static bool has_terminal(void)
     return terminal >= 0;
 }
 
-/* ---- one life ---- */
+/* ---- process setup and node_run ---- */
 
-/* Each connection is a file. A low soft limit would close the port to clients long before our own bound; under a low hard
- * one they get what is left when the disk and the other nodes have theirs, so that a crowd of clients can take neither a
- * segment from the log nor this node from its cluster. Returns how many may be connected at once. */
+/* Raises the soft limit of open files, which could otherwise stop clients long before LIMIT_CONNECTIONS, and returns
+ * how many clients may be connected at once. Under a low hard limit, descriptors for the disk and the other nodes are
+ * set aside first, so that a flood of clients can't keep the log from opening a segment, or cut this node off from its
+ * cluster. */
 static size_t raise_open_files(const struct log *log)
 {
     struct rlimit limit;
@@ -338,8 +343,9 @@ static size_t raise_open_files(const struct log *log)
     return connections;
 }
 
-/* The kernel doubles the table of a process's files as it fills, and once there are threads each time waits until all processors
- * have left the old one: 10 to 20 ms inside an accept. So it gets its size before the first thread. */
+/* Grows the kernel's descriptor table to hold `n` files, before the first thread starts. The kernel doubles the table
+ * as it fills. In a process with threads, each doubling waits until all processors have stopped using the old table,
+ * which takes 10 to 20 ms inside an accept. */
 static void reserve_open_files(size_t n)
 {
     int high = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, (int)n);
@@ -356,7 +362,7 @@ static void signals_block(void)
     CHECK(pthread_sigmask(SIG_BLOCK, &ours, NULL) == 0);
 }
 
-/* main has blocked it until somebody listens, or nobody will. */
+/* Unblocks SIGHUP, which main() has blocked until node_run has decided whether to handle it. */
 static void signal_unblock_reload(void)
 {
     sigset_t reload;
@@ -387,7 +393,7 @@ int node_run(struct options *options)
         node_begin_close(node);
     } else {
         reload_start(node->reload);
-        notify_manager("READY=1"); /* clients are heard, if only to be told what is waited for */
+        notify_manager("READY=1"); /* the HTTP port is open, even if it can only report what the node waits for */
     }
     loop_uv_watch_signals(node->uv, signal_received, node);
     if (node->tokens != NULL || options->tls_cert != NULL || !has_terminal()) {
@@ -395,7 +401,7 @@ int node_run(struct options *options)
     }
     signal_unblock_reload();
     loop_uv_run(node->uv);
-    signals_block(); /* closing the loop gives them back their way of ending a process */
+    signals_block(); /* closing the loop restores the signals' default action, which would kill the process */
     log_writer_watch(&node->log_writer, NULL, NULL);
     if (node->exit_code == EXIT_ASKED) {
         log_info(&node->log, "stopped", LOG_TEXT("node", options->node));

@@ -39,7 +39,7 @@ struct node {
     struct storage *storage;
     struct network network;
     struct network guarded;          /* `network`, wrapped in TLS */
-    struct network_tls *network_tls; /* NULL: it isn't used */
+    struct network_tls *network_tls; /* NULL: no TLS between nodes */
     bool has_network;
     struct service *service;
     struct http_server *http;

@@ -1,7 +1,9 @@
-/* join: the first start of a node that comes to a running cluster. Before anything else of this node runs, the members that
- * --join names are asked in turn, over and over, until one of them has given it an id: the loop has nothing to do yet, and a
- * signal ends the process at once (main.c). What it was is on the disk before it asks, so that after a crash it asks again
- * as the same node, and gets the same answer. */
+/* join: adds a new node to a running cluster, at its first start. It sends a request to each member that --join names
+ * in turn, and repeats this until one of them assigns the node an id.
+ *
+ * The requests block, which is safe because the event loop has nothing to do yet, and a signal ends the process at once
+ * (main.c). The node's name and incarnation are stored on disk before the first request. After a crash, it therefore
+ * repeats the request as the same node, and gets the same response. */
 #include <curl/curl.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -18,7 +20,7 @@
 enum {
     JOIN_CONNECT_MS = 3000,
     JOIN_ANSWER_MS = 15000,
-    JOIN_BACKOFF_MS = 250, /* after a round without an answer; it doubles … */
+    JOIN_BACKOFF_MS = 250, /* the delay after all members have failed; it doubles each time */
     JOIN_BACKOFF_MAX_MS = 4000,
     JOIN_ANSWER_BYTES = 256 * 1024,
     JOIN_SECRET_BYTES = 4096,
@@ -26,10 +28,10 @@ enum {
 
 static const char bearer[] = "Authorization: Bearer ";
 
-/* What goes with each question. */
+/* The credentials for each join request. */
 struct credentials {
-    char authorization[sizeof bearer + JOIN_SECRET_BYTES + 1]; /* the header; empty: none */
-    const char *authority;                                     /* the file of certificates; NULL: the system's */
+    char authorization[sizeof bearer + JOIN_SECRET_BYTES + 1]; /* the whole header; empty: none */
+    const char *authority;                                     /* the CA file; NULL: the system's CAs */
 };
 
 static bool is_printable(const char *text, size_t len)
@@ -42,7 +44,7 @@ static bool is_printable(const char *text, size_t len)
     return len > 0;
 }
 
-/* What they were stays when this fails. */
+/* Reads the API token from the file at `path` into `credentials`, which stay unchanged on failure. */
 static enum error credentials_read(const char *path, struct credentials *credentials, struct error_text *error)
 {
     char secret[JOIN_SECRET_BYTES + 1];
@@ -76,13 +78,13 @@ static size_t take_answer(char *bytes, size_t size, size_t n, void *arg)
 {
     struct buffer *answer = arg;
     if (answer->len + size * n > JOIN_ANSWER_BYTES) {
-        return 0; /* libcurl gives up */
+        return 0; /* libcurl aborts the transfer */
     }
     buffer_append(answer, bytes, size * n);
     return size * n;
 }
 
-/* One question to one member. */
+/* Sends one join request to one member. Returns true if the node has joined, and otherwise the reason in `why`. */
 static bool ask(const char *url, const struct credentials *credentials, const struct buffer *body,
                 struct api_joined *joined, struct error_text *why)
 {
@@ -94,10 +96,11 @@ static bool ask(const char *url, const struct credentials *credentials, const st
     const char *secret = credentials->authorization;
     char detail[CURL_ERROR_SIZE] = "";
     trust_system(curl);
+    /* The addresses of a name are shuffled, so that the retries don't all go to the same node, which may hang. */
     bool is_set = headers != NULL && (secret[0] == 0 || curl_slist_append(headers, secret) != NULL) &&
                   (credentials->authority == NULL || trust_only(curl, credentials->authority)) &&
                   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail) == CURLE_OK &&
-                  curl_easy_setopt(curl, CURLOPT_DNS_SHUFFLE_ADDRESSES, 1L) == CURLE_OK && /* one may be frozen */
+                  curl_easy_setopt(curl, CURLOPT_DNS_SHUFFLE_ADDRESSES, 1L) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_POSTFIELDS, (const char *)body->base) == CURLE_OK &&
@@ -127,7 +130,7 @@ static bool ask(const char *url, const struct credentials *credentials, const st
     return is_joined;
 }
 
-/* Each member in turn. */
+/* Sends the join request to each URL of --join in turn, until one succeeds. Returns false if none does. */
 static bool ask_all(struct node *node, const struct credentials *credentials, const struct buffer *body,
                     struct api_joined *joined)
 {
@@ -167,12 +170,13 @@ static void ask_until_answered(struct node *node, const struct replica_member *s
     api_render_join(&join, &body);
     unsigned backoff_ms = JOIN_BACKOFF_MS;
     while (!ask_all(node, credentials, &body, joined)) {
-        /* This may last, and a service manager would end a start that does. */
+        /* Joining may take a long time, so report readiness now. Otherwise systemd would time out the start. */
         notify_manager("READY=1\nSTATUS=has not joined yet: retrying %s", node->options->join);
         (void)usleep(backoff_ms * 1000u);
         backoff_ms = 2 * backoff_ms < JOIN_BACKOFF_MAX_MS ? 2 * backoff_ms : JOIN_BACKOFF_MAX_MS;
         struct error_text why;
-        if (secret != NULL && credentials_read(secret, credentials, &why) != ERROR_NONE) { /* it may just be replaced */
+        /* The token file is read again for each retry, because an operator may have replaced it. */
+        if (secret != NULL && credentials_read(secret, credentials, &why) != ERROR_NONE) {
             log_warning(&node->log, "using the previous token", LOG_TEXT("reason", why.text));
         }
     }
@@ -188,7 +192,7 @@ int node_join(struct node *node)
     const char *secret = node->options->join_token_file;
     struct credentials credentials = {.authority = node->options->join_ca != NULL ? node->options->join_ca
                                                                                   : node->options->tls_ca};
-    /* The token comes first, so that a node without one leaves no identity in its data directory. */
+    /* The token file is read first, so that an unusable one leaves no identity in the data directory. */
     enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, &error);
     if (failed == ERROR_NONE) {
         failed = replica_join_begin(node->storage, &node->loop, self, &error);

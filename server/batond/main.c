@@ -14,16 +14,17 @@
 #include "storage/storage.h"
 #include "tools/tools.h"
 
-/* Until node_run has its loop going, nothing has to be put in order: nobody was answered, and what is on the disk
- * survives a kill -9. So a start that takes long needs no waiting for. */
+/* Handles SIGTERM and SIGINT until node_run starts its event loop, so that a slow start can be interrupted. No cleanup
+ * is needed: no request has had a response yet, and the data on disk survives even a kill -9. */
 static void leave_at_once(int number)
 {
     (void)number;
     _exit(EXIT_ASKED);
 }
 
-/* Before anything else: by default these end a process with another code than the one of the contract. Whoever started
- * us may have left them blocked. SIGHUP waits until node_run can tell what it means. */
+/* Installs leave_at_once for SIGTERM and SIGINT, and unblocks them in case the parent process had blocked them. This
+ * must come first, because their default action would end the process without the documented exit code 0. SIGHUP stays
+ * blocked until node_run has decided whether to handle it. */
 static void signals_catch(void)
 {
     struct sigaction action = {.sa_handler = leave_at_once};
@@ -45,7 +46,7 @@ static void print_versions(void)
 
 int main(int argc, char *argv[])
 {
-    (void)prctl(PR_SET_NAME, "batond"); /* who started itself again (--rejoin) would be called "exe" */
+    (void)prctl(PR_SET_NAME, "batond"); /* after the exec for --rejoin, the name would be "exe" */
     if (argc > 1 && tool_is_named(argv[1])) {
         return tool_run(argc, argv);
     }
@@ -65,21 +66,24 @@ int main(int argc, char *argv[])
         exit_code = EXIT_USAGE;
         break;
     case OPTIONS_RUN:
-        /* Looked at once before anything is created, and again when the data directory has told its SPEC. */
+        /* Check the addresses before anything is created on disk. startup.c checks them again with the member list that
+         * is stored in the data directory. */
         if (options_resolve(&options, options.has_cluster ? &options.cluster : NULL, &endpoints, &error) !=
             ERROR_NONE) {
             exit_code = EXIT_USAGE;
             break;
         }
-        CHECK(signal(SIGPIPE, SIG_IGN) != SIG_ERR); /* a peer that is gone is an error of write(2) */
-        /* libuv has 4 threads unless it is told otherwise before its first work. Taking, receiving and dropping a snapshot
-         * and preparing a segment can hold as many at once, and with --disk-io=pool the log's writes would wait for them. */
+        CHECK(signal(SIGPIPE, SIG_IGN) != SIG_ERR); /* a write to a closed connection fails with EPIPE instead */
+        /* libuv's pool has 4 threads unless this is set before its first use. Taking, receiving and dropping a snapshot
+         * and preparing a segment can occupy all four, and with --disk-io=pool the log's writes would then have to
+         * wait. */
         CHECK(setenv("UV_THREADPOOL_SIZE", "8", 0) == 0);
-        /* glibc gives each thread memory of its own. A table that was loaded on the pool would stay there, and the loop could
-         * use nothing of what it frees: after a start, each lock that is renewed would take its memory a second time. */
-        (void)mallopt(M_ARENA_MAX, 1); /* refused by sanitizers, whose allocators have none */
-        /* Small blocks that are freed would pile up unmerged until some later request merges them all: 25 ms of one turn, after
-         * 100,000 locks have ended. */
+        /* By default, glibc gives each thread its own malloc arena. A lock table that a pool thread has loaded would
+         * stay in that thread's arena, where the event loop can't reuse the memory that it frees. After a restart, each
+         * lock that is renewed would then take its memory a second time. */
+        (void)mallopt(M_ARENA_MAX, 1); /* fails under sanitizers, whose allocators have no arenas */
+        /* Disable glibc's fast bins. Small freed blocks would pile up there until a later allocation merges them all,
+         * which stalls the event loop for 25 ms after 100,000 locks have ended. */
         (void)mallopt(M_MXFAST, 0);
         exit_code = node_run(&options);
         break;

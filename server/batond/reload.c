@@ -12,7 +12,9 @@
 
 enum {
     POLL_MS = 1000,
-    RETRY_POLLS = 3, /* refused certificates are judged again: one that is not yet valid becomes valid unchanged */
+    /* Rejected TLS files are checked again after this many polls, because a certificate that is not yet valid becomes
+     * valid without any change to its file. */
+    RETRY_POLLS = 3,
     PEM_BYTES_MAX = 8 << 20,
     GROUP_FILES = 3,
 };
@@ -23,34 +25,34 @@ enum { TLS_CERTIFICATE, TLS_KEY, TLS_AUTHORITY };
 enum trigger {
     TRIGGER_SIGNAL,
     TRIGGER_CHANGE,
-    TRIGGER_RETRY, /* its refusal was logged before */
+    TRIGGER_RETRY, /* unchanged files, whose rejection was already logged */
 };
 
-/* One read of the files that change together. */
+/* The result of reading one group of files. A group's files are applied together. */
 struct contents {
     struct buffer files[GROUP_FILES];
     enum error failed;
     struct error_text error;
-    uint64_t fingerprint; /* of the files, or of the error */
+    uint64_t fingerprint; /* a hash of the files and of the error message */
 };
 
 struct history {
-    uint64_t seen;             /* fingerprint of the previous read */
-    uint64_t handled;          /* of what was last applied or refused */
-    struct error_text refusal; /* of that; "": it was applied */
-    unsigned polls;            /* since then */
+    uint64_t seen;             /* the fingerprint of the previous read */
+    uint64_t handled;          /* the fingerprint that was last applied or rejected */
+    struct error_text refusal; /* why those contents were rejected; "": they were applied */
+    unsigned polls;            /* polls since that rejection */
 };
 
 struct reload {
     struct node *node;
     struct timer *timer;
     struct work work;
-    struct contents polled[GROUPS]; /* the pool thread's while `is_reading` */
+    struct contents polled[GROUPS]; /* owned by the pool thread while `is_reading` */
     struct history history[GROUPS];
-    struct buffer certificate; /* the one in use */
+    struct buffer certificate; /* the PEM chain in use */
     struct certificate_period periods[CERTIFICATE_ROLES];
     bool is_reading;
-    bool is_outdated; /* SIGHUP overtook the read that is under way */
+    bool is_outdated; /* SIGHUP reloaded the files during the current read, so its result is discarded */
     bool is_stopped;
 };
 
@@ -166,7 +168,9 @@ static enum error apply_tls(struct reload *reload, struct contents *contents, en
                                            .certificate_pem = peers.certificate_pem,
                                            .key_pem = peers.key_pem};
     enum error failed = check_certificate(reload, contents, trigger);
-    if (failed == ERROR_NONE && node->network_tls != NULL) { /* first: it refuses whatever HTTP would */
+    /* The peers' TLS is reloaded first. It rejects all files that the HTTP server would reject, so either both change
+     * or neither does. */
+    if (failed == ERROR_NONE && node->network_tls != NULL) {
         failed = network_tls_reload(node->network_tls, &peers, &contents->error);
     }
     if (failed == ERROR_NONE) {
@@ -210,7 +214,7 @@ static void judge(struct reload *reload, enum group group)
     struct contents *contents = &reload->polled[group];
     struct history *history = &reload->history[group];
     if (contents->fingerprint != history->seen) {
-        history->seen = contents->fingerprint; /* it may still be being written */
+        history->seen = contents->fingerprint; /* wait for the next read: a write may be in progress */
     } else if (contents->fingerprint != history->handled) {
         apply(reload, group, contents, TRIGGER_CHANGE);
     } else if (group == GROUP_TLS && history->refusal.text[0] != 0 && ++history->polls >= RETRY_POLLS) {
@@ -253,7 +257,7 @@ static void poll_due(void *arg)
     loop_work(&reload->node->loop, &reload->work);
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
 struct reload *reload_open(struct node *node)
 {
@@ -271,8 +275,8 @@ struct reload *reload_open(struct node *node)
             keep_certificate(reload, &contents);
         } else if (node->tokens != NULL &&
                    (contents.failed != ERROR_NONE || replace_tokens(node, &contents) != ERROR_NONE)) {
-            reload->history[group].handled =
-                0; /* it has changed since the flags were parsed: the first poll reports it */
+            /* The tokens file has become unusable since the flags were parsed. Let the first poll report that. */
+            reload->history[group].handled = 0;
         }
         contents_close(&contents);
     }
@@ -285,7 +289,7 @@ void reload_start(struct reload *reload)
     const struct options *options = node->options;
     struct error_text error;
     service_note_certificates(node->service, reload->periods);
-    /* With --tls-ca, the start has checked more than this. */
+    /* With --tls-ca, start_network has already done a stricter check. */
     if (options->tls_cert != NULL && options->tls_ca == NULL &&
         certificate_check_period(options->tls_cert, buffer_slice(&reload->certificate), &error) != ERROR_NONE) {
         log_error(&node->log, "clients will reject this node's certificate", LOG_TEXT("reason", error.text));

@@ -1,9 +1,10 @@
 /* reload: applies changed token, certificate, key and CA files to a running node.
  *
- * A pool thread reads the files once a second, by path, so it makes no difference whether they are rewritten, renamed or
- * swapped behind a symlink, and a file system that hangs doesn't stall the loop. A change is applied when two reads in a row
- * agree, and exactly the bytes that were read are applied. The TLS files change together or not at all. What is refused leaves
- * everything as it was, is logged once, and degrades /health until it is corrected. */
+ * A pool thread reads the files once a second, so a file system that hangs doesn't stall the event loop. It opens them
+ * by path, so they may be rewritten, renamed or swapped behind a symlink. A change is applied when two reads in a row
+ * agree, and exactly the bytes that were read are applied. The TLS files change together or not at all. If a change is
+ * rejected, the node keeps its current settings, logs the reason once, and reports /health as degraded until the file
+ * is corrected. */
 #ifndef BATON_BATOND_RELOAD_H
 #define BATON_BATOND_RELOAD_H
 
@@ -12,16 +13,16 @@
 struct node;
 struct reload;
 
-/* Before the node starts: records what the files contain. Never NULL. */
+/* Records the current contents of the files. Call it before node_start. Never returns NULL. */
 struct reload *reload_open(struct node *node);
-/* The node runs: begins to poll, if there are files. */
+/* Starts polling, if any files are configured. Call it after node_start has succeeded. */
 void reload_start(struct reload *reload);
-/* SIGHUP: reads and applies all files before it returns, changed or not. */
+/* Handles SIGHUP: reads and applies all files before it returns, whether they have changed or not. */
 void reload_now(struct reload *reload);
 /* Ends polling; a read may still be under way. */
 void reload_stop(struct reload *reload);
 bool reload_is_reading(const struct reload *reload);
-/* After reload_stop, when it isn't reading. */
+/* Call it only after reload_stop, and once reload_is_reading is false. */
 void reload_close(struct reload *reload);
 
 #endif

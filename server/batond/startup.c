@@ -15,8 +15,9 @@
 #include "storage/disk_uv.h"
 #include "storage/filesystem.h"
 
-/* Members dial each other at least every 4 s (peer_internal.h). Only who can be reached from other hosts listens so long: on
- * loopback, where one tries things out, a first start should take no time. */
+/* How long a new single node waits before it bootstraps a cluster. If the node has only lost its data, the members of
+ * its old cluster contact it within this time, because they redial after at most 2 s (PEER_BACKOFF_MAX_MS). A node on a
+ * loopback address doesn't wait, so that trying baton out takes no time. */
 #define FOUNDING_WAIT_MS 5000u
 
 static int exit_code_of(enum error error)
@@ -31,7 +32,8 @@ static int exit_code_of(enum error error)
     }
 }
 
-/* The data directory counts as unusable whatever is wrong with it, but for what passes by itself. */
+/* The exit code for a failure to open the data directory. Every error marks the directory as unusable, except a lack of
+ * disk space or memory, which may be temporary. */
 static int exit_code_of_data(enum error error)
 {
     return error == ERROR_NO_SPACE || error == ERROR_NO_MEMORY ? EXIT_RUNTIME : EXIT_DATA;
@@ -43,7 +45,8 @@ static int start_fail(struct node *node, int exit_code, const struct error_text 
     return exit_code;
 }
 
-/* Storage knows neither its directory's name nor how it was chosen. */
+/* Logs a failure to open the data directory, and returns the exit code. It adds the directory's path, and advice about
+ * --data-dir if the directory is inaccessible, because storage knows neither the path nor the flag. */
 static int start_fail_data(struct node *node, enum error failed, const struct error_text *error)
 {
     const char *directory = node->options->data_dir;
@@ -83,7 +86,8 @@ static int start_storage(struct node *node)
     return failed == ERROR_NONE ? EXIT_ASKED : start_fail_data(node, failed, &error);
 }
 
-/* Who this node is: the data directory's word goes before the command line's. */
+/* Takes the node's name and member list from the data directory, if it has them. They take precedence over the defaults
+ * and over --cluster, and a --node that differs is an error. */
 static int start_identity(struct node *node)
 {
     struct error_text error;
@@ -104,7 +108,7 @@ static int start_identity(struct node *node)
         return start_fail(node, EXIT_DATA, &error);
     }
     if (!identity->initialised && options->has_cluster) {
-        return EXIT_ASKED; /* nothing was founded by it: a SPEC that was wrong can still be corrected */
+        return EXIT_ASKED; /* no cluster was bootstrapped yet, so --cluster can still correct the stored list */
     }
     struct error_text why;
     if (spec_parse(identity->spec, &node->spec, &why) != ERROR_NONE) {
@@ -112,11 +116,12 @@ static int start_identity(struct node *node)
                         options->data_dir, why.text);
         return start_fail(node, EXIT_DATA, &error);
     }
-    /* Whoever joined, or was restored, has no founders, and is known to the others by this entry. */
+    /* A node that joined or was restored has no founders in its identity. Its stored list has only its own entry, by
+     * which the other members know it. */
     bool has_joined = identity->initialised && !slice_is_present(identity->founders);
     node->spec_is_default = node->spec.n_members == 1 && !options->has_cluster && !has_joined;
     if (spec_find(&options->moved, options->node) != NULL) {
-        return EXIT_ASKED; /* its --cluster may have either address */
+        return EXIT_ASKED; /* no warning: a moved node's --cluster may have its old or its new address */
     }
     const struct replica_member *own = spec_find(&options->cluster, options->node);
     if (options->has_cluster && !has_joined && !spec_equal(&options->cluster, &node->spec)) {
@@ -135,7 +140,7 @@ static bool is_to_join(const struct node *node)
     return node->options->join != NULL && (identity == NULL || !identity->initialised);
 }
 
-/* Who joins hears from the cluster who its members are: of SPEC its own entry remains. */
+/* Reduces `spec` to the entry of `name`. A joining node learns the other members from the cluster. */
 static void spec_keep_own(struct spec *spec, const char *name)
 {
     for (size_t i = 0; i < spec->n_members; i++) {
@@ -150,21 +155,24 @@ static void spec_keep_own(struct spec *spec, const char *name)
     }
 }
 
-/* Takes the SPEC of the command line when the data directory has none, and makes one for a single node. */
+/* Determines the member list and the endpoints. If the data directory has supplied no list, it takes that of --cluster,
+ * or else makes one for a single node. */
 static int start_spec(struct node *node)
 {
     struct error_text error;
     struct options *options = node->options;
     const struct storage_identity *identity = storage_identity(node->storage);
     if (options->join == NULL && identity != NULL && replica_join_is_open(identity)) {
-        options->join = options->rejoin; /* it was on its way back */
+        options->join = options->rejoin; /* continue an interrupted rejoin */
     }
     if (node->spec.n_members == 0 && options->has_cluster) {
-        node->spec = options->cluster; /* taken over */
+        node->spec = options->cluster; /* ownership moves to the node */
         options->cluster = (struct spec){0};
     }
     if (is_to_join(node)) {
-        node->spec_is_default = false; /* when it has asked before, the cluster knows this address */
+        /* Keep the stored address instead of deriving it from the flags again: an earlier join request may have given
+         * it to the cluster. */
+        node->spec_is_default = false;
         spec_keep_own(&node->spec, options->node);
     }
     bool is_given = node->spec.n_members > 0 && !node->spec_is_default;
@@ -191,7 +199,7 @@ static void hosts_add(struct node *node, struct slice name)
     }
 }
 
-/* The names by which browsers may reach this node: the members', and what --allow-host lists. */
+/* Collects the host names by which browsers may reach this node: the members' names, and those of --allow-host. */
 static void start_hosts(struct node *node)
 {
     for (size_t i = 0; i < node->spec.n_members; i++) {
@@ -248,7 +256,7 @@ static int start_http(struct node *node)
         .arg = node->service,
     };
     enum error failed = http_open(&http, &node->http, &error);
-    if (failed != ERROR_NONE) { /* invalid are the files of TLS */
+    if (failed != ERROR_NONE) { /* ERROR_INVALID: the TLS files are unusable */
         return start_fail(node, failed == ERROR_INVALID ? EXIT_USAGE : EXIT_RUNTIME, &error);
     }
     service_attach_http(node->service, node->http);
@@ -267,7 +275,8 @@ static int start_network(struct node *node)
         if (network_tls_open(&node->network, &files, &node->guarded, &node->network_tls, &error) != ERROR_NONE) {
             return start_fail(node, EXIT_USAGE, &error);
         }
-        /* It starts all the same: a machine's clock may be set a little later than its services begin. */
+        /* The node starts even with an invalid certificate, because the machine's clock may be set only after its
+         * services have started. */
         if (network_tls_check(node->network_tls, &error) != ERROR_NONE) {
             log_error(&node->log, "this node can't connect to peers until its TLS files are replaced",
                       LOG_TEXT("path", options->tls_cert), LOG_TEXT("reason", error.text));
@@ -278,7 +287,8 @@ static int start_network(struct node *node)
 
 enum { BOOT_ID_BYTES = 40 };
 
-/* The unit's sandbox hides /proc/sys, so systemd passes the id, without its dashes. NULL: it is unknown. */
+/* Returns the kernel's boot id, or NULL if it is unknown. The systemd unit's sandbox hides /proc/sys, so the unit
+ * passes the id in BOOT_ID, where it has no dashes. */
 static const char *read_boot_id(char id[BOOT_ID_BYTES])
 {
     FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
@@ -336,7 +346,7 @@ static int start_replica(struct node *node)
             (struct slice){.base = options->cluster_key_also, .len = options->cluster_key_also_len};
     }
     enum error failed = replica_open(&replica, &node->replica, &error);
-    explicit_bzero(node->options->cluster_key, sizeof node->options->cluster_key); /* they were copied */
+    explicit_bzero(node->options->cluster_key, sizeof node->options->cluster_key); /* the replica has its own copies */
     explicit_bzero(node->options->cluster_key_also, sizeof node->options->cluster_key_also);
     if (failed != ERROR_NONE) {
         return start_fail(node, exit_code_of(failed), &error);
