@@ -64,8 +64,8 @@ static bool port_parse(struct slice text, uint16_t *port)
     return value >= 1 && value <= 65535;
 }
 
-/* Cuts the part up to the next `separator` off `rest`; false when there is nothing left. After the last part `rest` is
- * absent, so that "a," has two parts. */
+/* Moves the text before the next `separator` from `rest` to `part`. Returns false if no part is left. `rest` becomes
+ * absent only after the last part, so "a," has two parts, the second of which is empty. */
 static bool slice_cut(struct slice *rest, char separator, struct slice *part)
 {
     if (!slice_is_present(*rest)) {
@@ -82,7 +82,8 @@ static bool slice_cut(struct slice *rest, char separator, struct slice *part)
     return true;
 }
 
-/* Splits HOST, [IPV6] or nothing from `:…`; `ports` is what follows the colon, absent when there is none. */
+/* Splits `text` into a host, which is HOST, [IPV6] or empty, and the `ports` after the colon that follows it. `ports`
+ * is absent if there is no such colon. Returns false if the host is invalid. */
 static bool host_cut(struct slice text, char host[LIMIT_NAME_BYTES + 1], struct slice *ports)
 {
     struct slice name = {0};

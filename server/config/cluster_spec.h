@@ -1,7 +1,8 @@
-/* cluster_spec: addresses and the SPEC of a cluster, read from text. Pure: no resolver, no socket.
+/* cluster_spec: parses addresses and a SPEC, the list of a cluster's members. It resolves no names and opens no
+ * sockets.
  *
- * SPEC is `NAME=HOST[:HTTP_PORT[:RAFT_PORT]],…`, an IPv6 address in brackets; HTTP_PORT defaults to 7420, RAFT_PORT to
- * HTTP_PORT + 1. */
+ * A SPEC is `NAME=HOST[:HTTP_PORT[:RAFT_PORT]],…`, with an IPv6 address in brackets. HTTP_PORT defaults to 7420, and
+ * RAFT_PORT to HTTP_PORT + 1. */
 #ifndef BATON_CONFIG_CLUSTER_SPEC_H
 #define BATON_CONFIG_CLUSTER_SPEC_H
 
@@ -21,7 +22,7 @@ struct address {
     uint16_t port;
 };
 
-/* HOST:PORT in text: brackets around IPv6, and room for the longest host. */
+/* HOST:PORT as text, with an IPv6 address in brackets. It has room for the longest host. */
 struct address_text {
     char text[LIMIT_NAME_BYTES + 16];
 };
@@ -35,7 +36,7 @@ struct spec {
 /* Parses HOST:PORT, [IPV6]:PORT or :PORT (all addresses). On ERROR_INVALID, `error` names the invalid part. */
 enum error spec_address_parse(const char *text, struct address *address, struct error_text *error) MUST_CHECK;
 void spec_address_print(const char *host, uint16_t port, struct address_text *text);
-/* True for localhost, names below it, 127.0.0.0/8 and ::1; false for "", which listens everywhere. */
+/* True for localhost, *.localhost, 127.0.0.0/8 and ::1. False for "", which listens on all addresses. */
 bool host_is_loopback(const char *host);
 /* True for "", 0.0.0.0 and ::, which listen on all addresses. */
 bool host_is_any(const char *host);
@@ -43,7 +44,7 @@ bool host_is_any(const char *host);
 /* Parses a SPEC into `spec`, which the caller must close whatever the result. Returns ERROR_INVALID for an invalid
  * name, host or port, a duplicate name or address, or more than LIMIT_MEMBERS members. */
 enum error spec_parse(struct slice text, struct spec *spec, struct error_text *error) MUST_CHECK;
-/* A cluster of one. The caller has checked the name. */
+/* Makes the SPEC of a cluster with one node. The caller has validated `name`. */
 void spec_single(const char *name, const char *host, uint16_t http_port, uint16_t raft_port, struct spec *spec);
 void spec_close(struct spec *spec);
 const struct replica_member *spec_find(const struct spec *spec, const char *name); /* NULL when it isn't there */

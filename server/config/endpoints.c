@@ -1,4 +1,5 @@
-/* Where a node listens and what it tells others, and whether that is protected well enough. */
+/* endpoints: derives the addresses on which a node listens and the one that it advertises, and checks that those which
+ * other hosts can reach require authentication. */
 #include "config/options.h"
 
 #include <string.h>
@@ -40,7 +41,7 @@ static enum error check_protection(const struct options *options, const struct s
     return ERROR_NONE;
 }
 
-/* The host of the first of `urls`. */
+/* Copies the host of the first URL in the comma-separated list `urls`. */
 static void url_host(const char *urls, char host[LIMIT_ADDRESS_BYTES + 1])
 {
     const char *begin = strstr(urls, "://") + 3;

@@ -1,4 +1,4 @@
-/* One setter a flag, and the table of them. */
+/* flags: a setter for each of batond's flags, and the table of all flags. */
 #include "config/flags.h"
 #include "base/edit_cost.h"
 #include "base/names.h"
@@ -68,7 +68,7 @@ static enum error set_raft(struct options *options, const char *value, const cha
 static enum error set_cluster(struct options *options, const char *value, const char *from, struct error_text *error)
 {
     struct error_text why;
-    spec_close(&options->cluster); /* given again: the last one counts, as with every flag */
+    spec_close(&options->cluster); /* if the flag is repeated, the last value applies */
     enum error failed = spec_parse(slice_of(value), &options->cluster, &why);
     options->has_cluster = true;
     return failed == ERROR_NONE ? failed : error_set(error, failed, "%s: %s", from, why.text);
@@ -82,7 +82,7 @@ static enum error set_moved(struct options *options, const char *value, const ch
     return failed == ERROR_NONE ? failed : error_set(error, failed, "%s: %s", from, why.text);
 }
 
-/* URLs of members, with commas between. */
+/* Validates and stores a comma-separated list of members' URLs. */
 static enum error set_urls(const char **urls, const char *value, const char *from, struct error_text *error)
 {
     for (const char *url = value; url != NULL; url = strchr(url, ',')) {
@@ -132,9 +132,9 @@ static enum error set_advertise_http(struct options *options, const char *value,
     return failed;
 }
 
-/* Both point into the options. */
+/* The fields of struct options that receive a cluster key. */
 struct key_place {
-    uint8_t *bytes; /* LIMIT_CLUSTER_KEY_BYTES */
+    uint8_t *bytes; /* room for LIMIT_CLUSTER_KEY_BYTES */
     size_t *len;
 };
 
@@ -192,7 +192,7 @@ static enum error set_cluster_key_also(struct options *options, const char *valu
 static enum error set_tokens(struct options *options, const char *value, const char *from, struct error_text *error)
 {
     struct error_text why;
-    tokens_close(options->tokens); /* given again: the last one counts */
+    tokens_close(options->tokens); /* if the flag is repeated, the last value applies */
     options->tokens_file = value;
     enum error failed = tokens_read(value, &options->tokens, &why);
     return failed == ERROR_NONE ? failed : error_set(error, failed, "%s: %s", from, why.text);

@@ -1,4 +1,4 @@
-/* Reading the command line and the environment by the table of flags. */
+/* options: parses the command line and the environment, and prints --help, using the table in flags.c. */
 #include "config/options.h"
 
 #include <string.h>
@@ -8,11 +8,11 @@
 #include "base/text.h"
 #include "config/flags.h"
 
-enum { FLAGS_MAX = 40 }; /* room for the table */
+enum { FLAGS_MAX = 40 }; /* an upper bound for `flag_count` */
 
 /* ---- help ---- */
 
-/* Fills lines of 80 columns with the words of `text`. */
+/* Prints `text` indented, and wrapped at 80 columns. */
 static void print_indented(FILE *out, const char *text)
 {
     enum { INDENT = 8, WIDTH = 80 };
@@ -75,9 +75,10 @@ void options_print_help(FILE *out)
                 out);
 }
 
-/* ---- reading ---- */
+/* ---- parsing ---- */
 
-/* getopt_long isn't used: it takes abbreviations, and a flag that a later version adds would make one mean another. */
+/* Only exact names match. getopt_long isn't used because it accepts abbreviations, whose meaning could change when a
+ * later version adds a flag. */
 
 static const struct flag *flag_find(struct slice name)
 {
@@ -103,7 +104,7 @@ static enum options_verdict argument_refuse(const char *argument, struct slice n
 
 struct argument {
     struct slice name; /* without dashes; empty when it isn't a flag */
-    const char *value; /* behind '='; NULL: none */
+    const char *value; /* the text after '='; NULL: none */
 };
 
 static struct argument argument_split(const char *text)
@@ -115,7 +116,8 @@ static struct argument argument_split(const char *text)
         argument.name.len = equals == NULL ? argument.name.len : (size_t)(equals - text - 2);
         argument.value = equals == NULL ? NULL : equals + 1;
     } else if (text[0] == '-' && text[1] != 0) {
-        argument.name = slice_of(text + 1); /* a dash too few: named in the complaint, and nearest to the right one */
+        /* A flag with one dash is rejected, but its name is used to suggest the right flag. */
+        argument.name = slice_of(text + 1);
     }
     return argument;
 }
@@ -125,7 +127,8 @@ static bool flag_takes_path(const struct flag *flag)
     return flag->argument != NULL && (strcmp(flag->argument, "FILE") == 0 || strcmp(flag->argument, "DIR") == 0);
 }
 
-/* A path is never repaired: the other one may be another, empty data directory. */
+/* Rejects a path with a control character. The path is never corrected instead, because the corrected path could name a
+ * different, empty data directory. */
 static enum error check_path(const char *path, const char *from, struct error_text *error)
 {
     for (size_t i = 0; path[i] != 0; i++) {
@@ -197,7 +200,9 @@ static enum options_verdict read_arguments(struct options *options, int argc, ch
     return OPTIONS_RUN;
 }
 
-/* NULL: not set. A byte order mark in an environment file ends up in the name of its first variable. */
+/* Returns the value of an environment variable, or NULL if it is not set. If an environment file begins with a byte
+ * order mark, the mark ends up in the name of its first variable. So the name is also tried with such a mark in
+ * front. */
 static const char *variable_find(char *(*environment)(const char *name), const char *name)
 {
     char marked[sizeof TEXT_BOM + FLAG_NAME_BYTES];
@@ -206,7 +211,8 @@ static const char *variable_find(char *(*environment)(const char *name), const c
     return value != NULL ? value : environment(name);
 }
 
-/* Without a byte order mark, surrounding blanks, and the quotes that `docker run --env-file` leaves in. */
+/* Returns a copy of `value` without a byte order mark, surrounding blanks, and the quotes that `docker run --env-file`
+ * leaves in. */
 static const char *variable_trim(struct options *options, const char *value)
 {
     struct slice text = text_trim(text_skip_bom(slice_of(value)));
@@ -225,7 +231,8 @@ static enum error set_variable(struct options *options, const struct flag *flag,
     if (trimmed[0] == 0) {
         return ERROR_NONE;
     }
-    /* A path that exists is used as it is, and one with a control character is refused as it is. */
+    /* A path is not trimmed if it exists as given. Nor is it trimmed if it has a tab, CR or LF, so that check_path
+     * rejects it. */
     if (flag_takes_path(flag) && (access(value, F_OK) == 0 || strpbrk(value, "\t\r\n") != NULL)) {
         return set_value(options, flag, value, name, error);
     }

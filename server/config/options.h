@@ -33,11 +33,11 @@ struct options {
     bool has_raft;
     struct spec cluster; /* empty unless has_cluster */
     bool has_cluster;
-    struct spec moved;      /* the current addresses of members that have moved; may be empty */
-    const char *join;       /* comma-separated URLs of members of a running cluster; NULL: none */
-    const char *rejoin;     /* like `join`, but used only if this node has lost its data; NULL: it exits in that case */
-    char *const *arguments; /* the command line, with which batond re-executes itself to rejoin */
-    const char *join_ca;    /* the CA file for https URLs in `join` and `rejoin`; NULL: use `tls_ca` */
+    struct spec moved;           /* the current addresses of members that have moved; may be empty */
+    const char *join;            /* comma-separated URLs of members of a running cluster; NULL: none */
+    const char *rejoin;          /* like `join`, but used only if this node has lost its data; NULL: it then exits */
+    char *const *arguments;      /* the command line, with which batond re-executes itself to rejoin */
+    const char *join_ca;         /* the CA file for https URLs in `join` and `rejoin`; NULL: use `tls_ca` */
     const char *join_token_file; /* the file with the admin API token for joining; NULL: none */
     struct address advertise_http;
     bool has_advertise_http;
@@ -57,7 +57,7 @@ struct options {
     unsigned heartbeat_ms;
     unsigned commit_timeout_ms;
     unsigned request_timeout_ms;
-    bool http_compat; /* only documented calls of libmicrohttpd, whatever its version */
+    bool http_compat; /* use only documented calls of libmicrohttpd, whatever its version */
     enum disk_uv_io disk_io;
     uint64_t state_hash_every; /* log a hash of the state every so many entries; 0: never */
     enum log_level log_level;
@@ -92,8 +92,8 @@ struct endpoints {
 enum error options_resolve(const struct options *options, const struct spec *spec, struct endpoints *endpoints,
                            struct error_text *error) MUST_CHECK;
 
-/* For a joining node. Returns ERROR_INVALID, with advice, if its own address `self` is a loopback address while one in
- * --join is not, because the other nodes could not reach it. */
+/* Checks the address of a joining node. Returns ERROR_INVALID, with advice, if `self` has a loopback address while a
+ * URL in --join does not, because the other nodes could then not reach this one. */
 enum error options_check_join(const struct options *options, const struct replica_member *self,
                               struct error_text *error) MUST_CHECK;
 
