@@ -40,7 +40,7 @@ struct cached_zone {
 struct cron_cache {
     struct cached_expression expressions[EXPRESSIONS];
     struct hashed by_name;
-    struct chain by_age; /* the one that was read longest ago is first */
+    struct chain by_age; /* the zones, least recently read first */
     struct cron_cache_counts counts;
 };
 
@@ -99,7 +99,8 @@ const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice 
 
 /* ---- zones ---- */
 
-/* At each clock change of `zone` that both tables cover, and just before it. */
+/* Whether `other` has the same UTC offsets as `zone` at, and just before, each clock change of `zone` within the period
+ * that both cover. */
 static bool has_changes_of(const struct zone *other, const struct zone *zone)
 {
     for (int i = 1; i < zone->count; i++) {
@@ -119,7 +120,8 @@ static bool has_same_rules(const struct zone *before, const struct zone *after)
            has_changes_of(after, before);
 }
 
-/* A zone that can no longer be read keeps its rules: files are missing for a moment while tzdata is replaced. */
+/* Reads or rereads a zone's file. If a reread fails, the zone keeps its previous rules, because files are briefly
+ * missing while tzdata is updated. */
 static void zone_read(struct cron_cache *cache, struct cached_zone *cached, int64_t now_s)
 {
     struct zone zone;

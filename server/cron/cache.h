@@ -17,12 +17,12 @@ struct zone; /* shared/time/zone.h */
 struct cron_cache *cron_cache_open(void);        /* never NULL */
 void cron_cache_close(struct cron_cache *cache); /* NULL is allowed */
 
-/* Returns the parsed expression, valid until the next call of this function. `text` must not have a zone prefix, or be
- * "@every" without "from". NULL: `why` says what is wrong. */
+/* Returns the parsed expression, valid until the next call of this function. `text` must not have a zone prefix, and
+ * must not be an "@every" without "from". On failure it returns NULL, and `why` says what is wrong. */
 const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size);
 
-/* Returns the zone, valid until the next call of this function or of cron_cache_refresh. NULL: `why` says what is
- * wrong. */
+/* Returns the zone, valid until the next call of this function or of cron_cache_refresh. On failure it returns NULL,
+ * and `why` says what is wrong. */
 const struct zone *cron_cache_zone(struct cron_cache *cache, struct slice name, int64_t now_s, char *why,
                                    size_t why_size);
 
@@ -31,7 +31,7 @@ const struct zone *cron_cache_zone(struct cron_cache *cache, struct slice name, 
 void cron_cache_refresh(struct cron_cache *cache, int64_t now_s);
 
 struct cron_cache_counts {
-    uint64_t zone_reads;   /* each takes some system calls */
+    uint64_t zone_reads;   /* reads of zone files; each takes some system calls */
     uint64_t zone_changes; /* reads that found changed rules, or a zone that had been missing */
 };
 struct cron_cache_counts cron_cache_count(const struct cron_cache *cache);

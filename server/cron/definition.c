@@ -52,7 +52,8 @@ bool cron_definition_load(struct cron_cache *cache, const struct cron_definition
 
 /* ---- normalizing ---- */
 
-/* False: the text doesn't fit, or has a byte that no expression has. */
+/* Copies `text` without leading and trailing blanks, and with one space for each other run of blanks. Returns false if
+ * the result doesn't fit, or `text` has another byte that is not printable ASCII. */
 static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
 {
     size_t len = 0;
@@ -76,7 +77,8 @@ static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
     return true;
 }
 
-/* Leaves the zone of a prefix, or "", in normal->timezone. */
+/* Normalizes the cron expression into `normal`. Sets `normal->timezone` to the zone of a "CRON_TZ=" or "TZ=" prefix, or
+ * to "" if there is none. */
 static bool take_cron(struct slice given, struct cron_normal *normal, struct cron_problem *problem)
 {
     char text[sizeof "CRON_TZ= " + CRON_ZONE_BYTES + LIMIT_CRON_BYTES];
@@ -123,7 +125,8 @@ static bool is_utc(const char *name)
     return name[0] == 0 || strcasecmp(name, "UTC") == 0 || strcasecmp(name, "Etc/UTC") == 0;
 }
 
-/* A prefix wins over a `timezone` of UTC, which clients send as the default. */
+/* Determines the time zone from the `given` field and from the expression's prefix, which take_cron has stored. The two
+ * must agree, except that a prefix overrides a `given` of UTC, which clients send as the default. */
 static bool take_zone(struct cron_cache *cache, struct slice given, int64_t now_ms, struct cron_normal *normal,
                       struct cron_problem *problem)
 {

@@ -22,15 +22,16 @@
 struct timetable; /* shared/time/timetable.h */
 
 struct cron_definition {
-    struct slice cron;     /* absent: by `every_ms` */
-    uint64_t every_ms;     /* 0: by `cron` */
+    struct slice cron;     /* absent: `every_ms` defines the timetable */
+    uint64_t every_ms;     /* 0: `cron` defines the timetable */
     struct slice timezone; /* absent: UTC */
 };
 
-/* `definition` points into the struct itself, so it must not be copied. */
+/* A normalized definition with the memory for its strings. `definition` points into the struct itself, so the struct
+ * must not be copied. */
 struct cron_normal {
     struct cron_definition definition;
-    uint64_t default_window_ms; /* 0: until the next firing */
+    uint64_t default_window_ms; /* 0: a firing's window lasts until the next firing */
     char cron[LIMIT_CRON_BYTES + 1];
     char timezone[CRON_ZONE_BYTES + 1];
 };
@@ -38,27 +39,31 @@ struct cron_normal {
 struct cron_problem {
     const char *field;        /* "cron", "every_ms" or "timezone" */
     bool is_unknown_zone;     /* the definition may be valid on a host with other zone files */
-    char why[CRON_WHY_BYTES]; /* the end of a sentence, without a full stop. May quote bytes of the input. */
+    char why[CRON_WHY_BYTES]; /* the end of a sentence, without a full stop; may quote bytes of the input */
 };
 
-/* Validates a definition and gives it the one form in which equal definitions compare equal: a "CRON_TZ=" or "TZ=" prefix
- * moves to `timezone`, "@every" without "from" moves to `every_ms`, blanks are collapsed, @manual, @at and @every get one
- * spelling, and `timezone` is always present ("UTC" with `every_ms` or @manual).
- * False, with `problem`: wrong syntax, an expression that never fires, an unknown zone, two different zones, or
- * both or neither of `cron` and `every_ms`. */
+/* Validates a definition, and normalizes it so that equivalent definitions compare equal:
+ * - A "CRON_TZ=" or "TZ=" prefix moves to `timezone`, and an "@every" without "from" moves to `every_ms`.
+ * - Blanks are collapsed, and @manual, @at and @every get a canonical spelling.
+ * - `timezone` is always present, and is "UTC" with `every_ms` or @manual.
+ *
+ * Returns false and fills `problem` for wrong syntax, an expression that never fires, an unknown zone, two different
+ * zones, or both or neither of `cron` and `every_ms`. */
 bool cron_definition_normalize(struct cron_cache *cache, const struct cron_definition *given, int64_t now_ms,
                                struct cron_normal *normal, struct cron_problem *problem) MUST_CHECK;
 
 /* Loads a normalized definition into `timetable` (shared/time/timetable.h), which is valid until the next call with
- * this cache. False, with `problem`: this node lacks the zone, or this build doesn't know the syntax. */
+ * this cache. Returns false and fills `problem` if this node lacks the zone, or this build doesn't know the syntax. */
 bool cron_definition_load(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                           struct timetable *timetable, struct cron_problem *problem) MUST_CHECK;
 
-/* Appends the instants that follow `instants_s[0]`, up to `max` in all, and returns that number. It is 1 if the definition doesn't load. */
+/* Fills `instants_s` with the firings that follow `instants_s[0]`, until it has `max` items. Returns the number of
+ * items including the first, which is 1 if the definition can't be loaded. */
 size_t cron_definition_continue(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                                 int64_t *instants_s, size_t max);
 
-/* The last instant up to `now_ms`. 0: there is none, or the definition doesn't load. */
+/* Returns the Unix time of the latest firing up to `now_ms`, or 0 if there is none or the definition can't be
+ * loaded. */
 int64_t cron_definition_last_s(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms);
 
 #endif

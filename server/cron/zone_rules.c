@@ -41,7 +41,8 @@ int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s)
     if (instant_s != span->from_s) {
         return local_s;
     }
-    /* A firing at a change of the clocks may stand for a time that was skipped. */
+    /* A firing exactly at a clock change may stand for a local time that the change skipped. To find that time,
+     * evaluate the expression in a zone without clock changes. */
     struct zone utc;
     char why[CRON_WHY_BYTES];
     CHECK(zone_make(&utc, "UTC", local_s, why, sizeof why));

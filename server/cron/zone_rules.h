@@ -8,12 +8,13 @@
 struct timetable; /* shared/time/timetable.h */
 struct zone;      /* shared/time/zone.h */
 
-/* A hash of the zone's UTC offsets in the 367 days from `from_s`. It is 0 only for NULL, a zone that this node
- * lacks. */
+/* Returns a hash of the zone's UTC offsets in the 367 days from `from_s`. It is 0 only if `zone` is NULL, which stands
+ * for a zone that this node lacks. */
 uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s);
 
-/* The local time that the expression matched for a firing, counted like Unix time. 0: the zone's rules cannot move this
- * timetable's firings, because it follows the clock or is in UTC. */
+/* Returns the local time that the expression matched for the firing at `instant_s`, in seconds counted like Unix time.
+ * Returns 0 if the zone's rules cannot move this timetable's firings, because it is in UTC, or fires at intervals
+ * rather than at fixed times of day. */
 int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s);
 
 #endif
