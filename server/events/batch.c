@@ -6,7 +6,8 @@
 
 /* ---- filters ---- */
 
-/* A host without a job matches no prefix. */
+/* The topic of an event about a host, which is filtered by one of the host's jobs. If the host has no job, the event
+ * matches no prefix, and needs a permit that covers everything. */
 static struct event_topic host_subject(struct slice job)
 {
     bool has_job = slice_is_present(job);
@@ -44,7 +45,7 @@ static struct event_topic event_subject(const struct event *event)
     case EVENT_DRAIN:
         return host_subject(event->drain.job);
     case EVENT_MEMBER:
-        return (struct event_topic){.type = 0}; /* as who leads: it concerns everybody */
+        return (struct event_topic){.type = 0}; /* like a change of leader, it has no name to filter by */
     }
     CHECK(false);
     return (struct event_topic){.type = 0};
@@ -85,7 +86,7 @@ bool event_filter_wants(const struct event_filter *filter, const struct event_to
     if (!slice_is_present(topic->name)) {
         return true;
     }
-    if (!permit_meets(filter->permit, topic->name)) { /* it may be the scope of a freeze */
+    if (!permit_meets(filter->permit, topic->name)) { /* not permit_covers: the name may be a freeze's scope */
         return false;
     }
     struct slice job = {.base = topic->name.base, .len = topic->job_len};
@@ -95,7 +96,7 @@ bool event_filter_wants(const struct event_filter *filter, const struct event_to
     return !is_other && (!slice_is_present(filter->prefix) || slice_begins(topic->name, filter->prefix));
 }
 
-/* ---- portions ---- */
+/* ---- batches ---- */
 
 void event_batch_close(struct event_batch *batch)
 {

@@ -1,4 +1,5 @@
-/* batch: the text of some events, made once for several readers, and what each of them wants of it. */
+/* batch: a batch holds the text of several events, rendered once for all subscribers. A filter selects the events that
+ * one subscriber gets. */
 #ifndef BATON_EVENTS_BATCH_H
 #define BATON_EVENTS_BATCH_H
 
@@ -14,38 +15,39 @@
 #include "core/model/permit.h"
 #include "http/http.h"
 
-/* What filters ask about an event. */
+/* The properties of an event that filters test. */
 struct event_topic {
-    struct slice name;   /* of a schedule, group or scope; absent: it is for everybody */
-    bool is_of_schedule; /* or of a freeze, whose scope may be one */
-    uint32_t type;       /* its API_EVENT_BIT; 0: no filter applies to it */
-    bool is_of_cluster;  /* for those only who may see everything */
-    size_t job_len;      /* of JOB, if the name is a participant's JOB@HOST; else 0 */
+    struct slice name;   /* the schedule, group or freeze scope; absent: filters by name don't apply */
+    bool is_of_schedule; /* `name` is a schedule id, or a freeze's scope, which may be one */
+    uint32_t type;       /* the event's API_EVENT_BIT; 0: filters by type don't apply */
+    bool is_of_cluster;  /* visible only with a permit that covers everything */
+    size_t job_len;      /* the length of JOB, if `name` is a participant's JOB@HOST; otherwise 0 */
 };
-struct event_topic event_topic(const struct event *event); /* its name is the event's */
+struct event_topic event_topic(const struct event *event); /* the result's `name` borrows from `event` */
 
-/* What one reader wants. */
+/* The events that one subscriber gets. */
 struct event_filter {
     uint32_t types;              /* a set of API_EVENT_BIT */
-    const struct permit *permit; /* only what it covers; kept by the reader's owner */
-    struct slice schedule;       /* this one's and its participants' only; absent: any */
-    struct slice prefix;         /* of names; absent: any */
+    const struct permit *permit; /* only names that it covers; must outlive the filter */
+    struct slice schedule;       /* only this schedule and its participants; absent: any */
+    struct slice prefix;         /* only names with this prefix; absent: any */
     uint8_t schedule_bytes[LIMIT_NAME_BYTES];
     uint8_t prefix_bytes[LIMIT_NAME_BYTES];
 };
-/* Copies but for the permit (NULL: everything is covered); don't move it then. */
+/* Initializes `filter`, which then points into itself and must not be moved. The names in `wanted` are copied, but
+ * `permit` is only referenced. A NULL `permit` covers everything. */
 void event_filter_set(struct event_filter *filter, const struct api_events *wanted, const struct permit *permit);
 bool event_filter_wants(const struct event_filter *filter, const struct event_topic *topic);
 
 #define EVENT_BATCH_PIECES 1024u
-#define EVENT_PLACE_NONE   UINT64_MAX /* of what isn't in the log */
+#define EVENT_PLACE_NONE   UINT64_MAX /* the place of a local event, which is not in the ring */
 
-/* Zero-initialised it is empty. It keeps nothing of the ring's, so that it may be told over several turns. */
+/* One event in a batch. */
 struct event_piece {
-    uint64_t place; /* in the ring */
-    size_t begin;   /* in `text` */
+    uint64_t place; /* the event's place in the ring, or EVENT_PLACE_NONE */
+    size_t begin;   /* offsets of the event in the batch's `text` */
     size_t end;
-    size_t name; /* where it begins in `names` */
+    size_t name; /* the offset of the topic's name in the batch's `names` */
     uint32_t type;
     uint16_t name_len;
     uint16_t job_len;
@@ -53,6 +55,8 @@ struct event_piece {
     bool is_of_schedule;
     bool is_of_cluster;
 };
+/* A batch holds no pointer into the ring, so it can be sent over several iterations of the event loop. A zeroed batch
+ * is empty. */
 struct event_batch {
     struct buffer text;
     struct buffer names;
@@ -61,11 +65,13 @@ struct event_batch {
 };
 void event_batch_close(struct event_batch *batch);
 void event_batch_clear(struct event_batch *batch); /* keeps the memory */
-/* What was appended to the text since the piece before is one; there must be room for it. */
+/* Adds a piece for the bytes that the caller has appended to `batch->text` since the previous piece. The batch must
+ * have room for another piece. */
 void event_batch_add(struct event_batch *batch, const struct event_topic *topic, uint64_t place);
-/* All of `other` follows; there must be room for it. */
+/* Appends all pieces of `other`. The batch must have room for them. */
 void event_batch_append(struct event_batch *batch, const struct event_batch *other);
-/* Writes what the filter wants from `place` on, neighbours at once. False: the exchange is cut or closed. */
+/* Writes the pieces that pass `filter` and whose place is at least `place`, adjacent ones in a single write. Returns
+ * false if the stream was cut or has ended. */
 bool event_batch_write(const struct event_batch *batch, const struct event_filter *filter, uint64_t place,
                        struct exchange *exchange) MUST_CHECK;
 

@@ -7,8 +7,8 @@
 #include "events/subscribers_private.h"
 
 enum {
-    CATCH_UP_BYTES = 256 * 1024, /* rendered in one turn for all who catch up */
-    TURN_LOOKS = 8192,           /* events that are looked at in one turn, for these, and for those who are live */
+    CATCH_UP_BYTES = 256 * 1024, /* rendered in one iteration, for all subscribers that catch up */
+    TURN_LOOKS = 8192,           /* events examined in one iteration for catching up, and as many for a round */
     REST_MAX_MS = 100,
 };
 _Static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
@@ -19,9 +19,10 @@ static bool subscriber_has_room(const struct subscriber *subscriber)
     return exchange_unsent(subscriber->exchange) <= LIMIT_STREAM_BYTES / 2;
 }
 
-/* ---- a round ---- */
+/* ---- rounds for live subscribers ---- */
 
-/* Only these are rendered: renewals are most of what happens, and few ask for them. */
+/* Returns the event types that any live subscriber wants. Only these are rendered, because most events are renewals,
+ * and few subscribers want those. */
 static uint32_t types_wanted(const struct subscribers *subscribers)
 {
     uint32_t types = 0;
@@ -52,7 +53,7 @@ static void render_news(struct subscribers *subscribers)
     }
 }
 
-/* What they should get next was dropped from the ring. */
+/* Ends the streams of the subscribers whose next event has been dropped from the ring. */
 static void end_overtaken(struct subscribers *subscribers)
 {
     uint64_t first = event_ring_first(subscribers->ring);
@@ -73,7 +74,8 @@ static void end_overtaken(struct subscribers *subscribers)
     }
 }
 
-/* Then all are live, and at the first that is known of the new table. */
+/* Sends `reset` to all subscribers after a snapshot has replaced the lock table. All become live, and continue with the
+ * oldest event in the ring, which was emptied at the replacement. */
 static void tell_reset(struct subscribers *subscribers)
 {
     struct subscriber *subscriber;
@@ -135,7 +137,8 @@ void fanout_rest_over(void *arg)
     subscribers_wake(subscribers);
 }
 
-/* Its part of the round; nothing, if it must catch up first. */
+/* Writes the round's batch to a live subscriber. During a burst, a subscriber without room in its stream gets nothing,
+ * and switches to catching up. */
 static void subscriber_tell(struct subscriber *subscriber)
 {
     struct subscribers *subscribers = subscriber->subscribers;
@@ -170,7 +173,7 @@ static void round_go_on(struct subscribers *subscribers)
     }
 }
 
-/* ---- those that catch up ---- */
+/* ---- subscribers that catch up ---- */
 
 struct catch_up_budget {
     size_t bytes;
@@ -216,7 +219,8 @@ static void subscriber_catch_up(struct subscriber *subscriber, struct catch_up_b
     }
 }
 
-/* Each in its turn: who was served goes to the end of the list. True: somebody has more to get, and room for it. */
+/* Serves the subscribers that are behind, round-robin, until this iteration's budget is used up. Returns true if any of
+ * them has more events to get, and room for them. */
 static bool catch_up(struct subscribers *subscribers)
 {
     struct catch_up_budget budget = {.bytes = CATCH_UP_BYTES, .looks = TURN_LOOKS};
@@ -237,7 +241,7 @@ static bool catch_up(struct subscribers *subscribers)
     return more;
 }
 
-/* ---- a turn ---- */
+/* ---- one iteration of the event loop ---- */
 
 void fanout_turn(struct post *post)
 {

@@ -14,11 +14,11 @@
 enum {
     BLOCK_BYTES = 256 * 1024,
     BLOCKS = LIMIT_EVENT_BYTES / BLOCK_BYTES,
-    SLICES = 8, /* of one event, at most */
+    SLICES = 8, /* the maximum number of strings in one event */
 };
 
 struct block {
-    struct block *next; /* newer */
+    struct block *next; /* the next newer block */
     size_t used;
     size_t n_records;
     max_align_t bytes[];
@@ -27,13 +27,13 @@ struct block {
 struct event_ring {
     uint64_t first;
     uint64_t next;
-    bool knows_gone;             /* something was recorded since the table is this one … */
-    struct event_ring_id gone;   /* … and what follows this id is kept */
-    struct event_ring_id newest; /* when something was recorded */
+    bool knows_gone;             /* an event was recorded since the ring was opened or cleared */
+    struct event_ring_id gone;   /* if `knows_gone`: the ring has every event after this id */
+    struct event_ring_id newest; /* if `knows_gone`: the id of the last recorded event */
     struct block *oldest;
     struct block *newest_block;
     struct block *spare;
-    size_t n_blocks; /* the spare one, too */
+    size_t n_blocks; /* including the spare block */
     uint8_t *records[LIMIT_EVENTS];
 };
 
@@ -50,10 +50,11 @@ struct event_ring *event_ring_open(void)
 
 enum {
     HEAD_BYTES = offsetof(struct event, group),
-    LENGTH_NONE = UINT16_MAX, /* of a string that is absent */
+    LENGTH_NONE = UINT16_MAX, /* the stored length of an absent string */
 };
 
-/* Where a kind's numbers lie. Among them there may be slices, which event_slices knows as well. */
+/* The byte range of struct event that holds the numbers of one kind of event. The range may include slices, which
+ * event_slices also lists, so that their bytes are stored too. */
 struct span {
     size_t begin;
     size_t end;
@@ -241,7 +242,7 @@ static void add_block(struct event_ring *ring)
 
 static uint8_t *reserve(struct event_ring *ring, size_t size)
 {
-    CHECK(size <= BLOCK_ROOM_BYTES); /* the longest strings make a few KiB */
+    CHECK(size <= BLOCK_ROOM_BYTES); /* a record with the longest strings has only a few KiB */
     if (ring->newest_block == NULL || BLOCK_ROOM_BYTES - ring->newest_block->used < size) {
         add_block(ring);
     }
@@ -252,14 +253,15 @@ static uint8_t *reserve(struct event_ring *ring, size_t size)
     return at;
 }
 
-/* ---- all of them ---- */
+/* ---- recording and clearing ---- */
 
 static bool id_is_before(struct event_ring_id a, struct event_ring_id b)
 {
     return a.index < b.index || (a.index == b.index && a.number < b.number);
 }
 
-/* What follows the event before this one is known from here on. */
+/* Notes the id of a new event, and checks that ids increase. The first event after the ring was opened or cleared sets
+ * `gone`: the ring is complete from the start of that event's log entry. */
 static void note_id(struct event_ring *ring, struct event_ring_id id)
 {
     if (ring->knows_gone) {
@@ -281,7 +283,7 @@ static uint8_t *put(uint8_t *at, const void *bytes, size_t len)
 
 void event_ring_record(struct event_ring *ring, const struct event *event)
 {
-    struct event copy = *event; /* event_slices wants one that may be changed */
+    struct event copy = *event; /* event_slices needs a non-const event */
     struct slice *slices[SLICES] = {0};
     struct span numbers = event_numbers(event->kind);
     size_t n = event_slices(&copy, slices);
@@ -322,7 +324,7 @@ void event_ring_close(struct event_ring *ring)
     free(ring);
 }
 
-/* ---- looking ---- */
+/* ---- lookups ---- */
 
 uint64_t event_ring_first(const struct event_ring *ring)
 {

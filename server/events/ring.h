@@ -24,7 +24,8 @@ void event_ring_record(struct event_ring *ring, const struct event *event);
 void event_ring_clear(struct event_ring *ring);
 
 uint64_t event_ring_first(const struct event_ring *ring); /* the place of the oldest event */
-uint64_t event_ring_next(const struct event_ring *ring);  /* the next event's place; equal to the first if empty */
+/* The place that the next event will get. It equals event_ring_first if the ring is empty. */
+uint64_t event_ring_next(const struct event_ring *ring);
 /* Gets the event at `place`, which must be in the ring. Its slices are valid until the event is dropped. */
 void event_ring_get(const struct event_ring *ring, uint64_t place, struct event *event);
 

@@ -40,7 +40,7 @@ void subscribers_close(struct subscribers *subscribers)
     free(subscribers);
 }
 
-/* ---- one reader ---- */
+/* ---- one subscriber ---- */
 
 void subscriber_write(struct subscriber *subscriber, struct slice text)
 {
@@ -57,7 +57,7 @@ void subscriber_end(struct subscriber *subscriber)
     }
 }
 
-/* It is told of everything that is behind this index. */
+/* Returns the log index for a `reset` event: the subscriber will get all events after this index. */
 static uint64_t subscriber_index(const struct subscriber *subscriber)
 {
     const struct subscribers *subscribers = subscriber->subscribers;
@@ -102,7 +102,7 @@ void subscriber_remove(struct subscriber *subscriber)
     }
 }
 
-/* ---- what happened ---- */
+/* ---- publishing ---- */
 
 void subscribers_wake(struct subscribers *subscribers)
 {
@@ -148,14 +148,15 @@ static struct event_topic topic_of_call(const struct api_request *request)
     case API_MEMBER_REMOVE:
     case API_TRANSFER:
     case API_BACKUP:
-        return (struct event_topic){.is_of_cluster = true}; /* a member's name is no schedule's */
+        return (struct event_topic){.is_of_cluster = true}; /* an API token's prefixes don't cover members */
     case API_GROUP_PUT:
     case API_GROUP_DELETE:
         return (struct event_topic){.name = request->name};
     default:
         break;
     }
-    /* A call without a name, as one about a host, lies within no prefix. */
+    /* A request without a name, such as one about a host, lies within no prefix of an API token. Its event
+     * therefore needs a permit that covers everything. */
     struct slice name = slice_is_present(request->name) ? request->name : request->schedule_id;
     return (struct event_topic){.name = name, .is_of_schedule = true, .is_of_cluster = !slice_is_present(name)};
 }
@@ -174,7 +175,8 @@ void subscribers_admin(struct subscribers *subscribers, const struct api_request
     subscribers_wake(subscribers);
 }
 
-/* For everybody who is live: the text of `aside` that isn't a piece yet. */
+/* Queues the text that the caller has just appended to `aside` as one piece, for all live subscribers that want this
+ * `type`. */
 static void subscribers_tell_all(struct subscribers *subscribers, uint32_t type)
 {
     struct event_topic everybody = {.type = type};
@@ -203,7 +205,8 @@ void subscribers_leader(struct subscribers *subscribers, const char *leader, uin
     }
 }
 
-/* Who catches up needs none: it gets, or has got, more than it has taken. */
+/* Sends a keep-alive comment to the live subscribers. A subscriber that is catching up needs none, because it has
+ * events to read. */
 static void comment_timer_fired(void *arg)
 {
     struct subscribers *subscribers = arg;
@@ -214,7 +217,7 @@ static void comment_timer_fired(void *arg)
     loop_timer_start(subscribers->options.loop, subscribers->comment_timer, EVENT_COMMENT_MS);
 }
 
-/* ---- who listens ---- */
+/* ---- subscribing ---- */
 
 static void subscriber_room(void *arg)
 {
@@ -242,7 +245,9 @@ static void subscriber_closed(void *arg)
     }
 }
 
-/* Where it goes on. False: what it asks for is gone. */
+/* Sets the place at which a new subscriber starts: after its last event id if it sent one, and otherwise
+ * `wanted->recent` events before the end of the ring. Returns false if it can't resume from that id, so that it needs a
+ * `reset`. */
 static bool subscriber_find_place(struct subscriber *subscriber, const struct api_events *wanted)
 {
     const struct subscribers *subscribers = subscriber->subscribers;
@@ -258,7 +263,8 @@ static bool subscriber_find_place(struct subscriber *subscriber, const struct ap
            event_ring_find(subscribers->ring, id, &subscriber->place);
 }
 
-/* Nobody listened: of what came meanwhile nobody is to be told. */
+/* Resets the state of the rounds when the first subscriber arrives, and starts the keep-alive timer. Events from the
+ * time without subscribers are not sent in a round. */
 static void subscribers_begin(struct subscribers *subscribers)
 {
     subscribers->told = event_ring_next(subscribers->ring);
@@ -318,7 +324,7 @@ void subscribers_end_strangers(struct subscribers *subscribers)
     list_end(&subscribers->behind, true);
 }
 
-/* ---- figures ---- */
+/* ---- statistics ---- */
 
 size_t subscribers_count(const struct subscribers *subscribers)
 {
