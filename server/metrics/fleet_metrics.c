@@ -51,7 +51,8 @@ static void put_ack(struct fleet_metrics *metrics, const struct job_status *job,
     exposition_number(&metrics->ack_samples, ack_family, &labels, 1);
 }
 
-/* A series for the host that causes the job's state, and one for each further down host that the acknowledgement covers. */
+/* Writes the samples of an acknowledged job: one for the host that causes the job's state, with an empty label if no
+ * host does, and one for each further down host that the acknowledgement covers. */
 static void put_acks(struct fleet_metrics *metrics, struct lock_table *table, const struct job_status *job)
 {
     bool is_of_holder = job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_PARTICIPANT_DOWN;
@@ -92,7 +93,7 @@ struct host_step {
     const struct lock_table *table;
     struct fleet_metrics *metrics;
     struct job_scope scope;
-    size_t n_seen; /* agents, and hosts */
+    size_t n_seen; /* hosts plus agents visited in this step */
 };
 
 static void count_agent(struct fleet_metrics *metrics, const struct host_view *host, const struct agent_image *agent)
@@ -108,7 +109,8 @@ static void count_agent(struct fleet_metrics *metrics, const struct host_view *h
     }
 }
 
-/* Alert rules, also those of 0.6.0, look for the name of a node in the label `host`. */
+/* Writes a sample for each node that runs on the rebooting `host` under another name. Alert rules, including those of
+ * 0.6.0, look for the node's name in the label `host`. */
 static void put_rebooting_nodes(const struct host_step *step, struct slice host)
 {
     struct slice node;

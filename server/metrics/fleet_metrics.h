@@ -1,18 +1,19 @@
-/* fleet_metrics: jobs, hosts and agents by state, for GET /metrics. They are gathered in steps, between which the table may change.
+/* fleet_metrics: counts jobs, hosts and agents by state, for GET /metrics. The counts are gathered in steps, between
+ * which the lock table may change.
  *
- * Jobs with a policy or a timetable have a series of their own: up to LIMIT_METRIC_SCHEDULES with a problem, and as many others.
- * So have as many agents that are down. */
+ * A job with a policy or a timetable also gets its own series, for up to LIMIT_METRIC_SCHEDULES jobs with a problem and
+ * as many without. The same limit applies to the series of agents that are down. */
 #ifndef BATON_METRICS_FLEET_METRICS_H
 #define BATON_METRICS_FLEET_METRICS_H
 
 #include "core/status.h"
 
-/* Zero-initialised it has not begun. */
+/* The state of one scrape. Zero-initialize it before the first step. */
 struct fleet_metrics {
     struct status_scan scan;
     struct buffer job_samples;
-    size_t n_job_samples[2];         /* by whether the state is a problem */
-    struct job_summary acknowledged; /* the job whose acknowledgement is being looked at, or was last */
+    size_t n_job_samples[2];         /* [1]: jobs with a problem; [0]: the others */
+    struct job_summary acknowledged; /* the acknowledged job that is being summarized, or was last */
     bool is_summarizing;
     bool has_all_acks;
     struct buffer ack_samples;
@@ -27,10 +28,12 @@ struct fleet_metrics {
     bool is_done;
 };
 
-void fleet_metrics_close(struct fleet_metrics *metrics); /* frees, and leaves it zero */
-/* Looks at about a hundred more of the jobs or hosts that `permit` covers (NULL: all; the same for each step). */
+void fleet_metrics_close(struct fleet_metrics *metrics); /* frees the buffers, and zeroes the struct */
+/* Does one step, which examines about a hundred more of the jobs or hosts that `permit` covers (NULL: all). Call it
+ * with the same permit until `is_done` is set. */
 void fleet_metrics_gather(struct fleet_metrics *metrics, struct lock_table *table, const struct permit *permit,
                           struct status_time now);
-void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *text); /* nothing unless it is done */
+/* Appends the gathered families, or nothing if `is_done` is not set. */
+void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *text);
 
 #endif

@@ -1,5 +1,5 @@
-/* fleetlock_stats: the locks without an end, by which machines that reboot keep others from it. No deadline ends them, so somebody
- * has to see the old ones. */
+/* fleetlock_stats: counts the locks that rebooting machines hold through FleetLock, and finds the oldest. These locks
+ * never expire, and keep other machines from rebooting, so an operator needs to see when one is stuck. */
 #ifndef BATON_METRICS_FLEETLOCK_STATS_H
 #define BATON_METRICS_FLEETLOCK_STATS_H
 
@@ -8,11 +8,11 @@
 #include "core/lock_table.h"
 
 struct fleetlock_stats {
-    uint64_t held; /* of the first LIMIT_LIST locks of reboot.* */
+    uint64_t held; /* non-expiring locks among the first LIMIT_LIST locks of reboot.* */
     int64_t oldest_wall_ms;
 };
 
-/* `page` has room for LIMIT_LIST. */
+/* `page` is scratch space, with room for LIMIT_LIST items. */
 void fleetlock_stats_collect(struct lock_table *table, struct grant_view *page,
                              struct fleetlock_stats *fleetlock_stats);
 

@@ -10,15 +10,16 @@
 #include "core/model/released_outcome.h"
 #include "metrics/prometheus_text.h"
 
-/* Methods by name; every other is "other". */
+/* The values of the label `method`. Any HTTP method that is not listed counts as "other". */
 #define METHODS 6u
 static const char *const method_names[METHODS] = {"GET", "HEAD", "POST", "PUT", "DELETE", "other"};
 
-/* How an acquire ended. The refusals of core are at the places of their codes. */
+/* The values of the label `result` of an acquire. A refusal by core uses its outcome code as the value. OUTCOME_ONE
+ * counts those codes, so that the other results can follow them. */
 #define OUTCOME_ONE(name, text) +1
 enum acquire_result {
     ACQUIRE_GRANTED = OUTCOME_DONE,
-    ACQUIRE_REPEATED = 0 OUTCOME_TABLE(OUTCOME_ONE), /* behind the last released code */
+    ACQUIRE_REPEATED = 0 OUTCOME_TABLE(OUTCOME_ONE), /* the first value after the codes of OUTCOME_TABLE */
     ACQUIRE_UNAVAILABLE,
     ACQUIRE_UNKNOWN,
     ACQUIRE_CANCELLED,
@@ -26,8 +27,8 @@ enum acquire_result {
 };
 
 enum {
-    PATHS = API_ROUTES + 1, /* at most; the one at 0 is "none" */
-    STATUSES = 24,          /* at most */
+    PATHS = API_ROUTES + 1, /* the maximum number of route paths; index 0 is "none" */
+    STATUSES = 24,          /* the maximum number of different HTTP statuses */
     STATUS_MAX = 599,
 };
 
@@ -47,20 +48,20 @@ struct metrics {
     uint64_t releases;
     uint64_t revocations;
     uint64_t freed;
-    uint64_t firings[FIRING_REASONS]; /* missed or failed, which the reason tells */
+    uint64_t firings[FIRING_REASONS]; /* missed and failed firings; the reason implies which */
     uint64_t mismatches[MISMATCH_UNPLANNED + 1];
-    int64_t backup_wall_ms; /* 0: none since the start */
+    int64_t backup_wall_ms; /* the last backup download; 0: none since startup */
     struct histogram turns;
     const char *paths[PATHS];
     size_t n_paths;
     unsigned statuses[STATUSES];
     size_t n_statuses;
-    uint8_t status_places[STATUS_MAX + 1]; /* in `statuses`, plus one */
-    uint8_t route_paths[API_ROUTES];       /* in `paths` */
+    uint8_t status_places[STATUS_MAX + 1]; /* by HTTP status: its index in `statuses` plus 1; 0: unknown */
+    uint8_t route_paths[API_ROUTES];       /* by route: its index in `paths` */
     struct http_series http[METHODS][PATHS];
 };
 
-/* ---- what can be asked and answered, from the tables of the contract ---- */
+/* ---- the label values for HTTP methods, routes and statuses ---- */
 
 static uint8_t method_place(struct slice method)
 {
@@ -223,7 +224,7 @@ void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns)
 
 /* ---- rendering ---- */
 
-/* A family of one series without labels. */
+/* Writes a counter that has one series and no labels. */
 static void put_counter(struct buffer *text, const char *name, uint64_t value, const char *help)
 {
     exposition_family(text, name, "counter", help);
@@ -236,7 +237,7 @@ static void put_gauge(struct buffer *text, const char *name, uint64_t value, con
     exposition_number(text, name, NULL, value);
 }
 
-/* A gauge that is always 1: what it says stands in its label. */
+/* Writes an info metric: a gauge that is always 1, and carries its information in a label. */
 static void put_info(struct buffer *text, const char *name, const char *label, const char *value, const char *help)
 {
     struct labels labels;
@@ -353,7 +354,7 @@ static void put_disk(struct buffer *text, const struct storage_figures *storage)
     exposition_histogram(text, durations, NULL, storage->write_durations);
 }
 
-/* Some codes of core are no answers to an acquire. */
+/* False for the outcome codes that are never counted as the result of an acquire, and so get no series. */
 static bool acquire_can_end_so(unsigned result)
 {
     switch (result) {
@@ -487,7 +488,7 @@ static void put_events(struct buffer *text, const struct subscribers *subscriber
     }
 }
 
-/* What every node knows alike. */
+/* Writes the metrics about the whole cluster, which only the leader reports. */
 static void put_cluster(struct buffer *text, const struct metrics_facts *facts)
 {
     put_voters(text, facts->status);

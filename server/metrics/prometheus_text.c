@@ -65,7 +65,7 @@ void exposition_family(struct buffer *text, const char *name, const char *type, 
     buffer_printf(text, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
 }
 
-/* name{labels} and a space. */
+/* Writes the start of a sample line: `name{labels}` and a space. */
 static void put_series(struct buffer *text, const char *name, const struct labels *labels)
 {
     buffer_append_slice(text, slice_of(name));

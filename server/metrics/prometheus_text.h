@@ -16,18 +16,18 @@ struct labels {
     size_t len;
 };
 void labels_clear(struct labels *labels);
-/* Escapes the value. A label that finds no room in `labels` is left out. */
+/* Appends a label, and escapes its value. A label that doesn't fit into `labels` is left out. */
 void labels_add(struct labels *labels, const char *name, const char *value);
 void labels_add_slice(struct labels *labels, const char *name, struct slice value);
 
 /* Writes the HELP and TYPE lines that precede a family's samples. `type` is counter, gauge or histogram. */
 void exposition_family(struct buffer *text, const char *name, const char *type, const char *help);
 
-/* Samples. `labels` may be NULL. */
+/* Each of these writes one sample. `labels` may be NULL. */
 void exposition_number(struct buffer *text, const char *name, const struct labels *labels, uint64_t value);
 void exposition_seconds(struct buffer *text, const char *name, const struct labels *labels, uint64_t value_ns);
 void exposition_signed_seconds(struct buffer *text, const char *name, const struct labels *labels, int64_t value_ms);
-/* All buckets, sum and count of a family of this name. */
+/* Writes the buckets, the sum and the count of one histogram. */
 void exposition_histogram(struct buffer *text, const char *name, const struct labels *labels,
                           const struct histogram *histogram);
 

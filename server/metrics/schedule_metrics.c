@@ -24,7 +24,7 @@ enum family {
     LAST_UNPLANNED,
 };
 
-/* A lock that is renewed in time never has less left than this part of its TTL. */
+/* A lock that is renewed in time always has at least 1/NEAR_DEADLINE_PART of its TTL left. */
 enum { NEAR_DEADLINE_PART = 5 };
 
 enum { PORTION_BYTES = 256 * 1024, OTHER_METRICS_BYTES = 1024 * 1024 };
@@ -93,7 +93,8 @@ static void put_wall(struct schedule_metrics *metrics, enum family family, const
     }
 }
 
-/* A revoked lock is meant to end, a provisional one to be short, and one that its holder won't release to expire. */
+/* Whether the lock is about to expire unintentionally. That excludes a lock that is being revoked, a provisional one,
+ * which is meant to be short, and one that its holder has chosen to let expire. */
 static bool is_near_deadline(const struct grant_view *lock, uint64_t margin_ms)
 {
     return !lock->is_revoking && !lock->is_provisional && !lock->lets_expire && lock->remaining_ms < margin_ms &&
@@ -116,7 +117,8 @@ static void put_locks(struct schedule_metrics *metrics, const struct labels *lab
     put_number(metrics, NEAR_DEADLINE, labels, is_near);
 }
 
-/* What policies and timetables have in common. */
+/* Writes the samples about a schedule's runs and locks, which schedules with a policy and those with only a timetable
+ * both have. */
 static void put_runs(struct schedule_metrics *metrics, struct lock_table *table, const struct labels *labels,
                      const struct policy_view *view)
 {
@@ -147,7 +149,7 @@ static void labels_set_schedule(struct labels *labels, struct slice schedule_id)
 
 /* ---- timetables ---- */
 
-/* Without a policy the last success is known only while its run is kept. */
+/* Like put_runs, for a schedule without a policy. Its last success is known only as long as that run is retained. */
 static void put_runs_without_policy(struct schedule_metrics *metrics, struct lock_table *table,
                                     const struct labels *labels, struct slice schedule_id)
 {
@@ -162,7 +164,8 @@ static void put_runs_without_policy(struct schedule_metrics *metrics, struct loc
     put_runs(metrics, table, labels, &view);
 }
 
-/* A miss is certain when its window ends. A failure is when its last attempt ends, if no other was allowed. */
+/* Writes the time at which a missed or failed firing became final. That is the end of its window, or the end of its
+ * last attempt if that attempt was the last one allowed or outlasted the window. */
 static void put_problem(struct schedule_metrics *metrics, const struct labels *schedule,
                         const struct firing_image *record, uint32_t max_attempts)
 {
@@ -278,7 +281,7 @@ bool schedule_metrics_render_portion(const struct schedule_metrics *metrics, siz
     for (size_t i = *n_rendered; i < SCHEDULE_METRICS_FAMILIES; i++) {
         room += metrics->samples[i].len;
     }
-    buffer_reserve(text, room); /* growing later would copy it all */
+    buffer_reserve(text, room); /* reserve all at once, because growing later would copy megabytes */
     size_t start = text->len;
     while (*n_rendered < SCHEDULE_METRICS_FAMILIES && text->len - start < PORTION_BYTES) {
         put_family(metrics, (*n_rendered)++, text);

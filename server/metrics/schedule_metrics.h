@@ -19,7 +19,7 @@
 #include "metrics/fleet_metrics.h"
 
 #define SCHEDULE_METRICS_FAMILIES 14u
-#define SCHEDULE_METRICS_PORTION  250u /* policies */
+#define SCHEDULE_METRICS_PORTION  250u /* policies in one portion */
 #define TIMETABLE_METRICS_PORTION 50u
 
 /* How far one list has been gathered. */
@@ -51,8 +51,8 @@ void schedule_metrics_gather_timetables(struct schedule_metrics *metrics, struct
  * `text`. Returns false when all are rendered. */
 bool schedule_metrics_render_portion(const struct schedule_metrics *metrics, size_t *n_rendered, struct buffer *text);
 
-/* Appends the remaining families, from `n_rendered` on, and the number of schedules that have no series of their
- * own. */
+/* Appends the remaining families, from `n_rendered` on, then the metrics of `fleet`, and the number of schedules that
+ * have no series of their own. */
 void schedule_metrics_render(const struct schedule_metrics *metrics, size_t n_rendered,
                              const struct lock_table_counts *counts, struct buffer *text);
 
