@@ -1,4 +1,5 @@
-/* The table of files. The assembler takes their bytes in when this is built (.incbin), so that no generated C is needed. */
+/* web: the table of embedded files. The assembler includes their bytes at build time (.incbin), so no generated C is
+ * needed. */
 #include "web/web.h"
 
 #define HTML   "text/html; charset=utf-8"
@@ -6,11 +7,11 @@
 #define SCRIPT "text/javascript; charset=utf-8"
 #define IMAGE  "image/svg+xml"
 
-/* One of server/web/assets. */
+/* The table's row for a file in server/web/assets. */
 #define ASSET(FILE, name, ending, type)                                                                                \
     FILE(name##_##ending, "/assets/" #name "." #ending, type, "server/web/assets/" #name "." #ending)
 
-/* FILE(symbol, path, content type, file below the repository) */
+/* Each row is FILE(symbol, URL path, content type, the file's path in the repository). */
 #define FILES(FILE)                                                                                                    \
     FILE(page, "/", HTML, "server/web/index.html")                                                                     \
     FILE(docs, "/docs", HTML, BATON_DOCS_FILE)                                                                         \
