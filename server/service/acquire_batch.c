@@ -14,8 +14,8 @@ struct acquire_batch {
     struct request *whole;
     size_t n_started;
     size_t n_open; /* started items without a result, plus one while items are being started */
-    /* OPERATION_APPLIED until an item ends without an outcome or the client disconnects. Items that start later are
-     * then refused with this status. */
+    /* The status with which items are refused when they start. It is OPERATION_APPLIED, meaning no failure, until an
+     * item ends without an outcome or the client disconnects. */
     enum operation_status failure;
     bool is_age_checked;
     bool is_stale;
@@ -61,7 +61,7 @@ static void batch_start_item(struct acquire_batch *batch, size_t i, struct porti
     item->batch = batch;
     item->service = whole->service;
     item->exchange = whole->exchange;
-    item->token = whole->token; /* the batch holds it until the last item has ended */
+    item->token = whole->token; /* no reference of its own: `whole` keeps one until the last item has ended */
     item->parsed = acquisition->request;
     arena_init(&item->arena, LIMIT_REQUEST_BYTES);
     batch->n_open++;

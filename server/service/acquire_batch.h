@@ -1,8 +1,9 @@
-/* acquire_batch: POST /acquisitions.
+/* acquire_batch: handles POST /acquisitions, which contains several acquires, called items.
  *
- * Each item runs as a request of its own through the code of the single route, so it is authorized, counted, logged and
- * rendered alike. Items share the exchange of the batch but never answer it: their response bodies are collected here, and the
- * last item to end sends them all. Items start in order, in portions (portion.h). */
+ * Each item gets its own request object and passes through the same code as a single acquire, so it is authorized,
+ * counted, logged and rendered in the same way. The items share the batch's HTTP exchange, but don't respond on it:
+ * their response bodies are collected here, and are sent together when the last item has ended. Items start in the
+ * client's order, in portions (portion.h). */
 #ifndef BATON_SERVICE_ACQUIRE_BATCH_H
 #define BATON_SERVICE_ACQUIRE_BATCH_H
 
@@ -10,11 +11,14 @@
 
 void request_acquire_batch(struct request *request);
 
-/* These take an item: a request whose `batch` is set. */
+/* The following functions take an item, that is, a request whose `batch` is set. */
 void acquire_batch_keep_result(struct request *item, struct slice body);
-void acquire_batch_note_failure(const struct request *item, enum operation_status status); /* it has no outcome */
-void acquire_batch_end_item(struct request *item);                                         /* may free the batch */
-/* request_is_stale, asked only for the first item: after a stall it costs system calls. */
+/* Records that the item has ended without an outcome. Items that have not started yet are then refused. */
+void acquire_batch_note_failure(const struct request *item, enum operation_status status);
+/* Ends the item. After the last item, this sends the batch's response and frees the batch, including `item`. */
+void acquire_batch_end_item(struct request *item);
+/* Like request_is_stale, but checks only once for each batch and reuses the result, because the check makes system
+ * calls after a stall of the event loop. */
 bool acquire_batch_is_stale(const struct request *item);
 /* True once the results so far exceed LIMIT_BATCH_RESPONSE_BYTES. */
 bool acquire_batch_is_large(const struct request *item);

@@ -9,7 +9,8 @@ enum { MINUTE_MS = 60000 };
 
 /* ---- heartbeats ---- */
 
-/* NULL: this node has not applied the agent's first heartbeat yet. */
+/* Returns the job list of the agent that sent the heartbeat. Returns NULL if this node has not applied the agent's
+ * first heartbeat yet. */
 static const struct job_list *find_jobs(const struct lock_table *table, const struct heartbeat_command *heartbeat)
 {
     struct host_view host;
@@ -52,7 +53,7 @@ void request_render_heartbeat(const struct request *request, const struct fleet_
     api_render_heartbeat(&request->parsed, notes, &triggers, cluster, answer);
 }
 
-/* ---- the log ---- */
+/* ---- logging state changes ---- */
 
 static const char *kind_name(unsigned kind)
 {

@@ -177,7 +177,8 @@ static bool bind_prefixes(struct request *request, struct slice *prefixes)
     return prefixes_join(token->prefixes, token->permit.n_prefixes, &request->arena, prefixes);
 }
 
-/* The state machine counts the schedules, so the quota holds through every node and across restarts. */
+/* Copies the API token's quota of schedules and its prefixes into the command. The state machine does the counting, so
+ * the quota holds whichever node receives the request, and across restarts. Returns false if the arena is full. */
 static bool bind_quota(struct request *request, struct slice *quota_prefixes, uint64_t *max_schedules)
 {
     if (request->token->max_schedules == TOKEN_NO_QUOTA) {
@@ -235,9 +236,10 @@ static bool host_is_foreign(const struct lock_table *table, const struct permit 
     return host.n_agents > 0;
 }
 
-/* Whether a renewal asks to reboot a host on which the API token covers no job; a reboot holds back all jobs of its
- * host. Every split of JOB@HOST is tried, because both parts may contain an @ and this node may not have the lock yet.
- * A bound API token can renew only its holder's locks, so it reaches no other host. */
+/* Whether a renewal asks to reboot a host on which the API token covers no job. That is forbidden, because a reboot
+ * holds back all jobs of the host. The schedule id is JOB@HOST, and every @ is tried as the separator: both parts may
+ * contain an @, and this node may not have the lock yet. An API token that is bound to a holder is exempt, because it
+ * can renew only that holder's locks, and so can't reboot another host. */
 static bool request_reboots_foreign_host(const struct request *request, const struct permit *permit)
 {
     const struct command *command = &request->parsed.command;
@@ -269,7 +271,7 @@ static const char *request_refuse_permit(struct request *request, const struct p
         return refuse_read(permit, parsed);
     }
     if (parsed->route == API_ACQUIRE_BATCH) {
-        return NULL; /* each item is checked by itself */
+        return NULL; /* the batch checks each item separately */
     }
     command_bind(&parsed->command, permit->holder);
     if (permit->role == PERMIT_ADMIN) {
@@ -388,8 +390,9 @@ static struct outcome *results_widen(struct request *request, struct outcome *ou
     return results;
 }
 
-/* Names the limit behind a capacity refusal if the state machine has not. The limit is found in this node's own table
- * and status, so this also works with a leader of an older release. */
+/* If a request was refused for lack of capacity and the outcome doesn't name the limit, sets `outcome->field` to that
+ * name. The limit is found in this node's own table and status, so this also works with a leader of an older
+ * release. */
 static void capacity_name_limit(const struct request *request, struct outcome *outcome)
 {
     bool lacks_room = outcome->code == OUTCOME_CAPACITY || outcome->notes.declaration == DECLARATION_CAPACITY;

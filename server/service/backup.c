@@ -1,12 +1,14 @@
-/* GET /cluster/backup: the whole state as it is behind a barrier, or here and now, while the node goes on.
+/* backup: GET /cluster/backup streams a copy of the whole lock table, while the node keeps serving. The copy is taken
+ * after a read barrier (replica_read), or without one if the client asks for `consistency=stale`.
  *
- * The table's snapshot is taken, which costs next to nothing, and encoded on the pool, a chunk at a time; the next one is begun when the
- * client has taken the last. So a backup takes the memory of one chunk, and of what changes in the table meanwhile.
+ * The replica lends the backup a copy-on-write snapshot of the table, which costs almost nothing to take. The thread
+ * pool encodes it one chunk at a time, and begins the next chunk only when the previous one has been written to the
+ * stream. So a backup needs memory for one chunk, and for the parts of the table that change in the meantime.
  *
- *      asked ──(barrier)──> waiting ──(snapshot)──> encoding <──> sending ──(end)──> given back ──(`closed`)──> freed
+ *   request ─(barrier)─> waiting ─(snapshot)─> encoding <─> sending ─(end)─> snapshot returned ─(`closed`)─> freed
  *
- * A client that goes, a node that stops, and a snapshot that has waited for too long cut it: its end is missing then, and
- * restore says so. */
+ * The stream is aborted if the client disconnects, its API token becomes invalid, the node stops, or the backup has
+ * blocked a Raft snapshot for too long. The file then lacks its end, and a restore reports that. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,21 +22,22 @@ enum { BACKUP_STATUS = 200 };
 
 struct backup {
     struct service *service;
-    struct request *request;   /* until the stream begins */
-    struct exchange *exchange; /* the stream; NULL before, and when it is closed */
-    struct token *token;       /* of its reader; NULL: none */
+    struct request *request;   /* NULL once the stream has begun */
+    struct exchange *exchange; /* the stream; NULL before it begins and after it has closed */
+    struct token *token;       /* the client's API token; NULL: none */
     struct replica_image image;
-    struct backup_encoder *encoder; /* NULL: the table was given back */
-    struct buffer bytes;            /* what the pool has encoded last … */
-    size_t sent;                    /* … and how much of it was written */
-    bool is_encoding;               /* the pool has table, encoder and bytes */
-    bool is_last;                   /* nothing follows behind `bytes` */
-    bool is_over;                   /* ended or cut */
-    uint64_t total;                 /* bytes written */
+    struct backup_encoder *encoder; /* NULL unless the backup holds the table's snapshot */
+    struct buffer bytes;            /* the chunk that was encoded last */
+    size_t sent;                    /* how many of `bytes` have been written to the stream */
+    bool is_encoding;               /* the thread pool is using the snapshot, `encoder` and `bytes` */
+    bool is_last;                   /* `bytes` is the last chunk */
+    bool is_over;                   /* the stream has ended or was aborted */
+    uint64_t total;                 /* all bytes written to the stream so far */
     struct work work;
 };
 
-/* When neither pool nor client have anything of it any more, it is freed. */
+/* Releases what the backup no longer needs: returns the snapshot once the stream is over, and frees the backup once it
+ * has neither a request nor a stream. Does nothing while the thread pool is encoding a chunk. */
 static void backup_settle(struct backup *backup)
 {
     struct service *service = backup->service;
@@ -70,7 +73,8 @@ static void encode_run(struct work *work)
     backup->is_last = !backup_encoder_next(backup->encoder, &backup->bytes);
 }
 
-/* Writes as much as the client has room for; then `room` goes on, or the pool. */
+/* Writes as much of the current chunk as the stream's buffer allows; stream_has_room continues with the rest. Once the
+ * whole chunk is written, has the thread pool encode the next one, or ends the stream after the last. */
 static void backup_send(struct backup *backup)
 {
     while (!backup->is_over && backup->sent < backup->bytes.len) {
@@ -125,7 +129,7 @@ static void stream_closed(void *arg)
     backup_settle(backup);
 }
 
-/* ---- beginning ---- */
+/* ---- starting a backup ---- */
 
 static void headers_fill(struct answer_headers *headers, struct service *service, struct api_answer *answer)
 {
@@ -225,10 +229,11 @@ void request_back_up(struct request *request)
         api_answer_init(&answer);
         answer.status = BACKUP_STATUS;
         answer.content_type = "application/octet-stream";
-        request_answer(request, &answer); /* how it would begin */
+        request_answer(request, &answer); /* the status and content type of a GET, without a stream */
         return;
     }
-    if (request->parsed.stale) { /* also when there is no leader, and may never be one again */
+    /* A stale backup needs no read barrier, so it works even in a cluster that has lost its majority for good. */
+    if (request->parsed.stale) {
         backup_ask(request);
         return;
     }
@@ -239,7 +244,8 @@ void request_back_up(struct request *request)
 void backup_stop(struct service *service)
 {
     struct backup *backup = service->backup;
-    if (backup != NULL && backup->exchange != NULL) { /* else the replica refuses it the table */
+    /* A backup that still waits for its snapshot has no stream to abort. A closing replica refuses it the snapshot. */
+    if (backup != NULL && backup->exchange != NULL) {
         backup_cut(backup);
         backup_settle(backup);
     }

@@ -1,4 +1,4 @@
-/* Who the members are: GET /cluster, and the answer to a node that joins. */
+/* cluster: the two responses that list the cluster's members: to GET /cluster, and to a node that asks to join. */
 #include <string.h>
 
 #include "base/check.h"
@@ -7,7 +7,7 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* What an answer is made of; it points into the replica, and into itself. */
+/* The data for one response. It points into the replica's memory, and `cluster` points to the other two fields. */
 struct cluster_facts {
     struct api_cluster cluster;
     struct api_node nodes[LIMIT_MEMBERS];
@@ -32,7 +32,8 @@ static void fill_change(struct cluster_facts *facts, struct replica *replica)
 static void fill(struct cluster_facts *facts, const struct service *service)
 {
     struct replica_status status = {.term = 0};
-    if (service->replica != NULL) { /* else it starts or stops, and knows nobody */
+    /* While the node starts or stops, it may have no replica. It then lists no members. */
+    if (service->replica != NULL) {
         replica_status(service->replica, &status);
     }
     *facts = (struct cluster_facts){.cluster = {.leader = status.leader,
@@ -64,7 +65,8 @@ static void fill(struct cluster_facts *facts, const struct service *service)
     }
 }
 
-/* A token with prefixes may not see every host. */
+/* Adds to each node whether its host is rebooting, and the host's name. The name is left out for an API token that is
+ * restricted to prefixes, because such a token may not see every host. */
 static void fill_hosts(struct cluster_facts *facts, const struct request *request)
 {
     struct replica *replica = request->service->replica;
@@ -89,12 +91,14 @@ void request_show_cluster(struct request *request)
     request_answer(request, &answer);
 }
 
-/* ---- who joins ---- */
+/* ---- joining nodes ---- */
 
 static void read_done(struct replica_read *read, enum operation_status status)
 {
     struct request *request = read->data;
-    if (status != OPERATION_APPLIED) { /* it is wanted all the same, and asking again gives the same answer */
+    /* The request to join has been applied even if this read fails, so the response is 504 and not 503. A retry is
+     * safe, and gets the same member id. */
+    if (status != OPERATION_APPLIED) {
         request_refuse_status(request, OPERATION_UNKNOWN);
         return;
     }

@@ -22,7 +22,8 @@ struct invalid_field {
     char detail[DETAIL_BYTES];
 };
 
-/* The request's arena has room for far more than the few short texts of an acquire or a timetable. */
+/* Copies `text` into the request's arena. Callers don't check for failure, because the arena has room for far more than
+ * the few short texts of an acquire or a timetable. */
 static struct slice request_copy(struct request *request, struct slice text)
 {
     return slice_is_present(text) ? arena_copy(&request->arena, text) : text;
@@ -48,8 +49,8 @@ static bool definition_normalize(struct request *request, struct timetable_defin
     definition->every_ms = normal.definition.every_ms;
     definition->timezone = request_copy(request, normal.definition.timezone);
     definition->window_ms = definition->window_ms != 0 ? definition->window_ms : normal.default_window_ms;
-    /* An older member, as the leader, couldn't parse the DST marker. Without the marker, the job still gets its ledger
-     * and its attempts. */
+    /* A cron expression can begin with a marker for its daylight saving (DST) rule. An older member couldn't parse that
+     * if it became the leader, so the marker is dropped. The job then still gets its ledger and its attempts. */
     if (timetable_has_marker(definition) &&
         replica_rules_wait_for(service->replica, RULES_VERSION_DST_MARKER) != NULL) {
         *definition = timetable_without_marker(definition);
@@ -81,7 +82,8 @@ static void prepare_info(const struct request *request, struct declaration *decl
     }
 }
 
-/* An older cluster stores no constraints, so empty ones have nothing to clear. */
+/* A request with empty constraints clears the stored ones. A cluster below RULES_VERSION_FLEET stores none, so there
+ * such a request is treated as if it had no constraints. */
 static void prepare_constraints(const struct request *request, const struct constraints *constraints, bool *are_given)
 {
     if (*are_given && constraints_are_empty(constraints) && cluster_lacks_fleet(request)) {
@@ -89,8 +91,9 @@ static void prepare_constraints(const struct request *request, const struct cons
     }
 }
 
-/* Refuses a command that needs a feature version, from RULES_VERSION_ROLLING on, that the cluster lacks. If the replica
- * refused it instead, the rest of its batch of acquires would fail too. */
+/* If the command needs RULES_VERSION_ROLLING or a later feature version, and the cluster lacks that version, refuses
+ * the request and returns false. The replica would refuse the command too, but in a batch of acquires that would make
+ * the remaining items fail. */
 static bool check_feature_version(struct request *request)
 {
     uint32_t needed = rules_version_needed(&request->parsed.command);
@@ -116,7 +119,8 @@ static bool check_feature_version(struct request *request)
     return false;
 }
 
-/* Copies the agent's name, because it points into the query, which is invalid while the request waits. */
+/* Prepares the deletion of a timetable. The agent's name points into the query, which becomes invalid while the request
+ * is pending, so the name is copied. It is dropped if the cluster is too old for it. */
 static void prepare_withdrawal(struct request *request)
 {
     struct slice *agent = &request->parsed.command.delete_timetable.agent;
@@ -142,7 +146,9 @@ static bool prepare_put(struct request *request)
            refuse_definition(request, &problem);
 }
 
-/* In JSON, an invalid timetable is only left out of the acquire: the host may know a time zone that this node lacks. */
+/* Normalizes the timetable that an acquire contains. If it is invalid, a form request is refused. A JSON request goes
+ * on without the timetable, and its response reports the problem: the host may know a time zone that this node
+ * lacks. */
 static bool prepare_inline(struct request *request)
 {
     struct api_inline_timetable *timetable = &request->parsed.timetable;
@@ -203,7 +209,8 @@ static void prepare_release(struct request *request)
     if ((firing_reason_is_voluntary(release->report.failure) || release->report.failure == FIRING_REASON_UNVERIFIED) &&
         replica_rules_wait_for(request->service->replica, rules_version_needed(&request->parsed.command)) != NULL) {
         if (release->report.failure == FIRING_REASON_RETURNED) {
-            release->report = (struct run_report){0}; /* a message alone would make it a failed start */
+            /* Drop the message too: with a message but no reason, the run would count as a failed start. */
+            release->report = (struct run_report){0};
         }
         release->report.failure = FIRING_REASON_NONE;
     }
@@ -213,7 +220,7 @@ static void prepare_release(struct request *request)
     }
 }
 
-/* Responds as an older node would, so that the client retries without the field. */
+/* Refuses `field` as unknown, as an older node would, so that the client retries without it. Always returns false. */
 static bool refuse_as_unknown(struct request *request, const char *field, const char *detail)
 {
     struct api_answer answer;
@@ -223,9 +230,10 @@ static bool refuse_as_unknown(struct request *request, const char *field, const 
     return false;
 }
 
-/* Chooses the prefixes under which an agent's rejected file is shown. Clients normally see an agent through its jobs,
- * but a file that was never valid has added none. So the prefix that the agent names is used, within those of its API
- * token. An agent that names none and has no jobs gets all of the token's. Returns false if the arena is full. */
+/* If an agent reports that it has rejected a configuration file, chooses the job id prefixes whose clients get to see
+ * that. Clients normally see an agent through its jobs, but a file that was never valid has added no jobs. So the
+ * prefix that the agent names is used, narrowed to the prefixes of its API token. If the agent names no prefix and has
+ * no jobs, all of the token's prefixes are used. Returns false if the arena is full. */
 static bool bind_rejection_prefixes(struct request *request)
 {
     struct agent_report *report = &request->parsed.command.heartbeat.report;
@@ -312,7 +320,7 @@ bool request_prepare_declaration(struct request *request)
         return prepare_renewal(request) && check_feature_version(request);
     case COMMAND_TRIGGER:
         return check_feature_version(request);
-    case COMMAND_RESUME: /* the host also points into the query */
+    case COMMAND_RESUME: /* `host` points into the query, which becomes invalid while the request is pending */
         request->parsed.command.resume.host = request_copy(request, request->parsed.command.resume.host);
         return !slice_is_present(request->parsed.command.resume.host) || check_feature_version(request);
     case COMMAND_PUT_FREEZE:

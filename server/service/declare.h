@@ -5,12 +5,14 @@
 
 #include "service/request.h"
 
-/* Validates and normalizes the request's timetable, if it has one. While a member is too old for them, drops the DST
- * marker and the optional fields, so that jobs keep running. A restriction is never dropped: the request is refused
- * instead. Returns false if the error response was sent and the request freed. */
+/* Validates and normalizes the request's timetable, if it has one, and adapts the command to the cluster's feature
+ * version. While a member is too old for them, the timetable's daylight saving (DST) marker and optional fields such as
+ * `start_within_ms` are dropped, so that jobs keep running. Constraints, such as a job's group or parents, are never
+ * dropped: the request is refused instead. Returns false if the error response was sent and the request freed. */
 bool request_prepare_declaration(struct request *request);
-/* Adds the actor and the reason to an admin's command; in an older cluster, the replica drops them. Returns false if it
- * has refused an acknowledgement because the cluster is too old for it. */
+/* Adds the actor and the reason to an admin's command. If the cluster's feature version is too old for them, the
+ * replica drops them later. An acknowledgement is refused in such a cluster: this function then sends the error
+ * response, frees the request and returns false. */
 bool request_prepare_origin(struct request *request) MUST_CHECK;
 
 #endif

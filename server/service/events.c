@@ -14,10 +14,11 @@
 
 enum {
     STREAM_STATUS = 200,
-    BACKGROUND_PART = 4, /* background readers are admitted until this part of the slots is in use */
+    BACKGROUND_PART = 4, /* background readers are refused once 1/4 of the reader slots is in use */
 };
 
-/* The same on every node; a restored cluster has another id, and so another generation. False: it isn't founded yet. */
+/* Gets the generation, which is the first part of every event id. It comes from the cluster id, so it is the same on
+ * every node, and changes with a restore. Returns false if the cluster has not been bootstrapped yet. */
 static bool service_generation(const struct service *service, uint64_t *generation)
 {
     const struct storage_identity *identity = storage_identity(service->options.storage);
@@ -51,7 +52,7 @@ static void request_begin_stream(struct request *request, uint64_t generation)
     answer.status = STREAM_STATUS;
     answer.content_type = "text/event-stream";
     if (slice_equal(exchange_method(request->exchange), slice_of("HEAD"))) {
-        request_answer(request, &answer); /* how it would begin */
+        request_answer(request, &answer); /* the status and content type of a GET, without a stream */
         return;
     }
     answer_headers_fill(&headers, service, &answer);
@@ -72,7 +73,8 @@ static void request_begin_stream(struct request *request, uint64_t generation)
     request_release(request);
 }
 
-/* What a start applies again has happened before, and is news to nobody. */
+/* Whether this node is running, and has applied the entries that were committed when it started. No event stream may
+ * begin before that, because replaying these entries produces old events again. */
 static bool service_is_caught_up(const struct service *service)
 {
     struct replica_status status;
@@ -83,7 +85,8 @@ static bool service_is_caught_up(const struct service *service)
     return status.caught_up;
 }
 
-/* A fleet of agents must leave room for people, and for waiters, which share the long connections with readers. */
+/* Whether a background reader, such as an agent, may open a stream. Background readers are refused early, so that a
+ * fleet of agents leaves room for interactive clients, and for waiters, which use the same limited connections. */
 static bool has_room_for_background(const struct service *service)
 {
     uint64_t slots = LIMIT_EVENT_READERS;
@@ -104,7 +107,9 @@ static void request_refuse_quota(struct request *request)
     request_refuse(request, API_OVERLOADED, detail);
 }
 
-/* True: it is begun, or refused. False: the last id is one of this cluster's, and none that was applied here. */
+/* Begins the event stream or refuses the request, and returns true. Returns false, and does neither, if a read barrier
+ * is needed first: the client's Last-Event-ID is from this cluster, but names an entry that this node has not applied
+ * yet. With `is_behind_barrier`, the barrier has completed, and the result is always true. */
 static bool request_try_listen(struct request *request, bool is_behind_barrier)
 {
     struct service *service = request->service;
@@ -118,7 +123,8 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
     if (is_ours && !is_behind_barrier && wanted->last_id.index > service_applied_index(service)) {
         return false;
     }
-    if (request->token != NULL && !request->token->is_current) { /* while it waited for the barrier */
+    /* The API token may have expired or been removed while the request waited for the read barrier. */
+    if (request->token != NULL && !request->token->is_current) {
         request_refuse(request, API_UNAUTHENTICATED,
                        "The API token has expired or was removed from this node's --tokens file.");
         return true;
@@ -143,7 +149,8 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
     return true;
 }
 
-/* An id that isn't applied behind the barrier was never one. */
+/* Continues the request after the read barrier. If the client's last event id is still ahead of this node's table, no
+ * node has ever sent that id, and the stream begins with `reset`. */
 static void barrier_done(struct replica_read *read, enum operation_status status)
 {
     if (status == OPERATION_APPLIED) {
@@ -161,7 +168,7 @@ void request_listen(struct request *request)
     }
 }
 
-/* ---- what the replica tells of ---- */
+/* ---- events from the replica ---- */
 
 void service_record_event(struct service *service, const struct event *event)
 {

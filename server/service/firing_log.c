@@ -21,7 +21,7 @@ void firing_log_flush(struct firing_log *state, const struct log *log, uint64_t 
     state->n_prefixes = 0;
 }
 
-/* The length of `id` up to and including the first of `separators`; 0: it has none. */
+/* Returns the length of `id` up to and including its first character that is in `separators`, or 0 if there is none. */
 static size_t length_through(struct slice id, const char *separators)
 {
     for (size_t i = 0; i < id.len; i++) {
@@ -32,7 +32,9 @@ static size_t length_through(struct slice id, const char *separators)
     return 0;
 }
 
-/* The longest prefix of a token that covers `id`; without one, the first part of the id. */
+/* Returns the prefix under which the warnings about schedule `id` are counted: the longest prefix of any API token that
+ * matches `id`. If none matches, it is `id` through its first '.' or ':', else through its first '-' or '_', else
+ * empty. */
 static struct slice team_prefix(const struct tokens *tokens, struct slice id)
 {
     size_t len = 0;

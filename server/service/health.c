@@ -1,4 +1,5 @@
-/* This node's health: what it tells the other members, and the routes that it answers also while it starts or stops. */
+/* health: collects this node's health, and reports it to the other members. This file also dispatches the routes that
+ * work without the replica, even while the node starts or stops: the health checks, GET /metrics and GET /cluster. */
 #include "base/check.h"
 #include "problems/members.h"
 #include "service/response.h"
@@ -62,7 +63,7 @@ void service_health_timer_fired(void *arg)
     loop_timer_start(service->options.loop, service->health_timer, REPLICA_HEALTH_EVERY_MS);
 }
 
-/* 200 if this node can serve, else 503. */
+/* Renders the response to a health check. Its status is 200 if this node can serve requests, and 503 otherwise. */
 static void health_render(const struct health_facts *facts, const struct problem_list *list, bool can_serve,
                           struct api_answer *answer)
 {
@@ -119,7 +120,9 @@ static void show_health(const struct request *request, struct api_answer *answer
     bool can_serve = node_check_health(&facts, &list);
     health_render(&facts, &list, can_serve, answer);
     if (problem_list_size(&list) != request->service->n_announced_problems) {
-        service_announce_health(request->service); /* this client may ask another node for the status next */
+        /* The problems have changed since the last health report. Send a new report at once, because this client may
+         * next ask another node for GET /status. */
+        service_announce_health(request->service);
     }
     problem_list_close(&list);
 }
@@ -145,7 +148,7 @@ void request_answer_locally(struct request *request)
         api_render_live(&answer);
         break;
     default:
-        CHECK(false); /* no other route is answered here */
+        CHECK(false); /* request_dispatch sends no other route here */
     }
     request_answer(request, &answer);
 }

@@ -1,5 +1,6 @@
-/* The counts of a list cover every host, so each page is one pass over all of them. The pass takes a portion of work in each
- * turn of the loop, and finds its place again by name. A host that changes meanwhile is counted once, before or after. */
+/* hosts: every page of GET /hosts contains the counts of all hosts by state, so each page needs a pass over all hosts.
+ * The pass does a limited amount of work in each iteration of the event loop, and resumes after the name of the last
+ * host that it visited. A host that changes during the pass is counted once, in either its old or its new state. */
 #include "service/hosts.h"
 
 #include <stdlib.h>
@@ -11,22 +12,26 @@
 #include "service/response.h"
 #include "service/service_private.h"
 
-/* Work is counted in steps of a merge, about 10 ns each. */
+/* TURN_WORK is the budget for one iteration of the event loop, and the other constants estimate costs. The unit of work
+ * is one step of merging job lists (job_scope_unite), which takes about 10 ns. */
 enum { TURN_WORK = 200000, AGENT_WORK = 20, PREFIX_WORK = 60, LOCK_WORK = 100, BYTES_PER_WORK = 4 };
 
 /* ---- one host ---- */
 
-/* The part of a host that a scope covers. */
+/* A host as the client may see it: with only the agents in the request's job scope, and the states that follow from
+ * them. */
 struct visible_host {
     const struct host_view *whole;
     struct agent_view agents[LIMIT_HOST_AGENTS];
     size_t n_agents;
     const struct agent_image *decisive;
-    uint32_t states; /* a bit for each enum api_host_state */
+    uint32_t states; /* bit N is set if the host is in state N of enum api_host_state */
     int64_t last_down_wall_ms;
 };
 
-/* False: the scope covers nothing of it. `is_own`: the token is bound to the host, and also sees its agents without jobs. */
+/* Fills `host` with the part of `whole` that `scope` covers. Returns false if the client may not see the host at all.
+ * `is_own` means that the API token is bound to this host, in which case the host's agents without jobs are visible
+ * too. */
 static bool host_select(const struct job_scope *scope, const struct host_view *whole, bool is_own,
                         struct visible_host *host)
 {
@@ -53,7 +58,8 @@ static bool host_select(const struct job_scope *scope, const struct host_view *w
     return is_whole || host->n_agents > 0;
 }
 
-/* A notifier's lock is left out: it is no job, and a drain doesn't wait for it. */
+/* Lists in `shown` the locks that the host holds, up to `max`. A notifier's lock is left out, because a notifier is not
+ * a job, and a drain doesn't wait for it. */
 static void describe_running(const struct request *request, struct lock_table *table, size_t max,
                              struct api_host *shown)
 {
@@ -86,7 +92,8 @@ static void describe_cannot_start(const struct job_scope *scope, struct api_cann
     }
 }
 
-/* Fills `shown`, whose arrays are the service's. Returns the work that it took. */
+/* Fills `shown` with the description of `host`. Its lists of jobs, locks and problems point into the service's scratch
+ * space, so render it at once. Returns the work done, in the unit of TURN_WORK. */
 static size_t host_describe(const struct request *request, const struct job_scope *scope,
                             const struct visible_host *host, struct api_host *shown)
 {
@@ -134,18 +141,18 @@ void request_show_host(struct request *request, struct lock_table *table, struct
     api_render_host(&shown, answer);
 }
 
-/* ---- the list ---- */
+/* ---- the list of hosts ---- */
 
 struct host_pass {
     struct request *request;
     struct post turn;
     struct job_scope scope;
     uint64_t counts[API_HOST_STATES];
-    size_t work;           /* of this turn */
-    struct buffer visited; /* the name at which the last turn stopped */
+    size_t work;           /* the work done in this iteration of the event loop */
+    struct buffer visited; /* the name of the last host that the previous iteration visited */
     struct buffer items;
     size_t n_items;
-    struct buffer last_item; /* its name */
+    struct buffer last_item; /* the name of the last host in `items` */
     bool has_more;
 };
 

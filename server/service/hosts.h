@@ -5,7 +5,8 @@
 #include "service/request.h"
 
 void request_show_host(struct request *request, struct lock_table *table, struct api_answer *answer);
-/* Answers, now or in a later turn of the loop, and frees the request. */
+/* Handles GET /hosts. Sends the response and frees the request, either at once or in a later iteration of the event
+ * loop. */
 void request_list_hosts(struct request *request);
 
 #endif

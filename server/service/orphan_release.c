@@ -61,9 +61,9 @@ static const char *lost_client_message(const struct request *request)
 
 static void orphan_release_respond(struct request *request)
 {
-    /* A script reads this response, and so does a client that has only half-closed its connection. So it must not be a
-     * 201, and it must have a new key: a retry with the old key could get the grant that is about to be released, and
-     * run its job without a lock. */
+    /* This response may still be read: by a script with release=no, or by a client that has only half-closed its
+     * connection. So it must not be a 201, and it must have a new key: a retry with the old key could get the grant
+     * that is about to be released, and run its job without a lock. */
     char key[MADE_KEY_TEXT_BYTES];
     key_draw(request->service, key);
     if (waiter_is_revoked(request)) {
@@ -74,8 +74,8 @@ static void orphan_release_respond(struct request *request)
     request->exchange = NULL;
 }
 
-/* `acquire` and `outcome` are as for give_back_start. The response comes last, because it ends the exchange, to which
- * the acquire may point. */
+/* Starts to release the grant, and then sends the response. `acquire` and `outcome` are passed to give_back_start. The
+ * order matters: the response ends the exchange, and the strings of `acquire` may point into the exchange. */
 static void orphan_release_begin(struct request *request, const char *message, const struct acquire_command *acquire,
                                  const struct outcome *outcome)
 {
@@ -91,7 +91,7 @@ static void orphan_release_begin(struct request *request, const char *message, c
 
 bool orphan_release_granted(struct request *request, const struct outcome *outcome)
 {
-    /* A repeated outcome is the grant of another request with the same key, and must not be released. */
+    /* With `repeated`, the grant was made to another request with the same key, and must not be released. */
     if (!give_back_finds_grant(outcome) || outcome->repeated || !request_can_give_back(request)) {
         return false;
     }
@@ -115,7 +115,7 @@ bool orphan_release_unknown(struct request *request)
     if (message == NULL && request->parsed.command.acquire.lets_expire && request->parsed.wants_text) {
         message = "grant released: its client got 504";
     }
-    struct command kept; /* its strings outlive the exchange */
+    struct command kept; /* a deep copy, because its strings must outlive the exchange */
     if (message == NULL || !copy_command(&request->arena, &request->parsed.command, &kept)) {
         return false;
     }

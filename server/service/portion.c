@@ -3,7 +3,8 @@
 #include "base/limits.h"
 #include "service/service_private.h"
 
-#define DECLARATION_COST (LIMIT_PORTION_COST / 64) /* each may have to read a zone file */
+/* The extra cost of an acquire that declares a timetable, whose time zone may have to be read from a file. */
+#define DECLARATION_COST (LIMIT_PORTION_COST / 64)
 
 bool portion_is_full(const struct portion *portion)
 {

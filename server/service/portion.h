@@ -1,8 +1,9 @@
-/* portion: how much of a batch is submitted at once.
+/* portion: decides how many items of a batch of acquires or renewals are submitted to the replica at once.
  *
- * Every node decides the commands of a portion without a break, and a command takes time in proportion to its schedule's size.
- * So a costly batch is submitted in portions, each when the one before is decided. A batch without declarations on ordinary
- * schedules is one portion. */
+ * Every node applies the commands of a portion without returning to its event loop, and each command takes time in
+ * proportion to the size of its schedule. So a costly batch is split into portions, and each is submitted when the
+ * previous one has its outcome. A batch normally fits into one portion, unless its schedules are unusually large or its
+ * acquires declare timetables or constraints. */
 #ifndef BATON_SERVICE_PORTION_H
 #define BATON_SERVICE_PORTION_H
 

@@ -57,7 +57,7 @@ static bool scope_has_job(const void *scope, struct slice id)
     return job_scope_covers(scope, id);
 }
 
-/* `host` has only the agents within the search's scope. */
+/* Adds the problems and notes of one host. The caller has removed from `host` the agents outside the search's scope. */
 static void search_host(struct problem_search *search, const struct host_view *host)
 {
     struct host_facts facts = {.name = host->name,
@@ -126,7 +126,8 @@ static void visit_notifier(void *list, const struct notifier_fault *fault)
     cluster_add_notifier_problem(fault, list);
 }
 
-/* False: there are more. */
+/* Adds the problems of the notifiers in the search's scope. Returns false if there were too many notifiers to check
+ * all. */
 static bool search_notifiers(struct problem_search *search, struct lock_table *table)
 {
     const struct status_time now = service_status_time(search->service);
@@ -148,7 +149,8 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
         search_members(search, table);
         if (!search_notifiers(search, table) || has_more) {
             cluster_add_truncation(search->list);
-            search->quiet_since_wall_ms = search->wall_ms; /* for the hosts that were not visited */
+            /* A host that was not visited may have gone down just now. */
+            search->quiet_since_wall_ms = search->wall_ms;
         }
         search_pauses(search, table);
     }
@@ -179,7 +181,8 @@ void problem_search_removals(const struct problem_search *search, const struct l
 
 /* ---- metrics ---- */
 
-/* Two entries may differ only in their text, and a series must not be repeated. */
+/* Whether `problem` has the same labels as `before`, the problem that was rendered last. Two problems may differ only
+ * in their text, and the metrics must not contain the same series twice. */
 static bool repeats_series(const struct problem *problem, const struct problem *before)
 {
     return before != NULL && before->kind == problem->kind && strcmp(before->code, problem->code) == 0 &&

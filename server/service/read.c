@@ -1,5 +1,6 @@
-/* What is looked up in the table: behind a barrier, or at once when a stale answer is asked for. Views point into the
- * table, so they are filled and rendered before anything else can change it. */
+/* read: handles the requests that read the lock table. A read first waits for a read barrier (replica_read), which
+ * makes it linearizable, unless the client asks for `consistency=stale`. Views point into the table, so they are filled
+ * and rendered in one call, before anything can change the table. */
 #include <string.h>
 
 #include "api/status/actions.h"
@@ -11,7 +12,8 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* The table's time stands still between entries, up to a second on a quiet cluster; what remains doesn't. */
+/* Returns the estimated time since the last applied entry. The table's time advances only with entries, so in a quiet
+ * cluster it lags by up to a second. Callers subtract the result from the remaining times that they show. */
 static uint64_t time_since_entry_ms(const struct request *request, const struct lock_table *table)
 {
     struct lock_table_counts counts;
@@ -131,7 +133,8 @@ static void show_status(struct request *request, struct lock_table *table, struc
     api_render_status(parsed->schedule_id, &view, waiting, answer);
 }
 
-/* Who sees only a part of a list is told how long it is. */
+/* An API token that is restricted to prefixes sees only part of a list. For such a token, this adds the length of the
+ * unfiltered list to the response, as `total`. */
 static void count_list(const struct request *request, const struct lock_table *table, struct api_answer *answer)
 {
     struct lock_table_counts counts;
@@ -161,7 +164,8 @@ static void count_list(const struct request *request, const struct lock_table *t
     }
 }
 
-/* More than the last ones may be kept for a while, after many were revoked at once. What runs is always shown. */
+/* Trims `runs`, which is sorted newest first, to the newest LIMIT_RUNS_PER_SCHEDULE and any older ones that are still
+ * running. Returns the new count. The table may keep more for a while, for example after many were revoked at once. */
 static size_t drop_surplus_runs(struct run_view *runs, size_t n_runs)
 {
     size_t n = 0;
@@ -173,7 +177,9 @@ static size_t drop_surplus_runs(struct run_view *runs, size_t n_runs)
     return n;
 }
 
-/* A page has a bound of what is looked at, so that it costs no more where few are overdue: there may be none on it. */
+/* Removes the policies that are not overdue from a page, and returns the new count. The page is filtered after it was
+ * read, so that its cost stays bounded even if few policies are overdue. A page can therefore be empty without being
+ * the last. */
 static size_t keep_overdue(struct policy_view *policies, size_t n_policies, uint64_t now_ms)
 {
     size_t n = 0;
@@ -318,7 +324,7 @@ static void read_done(struct replica_read *read, enum operation_status status)
     if (status == OPERATION_APPLIED) {
         request_show(request);
     } else if (status == OPERATION_UNKNOWN) {
-        request_refuse_status(request, OPERATION_NO_LEADER); /* a read has no outcome that could be unknown */
+        request_refuse_status(request, OPERATION_NO_LEADER); /* 503 instead of 504: a read changes nothing */
     } else {
         request_refuse_status(request, status);
     }

@@ -1,4 +1,5 @@
-/* renew_batch: POST /renew in portions (portion.h). Each portion is one command, and the request's own holds the current one. */
+/* renew_batch: splits the renewals of POST /renew into portions (portion.h). Each portion is submitted as one command,
+ * and `request->parsed.command` always holds the current portion. */
 #ifndef BATON_SERVICE_RENEW_BATCH_H
 #define BATON_SERVICE_RENEW_BATCH_H
 
@@ -7,8 +8,9 @@
 /* Narrows the request's command to its first portion. */
 void renew_batch_begin(struct request *request);
 
-/* `answer` has the results of the current portion. True: it took them, and the command is now the next portion. False: that was
- * the last, and `answer` has the results of all. */
+/* Call this when the current portion's results have been rendered into `answer`. If renewals remain, moves the results
+ * into the request, sets the command to the next portion and returns true. After the last portion, puts the results of
+ * all portions into `answer` and returns false. */
 bool renew_batch_advance(struct request *request, struct api_answer *answer) MUST_CHECK;
 
 #endif

@@ -35,7 +35,7 @@ struct request {
     struct renew_batch_command asked_renewals;
     size_t n_later_renewals;       /* the renewals of later portions, which follow the command's in its array */
     struct buffer renewal_results; /* the rendered results of earlier portions */
-    uint32_t n_forgotten;          /* the agents that earlier portions of a host's removal have forgotten */
+    uint32_t n_forgotten;          /* while a host is removed: the agents that earlier portions forgot */
     bool has_portion_done;         /* a portion of the renewals or of the host's removal has been applied */
     struct arena arena;
     struct operation operation;
@@ -48,7 +48,7 @@ struct request {
     char made_key[MADE_KEY_TEXT_BYTES];
     char expanded_occurrence[API_OCCURRENCE_TEXT_BYTES];
     uint64_t member_id;   /* the id that a joining node was given */
-    struct request *next; /* in `free` or in a request_queue */
+    struct request *next; /* in the service's free list, or in a request_queue */
 };
 
 /* Returns NULL if the pool is exhausted. */

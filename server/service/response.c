@@ -11,7 +11,7 @@
 
 enum {
     LEADER_KEEP_MS = 1000,    /* the maximum age of the cached address of the leader */
-    ANSWER_HEADER_BYTES = 64, /* allowed for each header's name and a short value */
+    ANSWER_HEADER_BYTES = 64, /* the room for one header's name and a short value */
     UNAUTHENTICATED_STATUS = 401,
 };
 _Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + LIMIT_OCCURRENCE_BYTES + ANSWER_HEADERS * ANSWER_HEADER_BYTES <=
@@ -70,7 +70,7 @@ void answer_headers_fill(struct answer_headers *headers, struct service *service
     }
 }
 
-/* A large body is moved, not copied. */
+/* Sends `answer` with the common headers. A large body is moved out of `answer` instead of being copied. */
 static void exchange_send(struct service *service, struct exchange *exchange, struct api_answer *answer)
 {
     const size_t large_bytes = 16384;
@@ -190,7 +190,9 @@ void request_send_given_back(struct request *request, struct slice new_key)
     api_answer_close(&answer);
 }
 
-/* Whether OPERATION_NOT_READY means that the leader has dismissed this standby. */
+/* Whether the request got OPERATION_NOT_READY because the leader has dismissed it. That happens to a *standby*: an
+ * acquire that waits to take over a firing from another host. The leader dismisses standbys to learn which of them are
+ * still reachable, since only those retry (docs/internals/waiting.md). */
 static bool is_dismissed_standby(const struct request *request)
 {
     const struct api_request *parsed = &request->parsed;
@@ -203,15 +205,17 @@ static bool is_dismissed_standby(const struct request *request)
     return status.ready;
 }
 
-/* Returns the detail of a 503 not_ready: the member that holds back a feature version that the command needs, the
- * dismissal of a standby, or else general advice. */
+/* Returns the detail text for a 503 not_ready. If the command needs a feature version that the cluster lacks, the text
+ * names the member that holds the cluster back. If the leader has dismissed a standby, the text says so. Otherwise it
+ * is general advice. */
 static const char *not_ready_detail(const struct request *request)
 {
     struct service *service = request->service;
     const char *rules = NULL;
     if (api_route_kind(request->parsed.route) == API_KIND_WRITE && !service->stopping) {
         struct command command = request->parsed.command;
-        command.origin = (struct origin){0}; /* the replica drops it if the cluster is too old */
+        /* Ignore the command's actor and reason, because the replica drops them if the cluster is too old for them. */
+        command.origin = (struct origin){0};
         uint32_t needed = rules_version_needed(&command);
         bool is_newer = request->parsed.wait_ms > 0 || request->token != NULL;
         if (is_newer && needed < RULES_VERSION_GROUPS) { /* wait_ms and API tokens need this version too */

@@ -34,6 +34,7 @@ void service_refuse(struct service *service, struct exchange *exchange, enum api
 
 /* Logs a call of an admin route with an admin token, and publishes it as an event. */
 void request_note_admin(const struct request *request, unsigned status);
-bool is_admin_call(const struct api_request *request); /* valid only after request_authorize */
+/* Whether the request acts with admin rights. The result is valid only after request_authorize. */
+bool is_admin_call(const struct api_request *request);
 
 #endif

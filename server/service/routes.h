@@ -17,13 +17,15 @@ void request_back_up(struct request *request);        /* backup.c */
 /* ---- write.c ---- */
 
 bool request_is_stale(const struct request *request); /* see stale_write.h */
-/* Counts the command of a write that is rejected before it is proposed, or each valid item of a batch of acquires. */
+/* Counts in the metrics a write that is rejected before it is proposed. For a batch of acquires, counts each valid
+ * item. */
 void request_count_unproposed(const struct request *request, enum operation_status status);
 
 /* ---- cluster.c ---- */
 
 void request_show_cluster(struct request *request);
-/* Responds to an applied request to join. A linearizable read comes first, so that the list of members is current. */
+/* Responds to a node whose request to join has been applied. A linearizable read comes first, so that the response's
+ * list of members is current. */
 void request_welcome(struct request *request, const struct outcome *outcome);
 
 /* ---- scrape.c ---- */
@@ -34,7 +36,8 @@ void scrapes_close(struct service *service);
 
 /* ---- status.c ---- */
 
-#define STATUS_PORTION_NS 2000000u /* the time that a scan of all jobs gets in one iteration of the loop */
+/* The time for which a scan of all jobs may run in one iteration of the event loop. */
+#define STATUS_PORTION_NS 2000000u
 struct status_time service_status_time(struct service *service);
 void request_show_status(struct request *request); /* reads the state of jobs; responds in a later iteration */
 void status_queue_open(struct service *service);
@@ -48,6 +51,6 @@ void service_look_who_leads(struct service *service);
 /* ---- backup.c ---- */
 
 void backup_stop(struct service *service);        /* aborts the backup in progress */
-void backup_check_token(struct service *service); /* aborts it if its API token is no longer current */
+void backup_check_token(struct service *service); /* aborts the backup if its API token is no longer valid */
 
 #endif

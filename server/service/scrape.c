@@ -1,8 +1,10 @@
-/* GET /metrics. What this node counted is rendered in one go; what is said of each schedule is gathered in portions before
- * (schedule_metrics.h), so that a scrape of thousands holds the loop no longer than another request.
+/* scrape: handles GET /metrics. This node's own counters are rendered in one call. The series of the individual
+ * schedules are gathered before that, in portions (schedule_metrics.h), so that a scrape of thousands of schedules
+ * blocks the event loop no longer than any other request.
  *
- * What the replicated state says is the same on every node, so only the leader tells it: sums over all nodes are right, there is
- * each series once, and a node that is cut off raises no alarm about what it hasn't heard of. */
+ * The series about schedules, jobs and hosts come from the replicated state, which is the same on every node, so only
+ * the leader exports them. Each series then exists once, sums over all nodes are correct, and a node that is cut off
+ * from the cluster raises no alert from its outdated state. */
 #include <stdlib.h>
 
 #include "auth/scoped_list.h"
@@ -15,33 +17,35 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* The start of a response's body. */
+/* The part of a response's body that has been rendered so far. */
 struct scrape_text {
     struct buffer bytes;
     size_t n_families;
 };
 
-/* What is said of each schedule is gathered in portions, once for all who ask meanwhile; then they are answered, one in a
- * turn. Who comes then waits for the next gathering. */
+/* The pending scrapes. They are served in groups: the data is gathered once, in portions, for all requests in `now`,
+ * which then get their responses one after another, at most one in each iteration of the event loop. A request waits in
+ * `next` if it arrives after the data is complete, or if its API token covers other schedules. */
 struct scrapes {
     struct schedule_metrics schedules;
     struct problem_list problems;
-    struct problem_search search; /* its list is NULL until it begins */
+    struct problem_search search; /* `search.list` is NULL until the search begins */
     bool is_gathered;
-    struct scrape_text text;   /* for the first of `now` */
-    struct request_queue now;  /* served by what is being gathered, or was; empty: nothing is under way */
-    struct request_queue next; /* by the next one */
+    struct scrape_text text;   /* the body for the first request in `now` */
+    struct request_queue now;  /* the requests that the current data is for; empty: no scrape is pending */
+    struct request_queue next; /* the requests that wait for a later gathering */
     struct post turn;
 };
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 static struct lock_table *service_table(const struct service *service)
 {
     return service->replica == NULL ? NULL : replica_table(service->replica);
 }
 
-/* NULL: another node tells of the schedules, or nobody can. */
+/* Returns the lock table if this node is the leader, and so exports the series about schedules. Otherwise returns
+ * NULL. */
 static struct lock_table *table_to_tell(const struct service *service)
 {
     struct replica_status status = {.role = REPLICA_STARTING};
@@ -51,7 +55,8 @@ static struct lock_table *table_to_tell(const struct service *service)
     return status.role == REPLICA_LEADER ? service_table(service) : NULL;
 }
 
-/* Without a complete search, a node reports only its own health. */
+/* Appends the `baton_problem` series. They come from `search` if it is complete and this node is still the leader.
+ * Otherwise they cover only this node's own health. */
 static void scrape_put_problems(const struct service *service, const struct problem_search *search, struct buffer *text)
 {
     struct problem_list own = {0};
@@ -65,7 +70,8 @@ static void scrape_put_problems(const struct service *service, const struct prob
     problem_list_close(&own);
 }
 
-/* Takes `text`, and leaves it empty. `search` may be NULL. */
+/* Completes the response whose body begins with `text`, sends it, and frees the request. Leaves `text` empty. `search`
+ * may be NULL. */
 static void scrape_answer(struct request *request, const struct schedule_metrics *schedules,
                           const struct problem_search *search, struct scrape_text *text)
 {
@@ -112,7 +118,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
         facts.freezes = service->page.freezes;
         facts.n_freezes = scoped_list_freezes(table, token_permit(request->token), &all, service->page.freezes, &more);
     } else {
-        buffer_clear(&text->bytes); /* this node has stopped leading since */
+        buffer_clear(&text->bytes); /* this node may have lost leadership since `text` was rendered */
     }
     struct api_answer answer;
     api_answer_init(&answer);
@@ -123,9 +129,10 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     request_answer(request, &answer);
 }
 
-/* ---- portions ---- */
+/* ---- gathering in portions ---- */
 
-/* False: there is more. Below feature version 5 there is nothing to gather. */
+/* Gathers the states of jobs and hosts, and then the problems, for up to STATUS_PORTION_NS. Returns true when both are
+ * complete, and false if another call is needed. Below feature version 5 there is nothing to gather. */
 static bool scrape_gather_fleet(struct service *service, struct lock_table *table, const struct permit *permit,
                                 struct fleet_metrics *fleet)
 {
@@ -173,7 +180,7 @@ static bool scrape_gather(struct service *service)
     return !schedules->timetables.is_done;
 }
 
-/* One gathering is for those whose tokens cover the same. */
+/* Whether two requests can share the gathered data: they have the same API token, or both may see all schedules. */
 static bool requests_see_the_same(const struct request *a, const struct request *b)
 {
     return a->token == b->token ||
@@ -239,7 +246,7 @@ void request_scrape(struct request *request)
     loop_post(service->options.loop, &scrapes->turn);
 }
 
-/* ---- life ---- */
+/* ---- life cycle ---- */
 
 void scrapes_open(struct service *service)
 {

@@ -82,7 +82,7 @@ static const char *request_refuse_browser(const struct request *request)
     if (refused == NULL || known == NULL || service->replica == NULL) {
         return refused;
     }
-    struct slice members[LIMIT_MEMBERS]; /* the options lack the names of nodes that joined after startup */
+    struct slice members[LIMIT_MEMBERS]; /* `options.hosts` lacks the nodes that joined after startup */
     struct replica_status status;
     replica_status(service->replica, &status);
     size_t n = status.n_members < LIMIT_MEMBERS ? status.n_members : LIMIT_MEMBERS;
@@ -123,7 +123,8 @@ static void request_refuse_closed(struct request *request)
     request_refuse(request, API_NOT_READY, detail);
 }
 
-/* Returns why the cluster's feature version is too old for the route; NULL if it isn't, or if that is not known yet. */
+/* If the route needs a feature version that the cluster lacks, returns a message that names the member that holds the
+ * cluster back. Returns NULL otherwise, and also while the cluster's version is not known. */
 static const char *request_awaited_upgrade(const struct request *request)
 {
     if (!api_route_is_of_fleet(request->parsed.route)) {
@@ -165,9 +166,9 @@ static void request_dispatch(struct request *request)
     }
 }
 
-/* A pool of LIMIT_REQUESTS can't run out, so only smaller pools reach the refusal in service_request. That matters
- * because the refusal precedes parsing: it also hits health checks and metrics, and baton_lock_acquire_total doesn't
- * count the refused acquires. */
+/* With LIMIT_REQUESTS objects, the pool can't run out, so service_request refuses a request for lack of an object only
+ * if the pool is smaller. That matters because this refusal comes before parsing: it would also hit health checks and
+ * metrics, and baton_lock_acquire_total would not count the refused acquires. */
 _Static_assert(LIMIT_CONNECTIONS + LIMIT_GIVE_BACKS <= LIMIT_REQUESTS,
                "each connection has at most one request under way, beside the grants that are being given back");
 

@@ -36,7 +36,7 @@ struct service_options {
     size_t n_hosts;
     bool has_fleetlock;      /* whether this node serves the FleetLock protocol */
     size_t requests;         /* the size of the request pool; further requests get 503 overloaded */
-    size_t reserve;          /* connections that http keeps for short requests */
+    size_t reserve;          /* the connections that the HTTP server reserves for short requests */
     struct storage *storage; /* read for its statistics and the cluster id; must outlive the service */
     /* Read for its count of dropped lines; must outlive the service; may be NULL. */
     const struct log_writer *log_writer;
@@ -57,7 +57,8 @@ void service_note_certificates(struct service *service, const struct certificate
 
 /* Copies the options, and never returns NULL. Until service_attach, requests that need the replica get 503. */
 struct service *service_open(const struct service_options *options);
-void service_attach_http(struct service *service, struct http_server *http); /* for its connection counts */
+/* Gives the service the HTTP server, from which it reads the connection counts and the certificate's expiry. */
+void service_attach_http(struct service *service, struct http_server *http);
 void service_attach(struct service *service, struct replica *replica);
 /* Begins the shutdown; call it before replica_close. From now on, requests that need the replica get 503 not_ready.
  * Event streams are closed, and orphaned grants are left to expire. */

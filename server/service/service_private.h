@@ -45,7 +45,7 @@ struct service {
     struct error_text tokens_refusal; /* see service_note_reload */
     struct error_text tls_refusal;
     struct certificate_period certificates[CERTIFICATE_ROLES];
-    struct certificate_period lapse; /* from the last expiry of a certificate to its renewal */
+    struct certificate_period lapse; /* the latest period from a certificate's expiry to its renewal */
     struct rate_limit rate_limit;
     struct token_expiry_log token_expiry_log;
     bool stopping;
@@ -57,13 +57,13 @@ struct service {
     size_t n_batch_items;                /* the items of all pending batches of acquires */
     struct chain waiters;                /* acquires that were admitted to wait, and are still pending */
     struct chain single_tries;           /* acquires that were not admitted to wait, and are tried once */
-    char leader_http[LEADER_TEXT_BYTES]; /* "" when it isn't known */
+    char leader_http[LEADER_TEXT_BYTES]; /* the leader's cached HTTP address; "": unknown */
     uint64_t leader_seen_ms;
     bool leader_is_stale;
     uint64_t stall_ns; /* the duration of the last loop iteration that exceeded HEALTH_STALL_MS; 0: none */
     uint64_t stall_seen_ms;
     struct timer *health_timer;
-    size_t n_announced_problems; /* this node's problems in its last health report */
+    size_t n_announced_problems; /* the number of problems in this node's last health report */
     struct loop_stalls stalls;
     struct metrics *metrics;
     struct subscribers *subscribers;
@@ -78,19 +78,20 @@ struct service {
     struct firing_log firing_log;
     struct agent_log agent_log;
     union page page;
-    struct timetable_view timetables[LIMIT_LIST_TIMETABLES]; /* like `page`; a page of policies needs both */
-    struct slice host_jobs[LIMIT_AGENT_JOBS];                /* like `page`; the jobs of one host */
+    /* More scratch space. The timetables are not in `page`, because a list of policies needs both at once. */
+    struct timetable_view timetables[LIMIT_LIST_TIMETABLES];
+    struct slice host_jobs[LIMIT_AGENT_JOBS]; /* the job ids of one host */
     struct api_cannot_start host_problems[LIMIT_HOST_AGENTS * LIMIT_CANNOT_START];
 };
 
-/* The result points into `status`, which this fills. */
+/* Collects the facts for this node's health checks. Fills `status`, to which the result points. */
 struct health_facts service_health_facts(const struct service *service, struct replica_status *status);
 /* Sends a health report to the other members in the next iteration of the loop, and then periodically. Call this when
  * the node's health may have changed. */
 void service_announce_health(struct service *service);
 void service_health_timer_fired(void *arg); /* `arg` is the service */
-/* If one of this node's certificates was expired at `wall_ms`, returns its expiry in Unix time; otherwise 0. The last
- * lapse of a renewed certificate is remembered until a restart. */
+/* If one of this node's certificates was expired at the time `wall_ms`, returns its expiry in Unix seconds; otherwise
+ * 0. This also works after the certificate was renewed: the last period of expiry is remembered until a restart. */
 int64_t service_certificate_lapse_s(const struct service *service, int64_t wall_ms);
 
 #endif

@@ -3,15 +3,19 @@
 #include "service/stale_write.h"
 
 enum {
-    /* A younger request is not judged by its closed connection: some clients half-close right after sending. */
+    /* A request counts as delayed from this age on, and a gap this long between loop iterations is a stall. For a
+     * younger request, a closed connection means nothing, because some clients half-close right after sending. */
     WAITED_MS = 100,
-    OVERDUE_MS = 5000, /* the client is assumed to have given up, because its close may have been lost */
-    BACKLOG_MS = 5000, /* time allowed for reading what piled up during a stall */
+    /* At this age the client is assumed to have given up even if its connection looks open: its FIN may have been
+     * lost. */
+    OVERDUE_MS = 5000,
+    BACKLOG_MS = 5000, /* how long after a stall requests are checked, while the backlog is read */
 };
 
 static bool was_absent(const struct loop_stalls *stalls, uint64_t now_ms)
 {
-    return stalls->turn_ms != 0 && now_ms - stalls->turn_ms >= WAITED_MS; /* an idle loop wakes for every Raft tick */
+    /* Even an idle loop wakes for every Raft tick, so a gap this long means that the loop was stalled. */
+    return stalls->turn_ms != 0 && now_ms - stalls->turn_ms >= WAITED_MS;
 }
 
 void loop_stalls_note_turn(struct loop_stalls *stalls, uint64_t now_ms)
@@ -64,8 +68,8 @@ bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, c
     if ((since_ms >= BACKLOG_MS && !was_deferred) || !(can_undo || is_keyed_acquire)) {
         return false;
     }
-    /* The kernel measures the age from the last bytes received, and a TLS client sends some when it closes. So right
-     * after a stall, a small age is not trusted. */
+    /* The kernel measures a request's age from the last bytes that it received, and a TLS client sends bytes when it
+     * closes the connection. So right after a stall, a request counts as delayed even if its age is small. */
     uint64_t age_ms = exchange_age_ms(exchange);
     bool has_waited = age_ms >= WAITED_MS || since_ms < WAITED_MS || was_deferred;
     return (has_waited && exchange_is_gone(exchange)) || (can_undo && age_ms >= OVERDUE_MS);

@@ -23,12 +23,14 @@ struct loop_stalls {
 
 void loop_stalls_note_turn(struct loop_stalls *stalls, uint64_t now_ms);
 
-/* Whether the command would undo its successors if it were applied after them. */
+/* Whether the command could undo its client's later requests if it were applied after them. */
 bool stale_write_can_undo(const struct command *command);
-/* Whether a request that was just read is to be dropped. Makes system calls only after a stall or a long deferral. */
+/* Whether a request that was just read is stale, and must be dropped. Makes system calls only shortly after a stall, or
+ * if the HTTP server has deferred the request for long. */
 bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, const struct command *command,
                             const struct exchange *exchange);
-/* Whether the request has waited here and its client has closed the connection. One or two system calls. */
+/* Whether the request has been on this node for at least 100 ms, and its client has closed the connection. Makes one or
+ * two system calls. */
 bool stale_write_is_abandoned(const struct exchange *exchange);
 
 #endif

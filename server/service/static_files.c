@@ -1,13 +1,16 @@
-/* Pages, what belongs to them, and the contract. The headers keep a page to itself: it runs no script but ours, reaches
- * nothing but this node, and stands in no frame of somebody else. It is asked for again each time, so that no page meets
- * the files of another version. */
+/* static_files: serves the embedded files: the dashboard, /docs, their assets, and the OpenAPI file.
+ *
+ * The Content-Security-Policy lets a page run only our own scripts and connect only to this node, and forbids showing
+ * it in a frame. With `no-cache`, a browser requests each file again on every load, so that a page is never combined
+ * with cached files of another version. */
 #include "base/check.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
 #include "web/web.h"
 
-/* Of the inline script in web/index.html. */
+/* The hash of the inline script in web/index.html, by which the Content-Security-Policy allows that script. Update it
+ * whenever the script changes. */
 #define INLINE_SCRIPT_HASH "'sha256-ATGihXx+lD4/qb5fJYHvHND9TpKQC9kgHcMoKsDTytM='"
 #define PAGE_POLICY                                                                                                    \
     "default-src 'none'; script-src 'self' " INLINE_SCRIPT_HASH                                                        \
@@ -22,7 +25,8 @@ _Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + sizeof PAGE_POLICY + ANSWE
                    LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
                "http keeps room for the longest headers");
 
-/* The page's relative URLs do not resolve from "/docs/". The target is relative too, so that a proxy's sub-path is kept. */
+/* Redirects "/docs/" to "/docs", because the page's relative URLs resolve correctly only without the trailing slash.
+ * The Location is relative too, so that the path prefix of a reverse proxy is kept. */
 static void request_redirect_to_docs(struct request *request)
 {
     struct api_answer answer;

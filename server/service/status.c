@@ -1,5 +1,9 @@
-/* GET /status, GET /status/{schedule_id}, GET /report, a job's rounds, and the causes for an acknowledgement. The counts need a scan of all jobs, and a rolling job one of its
- * members. So these requests wait in a queue, and each iteration of the loop works on it for a short while. */
+/* status: handles GET /status, GET /status/{schedule_id}, GET /report and the request for a job's rounds. For an
+ * acknowledgement, it finds the causes of the job's problem before the command is proposed.
+ *
+ * These requests can take long: counting jobs by state needs a scan of all jobs, and the state of a rolling job needs a
+ * scan of its participants. So the requests wait in a queue, and each iteration of the event loop works on the queue
+ * for about STATUS_PORTION_NS. */
 #include "api/status/jobs.h"
 
 #include <stdlib.h>
@@ -13,23 +17,24 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* Each round takes a walk over all participants, also if only one of them had a part in it. */
+/* A page of rounds ends early once this many schedules have been read. Each round costs a walk over all participants of
+ * the job, even if only one of them took part in it. */
 #define ROUNDS_READS_MAX (4 * (size_t)LIMIT_JOB_HOSTS)
 
-/* The response that is being made, for the first request of the queue. */
+/* The state of the response that is being built, for the first request in the queue. */
 struct job_page {
     struct status_scan scan;
     struct job_summary summary;
-    struct status_match match; /* what the summary is for */
+    struct status_match match; /* the job that `summary` is for */
     bool is_summarizing;
     struct problem_list problems;
     struct problem_search search;
-    size_t problem_room; /* in jobs */
+    size_t problem_room; /* how many more jobs may add their problem to `problems` */
     size_t note_room;
     struct round_reader rounds;
     struct report_reader report;
     struct api_answer answer;
-    int64_t wall_ms; /* when it began: no problem that was recorded before is left out */
+    int64_t wall_ms; /* when the scan began; the scan sees every problem that was recorded before then */
     size_t room;
     bool has_more;
     struct name_copy last;
@@ -50,7 +55,8 @@ struct status_time service_status_time(struct service *service)
 
 /* ---- one job ---- */
 
-/* When its hosts failed to reach the service; 0: that is not its problem. */
+/* If the job's problem may be that its hosts could not reach the service, returns the Unix time at which that happened.
+ * Otherwise returns 0. The caller checks whether a certificate was expired at that time. */
 static int64_t silence_wall_ms(const struct job_status *job)
 {
     const struct firing_image *record = &job->history.problem.view.record;
@@ -128,7 +134,8 @@ static void show_job(const struct request *request, const struct job_summary *su
     api_render_job(&job, &detail, answer);
 }
 
-/* Puts the causes that the job has now into the command of an acknowledgement, or else a refusal into `answer`. */
+/* Copies the current causes of the job's problem into the request's acknowledgement command. If the job can't be
+ * acknowledged, renders the refusal into `answer` instead. */
 static void prepare_ack(struct request *request, const struct job_summary *summary, struct status_time now,
                         struct api_answer *answer)
 {
@@ -158,7 +165,8 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
 
 /* ---- rounds ---- */
 
-/* A round is never cut short, but beyond the size of a page its hosts have no messages. */
+/* Renders one host of the current round. A round always lists all of its hosts, but once the body has reached
+ * LIMIT_JOB_PAGE_BYTES, their messages are left out. */
 static void rounds_add_host(void *arg, struct slice host, const struct firing_view *firing)
 {
     struct job_page *page = arg;
@@ -277,7 +285,9 @@ static void page_add(struct job_page *page, const struct request *request, struc
     page->room--;
 }
 
-/* Narrows the match and the rest of the scan to the lists that have room. False: none has. */
+/* A job that the scan has found may belong in three lists of the page: jobs, problems and notes. If one of them is
+ * full, this marks it as incomplete, and stops both this job and the rest of the scan from adding to it. Returns false
+ * if the job is left with no list to go into. */
 static bool page_admit_match(struct job_page *page)
 {
     struct status_match *match = &page->match;
@@ -354,7 +364,7 @@ static void response_begin(struct job_page *page, const struct request *request,
     }
 }
 
-/* True: the response is complete. */
+/* Does the next step of the work on the response. Returns true when the response is complete. */
 static bool response_step(struct job_page *page, struct request *request, struct lock_table *table,
                           struct status_time now)
 {

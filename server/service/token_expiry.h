@@ -6,11 +6,11 @@
 #include "base/limits.h"
 #include "service/request.h"
 
-/* The pairs of token and address that were logged within the last hour. */
+/* A hash table of the pairs of API token and client address that were logged within the last hour. */
 struct token_expiry_log {
     struct logged_use {
         uint64_t hash;
-        uint64_t until_ms; /* monotonic; the slot is free from then on */
+        uint64_t until_ms; /* on the monotonic clock; the slot is free from then on */
     } uses[LIMIT_TOKEN_ADDRESSES];
 };
 

@@ -40,7 +40,8 @@ enum wait_admission waiter_admit(struct request *request)
         wait_count_for(wait, request->token);
         return WAIT_ADMITTED;
     }
-    /* Single tries are limited too: without a leader each takes seconds, so they could fill the reserve. */
+    /* An acquire that may not wait is tried once, but the number of such tries is limited too. Without a leader, each
+     * takes seconds, so together they could use up the connections that are reserved for short requests. */
     if (service->single_tries.n > service->options.reserve / 4) {
         return WAIT_REFUSED;
     }

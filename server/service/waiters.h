@@ -17,8 +17,8 @@ struct token;
 
 enum wait_denial {
     WAIT_NOT_DENIED,
-    WAIT_NO_CONNECTION, /* only the reserve is left */
-    WAIT_OVER_QUOTA,    /* its API token has reached max_waiters */
+    WAIT_NO_CONNECTION, /* only the connections reserved for short requests are left */
+    WAIT_OVER_QUOTA,    /* the API token has reached max_waiters */
     WAIT_TOKEN_REMOVED, /* this and the next two arise during the wait */
     WAIT_TOKEN_EXPIRED,
     WAIT_TOKEN_NARROWED, /* the API token's new permissions don't allow the request */
@@ -26,7 +26,9 @@ enum wait_denial {
 
 struct wait {
     struct chain_link link; /* in the service's `waiters` or `single_tries` */
-    struct token *token;    /* the newest version of the API token, whose n_waiters counts this waiter; may be NULL */
+    /* The API token whose `n_waiters` counts this waiter. After a reload, this is the token's newest version. May be
+     * NULL. */
+    struct token *token;
     enum wait_denial denial;
 };
 
@@ -41,7 +43,7 @@ bool waiter_needed_to_wait(const struct request *request, const struct outcome *
 /* Sends the error response for request->wait.denial, but doesn't free the request. */
 void waiter_send_denial(struct request *request);
 
-/* Call this when the API tokens have changed. Cancels the waiters that they no longer allow. */
+/* Call this when the API tokens have changed. Cancels each waiter whose API token no longer allows its request. */
 void waiters_check_tokens(struct service *service);
 
 #endif

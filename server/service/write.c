@@ -24,7 +24,7 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* ---- the log ---- */
+/* ---- logging ---- */
 
 static void log_skipped(const struct service *service, const struct request *request, const struct outcome *outcome)
 {
@@ -78,9 +78,9 @@ static void log_freeze(const struct request *request, const struct freeze_view *
              LOG_ORIGIN(request), LOG_U64("ttl_ms", view->ttl_ms));
 }
 
-/* Counts and logs the locks that a revoke has ended or freed. Forcing a lock that was already revoked is logged again,
- * but doesn't count as another revocation. The actor and the reason come from the command, because the state may have
- * had no room for them. */
+/* Counts and logs the locks that a revoke has ended or freed. If a revoke with `force` frees a lock that was already
+ * revoked, that is logged again, but doesn't count as another revocation. The actor and the reason are taken from the
+ * command, because the lock table may have had no room to store them. */
 static void count_and_log_revoked(const struct service *service, const struct revoke_command *revoke,
                                   const struct outcome *outcome)
 {
@@ -125,7 +125,8 @@ static void log_trigger(const struct service *service, const struct trigger_comm
              LOG_SLICE("reason", or_empty(trigger->reason)));
 }
 
-/* Call this only for a command that succeeded and was not a repeat. */
+/* Logs a change to a schedule's timetable, firings, halt or acknowledgement. Call this only for a command that
+ * succeeded and was not a repeat. */
 static void log_firings_change(const struct request *request, const struct outcome *outcome)
 {
     const struct service *service = request->service;
@@ -148,7 +149,7 @@ static void log_firings_change(const struct request *request, const struct outco
     }
 }
 
-/* Call this only for a command that succeeded. */
+/* Logs that a host was drained, undrained or removed. Call this only for a command that succeeded. */
 static void log_host_change(const struct request *request, const struct outcome *outcome)
 {
     const struct log *log = request->service->options.log;
@@ -251,9 +252,9 @@ static void request_refuse_wait(struct request *request)
     request_release(request);
 }
 
-/* Responds to a waiter that was cancelled because its API token no longer allows it. A grant may have beaten the
- * cancellation. If the client sent its own idempotency key, that grant must stay: a retry on another node may have
- * received it, and releasing it would let a second holder in. */
+/* Responds to a waiter that was cancelled because its API token no longer allows it. The lock may have been granted
+ * before the cancellation took effect. If the client sent its own idempotency key, that grant must stay: a retry on
+ * another node may have received it, and releasing it would let a second holder in. */
 static void revoked_waiter_done(struct request *request, enum operation_status status, const struct outcome *outcome)
 {
     bool is_applied = status == OPERATION_APPLIED;
@@ -286,8 +287,8 @@ static void request_submit_next_portion(struct request *request)
     replica_submit(request->service->replica, &request->operation);
 }
 
-/* A host is removed in portions. After the last, turns `outcome` into that of the whole removal. Otherwise submits the
- * next portion and returns false. */
+/* Handles the outcome of one portion of a host's removal, which can take several commands. If more remains, submits the
+ * next portion and returns false. Otherwise turns `outcome` into the outcome of the whole removal, and returns true. */
 static bool host_removal_complete(struct request *request, struct outcome *outcome)
 {
     request->n_forgotten += outcome->fleet.n_forgotten;
@@ -295,7 +296,9 @@ static bool host_removal_complete(struct request *request, struct outcome *outco
         request_submit_next_portion(request);
         return false;
     }
-    if (request->has_portion_done) { /* a success, even if the other agents have since come up or been removed */
+    /* Once a portion has been applied, the removal is a success. That holds even if the last portion was refused
+     * because the remaining agents have since come up or been removed. */
+    if (request->has_portion_done) {
         *outcome = (struct outcome){.code = OUTCOME_DONE, .fleet.n_forgotten = request->n_forgotten};
     }
     return true;
@@ -333,7 +336,9 @@ static void operation_done(struct operation *operation, enum operation_status st
     }
     struct outcome first;
     if (status == OPERATION_APPLIED && operation->repeats_if_unknown && outcome->repeated) {
-        first = *outcome; /* only this request has the key, so the grant is its own, from an earlier attempt */
+        /* No other request has this key, so the grant is from an earlier attempt that the replica made for this
+         * request. The client sent it only once, so don't report a repeat. */
+        first = *outcome;
         first.repeated = false;
         outcome = &first;
     }
@@ -343,7 +348,8 @@ static void operation_done(struct operation *operation, enum operation_status st
             request_refuse_wait(request);
             return;
         }
-        /* Instead of a 503, a standby gets the refusal, marked as if its firing had enough standbys. */
+        /* A standby waits only to take over a firing from another host. If it was not allowed to wait, it gets the
+         * refusal itself instead of a 503, with `"standby": false`, as if the firing already had enough standbys. */
         surplus = *outcome;
         surplus.notes.is_surplus_standby = true;
         outcome = &surplus;
@@ -382,9 +388,9 @@ static void request_make_key(struct request *request, struct slice *key)
     *key = slice_of(request->made_key);
 }
 
-/* Expands @minute, @hour and @day. The command also carries the period, so that apply recognizes a retry that arrives
- * in a later minute, hour or day. While a member can't decode the period, it is left out, and such a retry gets
- * idempotency_conflict. */
+/* Replaces the occurrence @minute, @hour or @day by the current minute, hour or day. If the client sent its own key,
+ * the command also carries the period, so that the state machine recognizes a retry that arrives in a later period.
+ * While a member is too old to decode the period, it is left out, and such a retry gets idempotency_conflict. */
 static void request_expand_occurrence(struct request *request)
 {
     struct service *service = request->service;
@@ -453,7 +459,8 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
-/* A client that has chosen its own key can retry on another node, which is better if this one is cut off. */
+/* Whether the replica should repeat this acquire if its outcome is unknown. It does not for a client that sent its own
+ * key: that client can retry on another node, which is better if this node is cut off. */
 static bool request_is_repeated_for_client(const struct request *request)
 {
     return request->parsed.route == API_ACQUIRE && request->key_is_made && request->parsed.wait_ms == 0 &&
@@ -470,8 +477,9 @@ static void request_submit(struct request *request, uint64_t wait_ms)
     } else if (request->parsed.command.kind == COMMAND_RENEW_BATCH) {
         renew_batch_begin(request);
     }
-    /* Tell http how long the response may take. A batch does that once for all of its items. For an acknowledgement it
-     * is too late: its command is submitted after a read, when service_request has already returned. */
+    /* Tell the HTTP server how long the response may take. A batch does that once for all of its items. For an
+     * acknowledgement it is too late: its command is submitted after a read, when service_request has already
+     * returned. */
     bool is_kept = request->batch == NULL && request->parsed.route != API_ACK_PUT && request_keep_text(request);
     if (is_kept && wait_ms > 0) {
         exchange_expect_wait(request->exchange);
