@@ -21,8 +21,9 @@ static void give_back_submit(struct give_back *give_back, struct command command
     replica_submit(give_back->replica, &give_back->operation);
 }
 
-/* Limits the attempts to `useful_ms`, after which the lock has expired anyway. With release=no, that expiry counts as a
- * success, which a late release withdraws. So the attempts then go on long enough to outlast an outage. */
+/* Sets the time at which the attempts stop. Normally that is in `useful_ms`, when the lock has expired anyway. But if
+ * the acquire had release=no, the expiry counts as a successful run, and only a late release corrects that. So the
+ * attempts then go on for long enough to outlast an outage. */
 static void give_back_set_time_limit(struct give_back *give_back, uint64_t useful_ms)
 {
     uint64_t limit_ms = give_back->lets_expire ? GIVE_BACK_PLANNED_EXPIRY_MS : useful_ms;
@@ -52,7 +53,7 @@ static void give_back_release(struct give_back *give_back, const struct outcome 
 
 static void give_back_repeat_acquire(struct give_back *give_back, struct acquire_command acquire)
 {
-    acquire.declaration = NULL; /* a late copy would replace a newer timetable */
+    acquire.declaration = NULL; /* declaring the timetable again, this late, could overwrite a newer one */
     bool is_short = acquire.has_ttl && acquire.ttl_ms < GIVE_BACK_UNKNOWN_MS;
     give_back_set_time_limit(give_back, is_short ? acquire.ttl_ms : GIVE_BACK_UNKNOWN_MS);
     give_back_submit(give_back, (struct command){.kind = COMMAND_ACQUIRE, .acquire = acquire});

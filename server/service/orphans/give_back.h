@@ -20,34 +20,35 @@ struct give_backs;
 /* One acquire whose grant is given back. The caller owns the struct, and keeps it alive until `done` is called. */
 struct give_back {
     struct replica *replica;
-    const struct permit *permit; /* as in struct operation */
+    const struct permit *permit; /* passed on as the `permit` of each operation */
     void *data;
-    /* private */
+    /* The following fields are private. */
     struct give_backs *owner;
     struct operation operation;
-    uint8_t schedule_id[LIMIT_NAME_BYTES]; /* the release points to this copy */
+    uint8_t schedule_id[LIMIT_NAME_BYTES]; /* copied from the acquire, for the release command */
     size_t schedule_id_len;
     bool lets_expire;
     uint64_t until_ns;
-    struct give_back *next; /* in `delayed` */
+    struct give_back *next; /* in the owner's list `delayed` */
 };
 
 struct give_back_callbacks {
-    /* There is a grant, and `release` is about to be submitted for the first time. */
+    /* Called when a grant has been found, just before `release` is submitted for the first time. */
     void (*found)(struct give_back *give_back, const struct release_command *release);
     /* Optional. One attempt at the release has ended; the arguments are those of the operation's `done`. */
     void (*attempted)(struct give_back *give_back, const struct command *release, enum operation_status status,
                       const struct outcome *outcome);
-    /* Called once: the grant is released, there is none, the time is up, or give_backs_stop was called. */
+    /* Called once, at the end: the grant is released, there was no grant, the time limit has passed, or give_backs_stop
+     * was called. */
     void (*done)(struct give_back *give_back);
 };
 
-/* What the give-backs of one node share. All fields are private. */
+/* The state that all give-backs of one node share. All fields are private. */
 struct give_backs {
     const struct loop *loop;
     const struct give_back_callbacks *callbacks;
     struct timer *timer;
-    struct give_back *delayed; /* these await their next attempt */
+    struct give_back *delayed; /* the list of give-backs that await their next attempt */
     bool is_stopping;
 };
 
