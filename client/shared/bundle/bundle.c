@@ -106,7 +106,7 @@ bool bundle_read(const char *path, struct bundle *bundle)
         return system_fail("read", path);
     }
     int first = getc(file);
-    if (first != 0xef || getc(file) != 0xbb || getc(file) != 0xbf) { /* a byte order mark */
+    if (first != 0xef || getc(file) != 0xbb || getc(file) != 0xbf) { /* skip a UTF-8 byte order mark */
         (void)ungetc(first, file);
     }
     *bundle = (struct bundle){.json = json_loadf(file, JSON_REJECT_DUPLICATES, NULL)};

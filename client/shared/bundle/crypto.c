@@ -26,7 +26,7 @@ void crypto_secret(char text[CRYPTO_SECRET_TEXT_BYTES])
         command_complain("can't generate a secret: the TLS library failed");
         _exit(EXIT_OUTPUT);
     }
-    digits[sizeof digits - 1] &= 0x3c; /* the last digit carries four bits */
+    digits[sizeof digits - 1] &= 0x3c; /* the last base64 digit of 32 bytes holds only four bits */
     for (size_t i = 0; i < sizeof digits; i++) {
         text[i] = base64[digits[i] % 64];
     }

@@ -1,4 +1,4 @@
-/* crypto.h with GnuTLS. */
+/* The GnuTLS backend of crypto.h. */
 #include "shared/bundle/crypto.h"
 
 #include <arpa/inet.h>
@@ -47,7 +47,8 @@ static bool certificate_import(gnutls_x509_crt_t certificate, const char *pem)
 
 static bool identity_generate(const struct identity *subject, const struct crypto_request *request)
 {
-    unsigned char serial[CRYPTO_SERIAL_BYTES] = {1}; /* positive, without a leading zero */
+    /* The first byte is fixed, so that the serial number is positive and has no leading zero. */
+    unsigned char serial[CRYPTO_SERIAL_BYTES] = {1};
     unsigned char id[64];
     size_t id_len = sizeof id;
     gnutls_x509_crt_t certificate = subject->certificate;

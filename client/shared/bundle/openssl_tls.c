@@ -1,4 +1,4 @@
-/* crypto.h with OpenSSL. */
+/* The OpenSSL backend of crypto.h. */
 #include "shared/bundle/crypto.h"
 
 #include <arpa/inet.h>
@@ -16,7 +16,7 @@ struct identity {
 
 static void library_init(void)
 {
-#ifdef BATON_STATIC /* the image's openssl.cnf may name modules, which a static program can't load */
+#ifdef BATON_STATIC /* the system's openssl.cnf may name modules, which a static program can't load */
     (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
 #endif
 }
@@ -57,7 +57,8 @@ static bool certificate_import(X509 **certificate, const char *text)
 
 static bool identity_generate(struct identity *subject, const struct crypto_request *request)
 {
-    unsigned char serial[CRYPTO_SERIAL_BYTES] = {1}; /* positive, without a leading zero */
+    /* The first byte is fixed, so that the serial number is positive and has no leading zero. */
+    unsigned char serial[CRYPTO_SERIAL_BYTES] = {1};
     EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, NULL);
     X509 *certificate = subject->certificate = X509_new();
     bool is_generated = context != NULL && certificate != NULL && EVP_PKEY_keygen_init(context) == 1 &&
