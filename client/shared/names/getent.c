@@ -15,8 +15,9 @@
 
 enum { ANSWER_MS = 5000, BACKOFF_MS = 20000, OUTPUT_BYTES_MAX = 16 << 20, EXIT_NO_DATABASE = 1, EXIT_NO_KEY = 2 };
 
-/* The agent's loop looks up accounts for many jobs in a row. After one timeout, the others fail at once until this time.
- * Hosts have no backoff: threads look them up, and one slow name says nothing about the next. */
+/* After a lookup of a user or group has timed out, further such lookups fail at once until this time. Otherwise the
+ * agent, which looks up the accounts of many jobs in a row, would wait for each timeout. Lookups of hosts have no
+ * backoff: they run on separate threads, and one slow name does not mean that the next is slow. */
 static _Atomic int64_t accounts_backoff_until_ms;
 
 static int64_t now_ms(void)
@@ -26,7 +27,7 @@ static int64_t now_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-/* Never by PATH, which may be a job's. NULL: there is none. */
+/* Returns the path of `getent`, or NULL if the host has none. PATH is not searched, because it may be a job's PATH. */
 static const char *program_find(void)
 {
     static const char *const paths[] = {"/usr/bin/getent", "/bin/getent", "/run/current-system/sw/bin/getent"};
@@ -38,13 +39,14 @@ static const char *program_find(void)
     return NULL;
 }
 
-/* The process leads its own group, and inherits no variable, descriptor or signal setting. Returns an error number. */
+/* Starts `argv` in a new process group, with `output` as its standard output. The process inherits no environment
+ * variables, other descriptors or signal settings. Returns 0 or an errno value. */
 static int process_start(pid_t *pid, const char *const *argv, int output)
 {
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
     sigset_t signals;
-    (void)posix_spawn_file_actions_init(&files); /* neither can fail in glibc */
+    (void)posix_spawn_file_actions_init(&files); /* neither init call can fail in glibc */
     (void)posix_spawnattr_init(&attributes);
     (void)sigemptyset(&signals);
     (void)posix_spawnattr_setsigmask(&attributes, &signals);
@@ -62,7 +64,8 @@ static int process_start(pid_t *pid, const char *const *argv, int output)
     return error;
 }
 
-/* Returns an error number. */
+/* Copies from the descriptor `from` to `output` until the end of file, for at most ANSWER_MS. Returns 0 or an errno
+ * value. An incomplete last line is an error. */
 static int output_collect(int from, FILE *output)
 {
     const int64_t deadline_ms = now_ms() + ANSWER_MS;
@@ -85,7 +88,8 @@ static int output_collect(int from, FILE *output)
     }
 }
 
-/* The status is lost where SIGCHLD is ignored. The output alone decides then. */
+/* Waits for getent to exit, and returns whether it failed. An unknown key or database is not a failure. If SIGCHLD is
+ * ignored, the exit status is lost. The function then returns false, so that the output alone decides. */
 static bool process_has_failed(pid_t pid)
 {
     int status = 0;
@@ -95,7 +99,7 @@ static bool process_has_failed(pid_t pid)
     return code != 0 && code != EXIT_NO_DATABASE && code != EXIT_NO_KEY;
 }
 
-/* Returns an error number. */
+/* Runs `argv` and copies its standard output to `output`. Returns 0 or an errno value. */
 static int process_run(const char *const *argv, FILE *output)
 {
     int ends[2];
@@ -118,7 +122,8 @@ static int process_run(const char *const *argv, FILE *output)
 
 FILE *getent_ask(const char *database, const char *key)
 {
-    /* glibc's getent would take "-x" for an option, and musl's takes "--" for a key. */
+    /* A key that begins with "-" counts as not found. glibc's getent would parse it as an option, and a "--" in front
+     * of it does not help, because musl's getent would take that as the key. */
     const char *program = key[0] != 0 && key[0] != '-' ? program_find() : NULL;
     bool is_account = strcmp(database, "ahosts") != 0;
     if (program == NULL || (is_account && now_ms() < accounts_backoff_until_ms)) {
@@ -137,7 +142,8 @@ FILE *getent_ask(const char *database, const char *key)
     if (error == ETIMEDOUT && is_account) {
         accounts_backoff_until_ms = now_ms() + BACKOFF_MS;
     }
-    errno = error == ENOENT ? 0 : error; /* its interpreter is missing */
+    /* ENOENT means that the interpreter of getent is missing, which is treated like a missing getent. */
+    errno = error == ENOENT ? 0 : error;
     return NULL;
 }
 
@@ -156,7 +162,8 @@ bool getent_is_redundant(const char *database)
         const char *word = strtok_r(line, ": \t\n", &rest);
         bool is_its_line = word != NULL && strcmp(word, database) == 0;
         is_listed = is_listed || is_its_line;
-        /* A line for initgroups, if there is one, replaces that for group in a user's list of groups. */
+        /* If nsswitch.conf has an `initgroups` line, glibc uses it instead of the `group` line to list a user's groups.
+         * So both lines are checked. */
         is_its_line =
             is_its_line || (word != NULL && strcmp(word, "initgroups") == 0 && strcmp(database, "group") == 0);
         while (is_its_line && (word = strtok_r(NULL, " \t\n", &rest)) != NULL) {

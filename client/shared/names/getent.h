@@ -1,17 +1,21 @@
-/* getent: asks the host's `getent` program, which has the host's C library and so can load its name service modules. */
+/* getent: looks up users, groups and hosts by running the host's `getent` program. That program uses the host's C
+ * library, so it can load the host's name service modules, such as LDAP. */
 #ifndef BATON_SHARED_NAMES_GETENT_H
 #define BATON_SHARED_NAMES_GETENT_H
 
 #include <stdbool.h>
 #include <stdio.h>
 
-/* The output of `getent DATABASE KEY`, which the caller closes. Any thread; blocks for at most 5 s.
+/* Runs `getent DATABASE KEY`, and returns its output as a stream that the caller closes. Thread-safe. Blocks for at
+ * most 5 s.
  *
- * NULL with errno 0: the host has no such entry, no getent, or a getent without that database.
- * NULL with another errno: the answer is unknown. ETIMEDOUT means that the name service hangs. */
+ * Returns NULL with errno 0 if the host has no such entry, no getent, or a getent without that database.
+ * Returns NULL with another errno if the lookup failed, so the entry may or may not exist. ETIMEDOUT means that the
+ * name service hangs. */
 FILE *getent_ask(const char *database, const char *key);
 
-/* Whether nsswitch.conf lists only "files" and "dns" for `database`, so that getent knows no more than this program. */
+/* Whether nsswitch.conf lists only "files" and "dns" for `database`. This program reads those sources itself, so getent
+ * would find nothing more. */
 bool getent_is_redundant(const char *database);
 
 #endif

@@ -1,11 +1,12 @@
-/* The C library's lookups of users, groups and hosts, for a program that carries its own glibc.
+/* Replaces the C library's lookups of users, groups and hosts in a program that brings its own glibc.
  *
- * That glibc would crash in the name service modules of the host's. So it reads only the files and DNS, and the host's getent is
- * asked for what they lack. The linker puts these functions in place of glibc's, also for libcurl and libuv; see CMakeLists.txt.
- * In a program that uses the host's glibc, they only pass the call on.
+ * That glibc would crash if it loaded the host's name service (NSS) modules, which were built for the host's glibc. So
+ * it is restricted to the files in /etc and to DNS, and an entry that is not found there is looked up with the host's
+ * `getent`. The linker puts these functions in place of glibc's, also for libcurl and libuv; see CMakeLists.txt. In a
+ * program that uses the host's glibc, they only forward the call.
  *
- * A lookup whose answer is unknown fails with the errno of getent_ask. That includes getgrouplist, which then returns -1 and a
- * count of 0. */
+ * If `getent` fails or times out, the lookup fails with the errno of `getent_ask`. In that case `getaddrinfo` returns
+ * EAI_AGAIN, and `getgrouplist` returns -1 and a count of 0. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <grp.h>
@@ -38,7 +39,8 @@ DECLARE(getaddrinfo);
 #define GLIBC(name) ((__typeof__(name) *)dlsym(RTLD_NEXT, #name))
 #endif
 
-/* The kernel has loaded no interpreter: the program is static, or was started through a loader of its own. */
+/* Whether this program brings its own glibc. AT_BASE is 0 if the kernel has loaded no ELF interpreter, which means that
+ * the program is static or was started through its own dynamic loader. */
 static bool carries_glibc(void)
 {
     return getauxval(AT_BASE) == 0;
@@ -58,7 +60,8 @@ __attribute__((constructor)) static void modules_disable(void)
 
 /* ---- users and groups ---- */
 
-/* getent takes a number for an id, so it cannot be asked for such a name. */
+/* Looks up `name` with getent. A name that is a number counts as not found, because getent would treat it as a uid or
+ * gid. */
 static FILE *ask_by_name(const char *database, const char *name)
 {
     char *end = NULL;
@@ -74,7 +77,8 @@ static FILE *ask_by_id(const char *database, unsigned id)
     return getent_ask(database, key);
 }
 
-/* Each of these readers closes `answer`, and leaves errno alone if that is NULL. */
+/* The next three functions parse one entry from getent's output `answer`, and close the stream. If `answer` is NULL,
+ * they leave errno as the failed lookup set it. */
 static struct passwd *user_read(FILE *answer)
 {
     if (answer == NULL) {
@@ -129,7 +133,8 @@ struct group *__wrap_getgrgid(gid_t gid)
     return entry != NULL || !carries_glibc() ? entry : group_read(ask_by_id("group", gid));
 }
 
-/* After a reentrant lookup. ENOENT: the file itself is missing. */
+/* Whether a reentrant glibc lookup, which gave `found` and `error`, found no entry in the files, so that getent must be
+ * tried. ENOENT means that the file itself, such as /etc/passwd, is missing. */
 static bool files_lack(const void *found, int error)
 {
     return found == NULL && (error == 0 || error == ENOENT) && carries_glibc();
@@ -164,7 +169,8 @@ int __wrap_getspnam_r(const char *name, struct spwd *entry, char *strings, size_
 
 /* ---- a user's groups ---- */
 
-/* `answer` is "NAME GID...", with the groups of the files too. Returns their number with `primary`, even beyond `room`. */
+/* Parses the output of `getent initgroups`, "NAME GID...", which includes the groups from /etc/group. Stores `primary`
+ * and the other groups in `groups`, at most `room` in all. Returns the full count, which may exceed `room`. */
 static int groups_read(FILE *answer, const char *user, gid_t primary, gid_t *groups, int room)
 {
     if (room > 0) {
@@ -172,7 +178,7 @@ static int groups_read(FILE *answer, const char *user, gid_t primary, gid_t *gro
     }
     int count = 1;
     char word[16];
-    (void)fseek(answer, (long)strlen(user), SEEK_SET); /* the name may contain spaces */
+    (void)fseek(answer, (long)strlen(user), SEEK_SET); /* skip the name, which may contain spaces */
     while (fscanf(answer, " %15[0-9]", word) == 1) {
         gid_t gid = (gid_t)strtoul(word, NULL, 10);
         if (gid != primary && count++ < room) {
@@ -182,7 +188,8 @@ static int groups_read(FILE *answer, const char *user, gid_t primary, gid_t *gro
     return count;
 }
 
-/* The files cannot tell whether their list is complete: a local user can be in a directory's groups. */
+/* Unlike the other lookups, this one runs getent before it reads the files. A list from /etc/group may be incomplete,
+ * because a local user can also belong to groups in a directory service such as LDAP. */
 int __wrap_getgrouplist(const char *user, gid_t primary, gid_t *groups, int *count)
 {
     bool asks = carries_glibc() && !getent_is_redundant("group");
@@ -215,8 +222,9 @@ int __wrap_initgroups(const char *user, gid_t primary)
 
 /* ---- hosts ---- */
 
-/* `answer` has a line for each address and socket type, which begins with the address. glibc frees a list node by node, so
- * its lists can be joined. NULL: no address suits `hints`. */
+/* Builds an addrinfo list from the output of `getent ahosts`, which has one line for each address and socket type, with
+ * the address first. glibc's `getaddrinfo` converts each address. The resulting lists can be joined because
+ * `freeaddrinfo` frees a list node by node. Returns NULL if no address matches `hints`. */
 static struct addrinfo *addresses_read(FILE *answer, const char *service, struct addrinfo hints)
 {
     struct addrinfo *first = NULL;
