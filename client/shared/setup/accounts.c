@@ -1,4 +1,5 @@
-/* The users and groups of lib/sysusers.d, with whichever tool this system has: systemd's, shadow's or BusyBox's. */
+/* Creates the users and groups that lib/sysusers.d defines, with the tools of systemd, shadow-utils or BusyBox,
+ * whichever this system has. */
 #include <grp.h>
 #include <pwd.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* Paths, and the texts that live as long as a setup. */
+/* Helpers for `struct setup`: paths, addresses, JSON fields, and the pool of strings that live until the setup ends. */
 #include <limits.h>
 #include <pwd.h>
 #include <stdarg.h>

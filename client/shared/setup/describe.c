@@ -1,10 +1,12 @@
-/* Reads back what setup installed on a node, for the authority to rebuild a lost directory from. */
+/* Reads back what setup has installed on a node. If the directory in which `baton init` keeps the CA and the bundles is
+ * lost, `baton bundle replace-ca --from` rebuilds it from the result. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "shared/setup/setup_private.h"
 
-/* NAME[~SUFFIX] ROLE PREFIXES [HOLDER] DIGEST [OPTION...]. NULL: the operator added the line, so no bundle may repeat it. */
+/* Describes one line of the tokens file: NAME[~SUFFIX] ROLE PREFIXES [HOLDER] DIGEST [OPTION...]. Returns NULL unless
+ * the token came from a bundle, because a line that the operator added must not be copied into new bundles. */
 static json_t *token_describe(const struct setup *setup, char *line)
 {
     enum { WORDS = 5 };
@@ -71,7 +73,7 @@ static json_t *node_describe(struct setup *setup)
     const json_t *settings = env_file_parse(setup, texts[SETTINGS], "\r\n");
     const char *cluster = field_get(settings, "BATON_CLUSTER");
     const char *moved = field_get(settings, "BATON_MOVED");
-    const char *recorded = field_get(record, "entries"); /* an older setup did not record them */
+    const char *recorded = field_get(record, "entries"); /* missing if an older setup wrote the record */
     const char *endpoints = field_get(record, "endpoints");
     json_t *node =
         cluster == NULL || endpoints == NULL || strstr(endpoints, "https://") == NULL

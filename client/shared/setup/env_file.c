@@ -1,4 +1,5 @@
-/* Environment files, as systemd reads them. What is written here is also valid for a shell. */
+/* Parses and writes environment files in the syntax of systemd's EnvironmentFile. The lines that this file writes are
+ * also valid for a shell. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -6,7 +7,8 @@
 
 #define ESCAPED "\"\\$`"
 
-/* Copies one assignment without its quotes, escapes and trailing blanks. Returns where it ends. */
+/* Copies the assignment at `at` to `out`, without its quotes, escapes and trailing blanks. Returns the position in the
+ * input where the assignment ends. */
 static const char *assignment_unquote(const char *at, const char *separators, char *out)
 {
     char quote = 0;

@@ -1,4 +1,5 @@
-/* Tells setup's own files from the operator's by their digests, and writes the former. */
+/* Writes the planned files without overwriting the operator's edits. It detects an edit by comparing the installed file
+ * with the digest that an earlier setup has recorded. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -13,7 +14,9 @@
 #include "shared/setup/setup_private.h"
 #include "shared/system/errors.h"
 
-/* Also settles the digest that an interrupted run left pending. */
+/* Whether `text`, which was read from the installed file, is a version that setup wrote, according to the digest under
+ * `files` in `setup->record`. The function first updates that digest if `text` equals the planned text, or is what an
+ * interrupted setup was about to write (`pending`). */
 static bool is_own_text(struct setup *setup, const struct setup_file *file, const char *text)
 {
     const char *digest = setup_digest(setup, text);
@@ -23,7 +26,7 @@ static bool is_own_text(struct setup *setup, const struct setup_file *file, cons
     return text_is_same(digest, field_get(setup_section(setup, "files"), file->name));
 }
 
-/* Whether a token in `lines` has the name of one in `text`. batond would reject such a file. */
+/* Whether a token in `lines` has the same name as a token in `text`. batond would reject a tokens file with both. */
 static bool tokens_collide(struct setup *setup, const char *text, const char *lines)
 {
     const char *all = setup_format(setup, "\n%s", text);
@@ -35,7 +38,9 @@ static bool tokens_collide(struct setup *setup, const char *text, const char *li
     return false;
 }
 
-/* Lines that were appended to what setup wrote, as `baton token new` does. NULL: the file was changed in another way. */
+/* Returns the lines that were appended to what setup wrote, for example by `baton token new`. `installed` is the file's
+ * current text. Only the tokens file and .env files may have such lines. Returns NULL for any other file, for a file
+ * that was changed in another way, or if an appended token has a name that the bundle uses too. */
 static const char *appended_lines(struct setup *setup, const struct setup_file *file, const char *installed)
 {
     bool is_tokens = strcmp(file->name, "tokens") == 0;
@@ -51,7 +56,8 @@ static const char *appended_lines(struct setup *setup, const struct setup_file *
     return len == 0 || (is_tokens && tokens_collide(setup, file->text, installed + len)) ? NULL : installed + len;
 }
 
-/* As when --webhook-file names the installed file itself. */
+/* Whether `text` is a single line and `installed` is the same line, apart from trailing white space. That happens when
+ * --webhook-file names the installed file itself. */
 static bool is_same_line(const char *installed, const char *text)
 {
     size_t len = strcspn(text, "\n");
@@ -91,7 +97,8 @@ bool install_token_expires(struct setup *setup, const char *tokens, const char *
     return line != NULL && strstr(setup_format(setup, "%.*s", (int)strcspn(line, "#\n"), line), "expires=") != NULL;
 }
 
-/* Whether the operator's version of the file keeps a token of an earlier bundle that this one drops or lets expire. */
+/* Whether the operator's edits to the tokens file would keep a token of an earlier bundle valid, although this bundle
+ * drops it or gives it an expiry time. Also adds this bundle's tokens to the record. */
 static bool tokens_keep_revoked(struct setup *setup, const struct setup_file *file)
 {
     enum { DIGEST_CHARACTERS = 64 };
@@ -192,7 +199,9 @@ int install_lock(struct setup *setup, const char *path, mode_t mode)
     return lock;
 }
 
-/* A secret whose group does not exist is private. */
+/* Returns the owner and mode for an installed file. Without `group_name`, everybody may read it. Otherwise it is a
+ * secret that only this group may read, or only the owner if the group does not exist or `setup->is_system` is
+ * false. */
 static struct stat file_access(const struct setup *setup, const char *group_name)
 {
     const struct group *group = setup->is_system && group_name != NULL ? getgrnam(group_name) : NULL;
@@ -263,7 +272,8 @@ static bool data_mark_install(struct setup *setup)
            (install_directory(setup, setup->data_directory, 0700, "batond") && system_write(path, mark, &public));
 }
 
-/* Without the packages, nothing else creates the group. A directory made under umask 077 would lock the services out. */
+/* Makes /etc/baton usable for the services. Creates the group `baton`, which nothing else does if the packages are not
+ * installed. Also opens up a directory that was created under umask 077, which the services could not enter. */
 static bool system_access_prepare(const struct setup *setup)
 {
     if (!accounts_add_group("baton")) {

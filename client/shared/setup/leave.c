@@ -1,4 +1,4 @@
-/* Asks the cluster about this machine's node, before an uninstall stops it or a setup starts it again. */
+/* Queries the cluster about this machine's node, before an uninstall stops the node or a setup starts it again. */
 #include <string.h>
 #include <unistd.h>
 
@@ -7,11 +7,12 @@
 struct membership {
     bool is_known; /* a node has responded */
     bool is_voter, is_reachable;
-    const char *moved_to; /* the node's Raft address, if it is not the one that is installed here */
+    const char *moved_to; /* the node's Raft address in the cluster; NULL unless it differs from the installed one */
     int other_voters, other_voters_up;
 };
 
-/* GET /cluster, preferably from a node that has a leader, since another's view may be old. NULL: no node responds. */
+/* Returns the body of GET /cluster, or NULL if no node provides it. Prefers a node that knows a leader, since the view
+ * of any other node may be stale. */
 static const json_t *cluster_fetch(struct setup *setup)
 {
     const json_t *cluster = NULL;
@@ -115,7 +116,8 @@ void leave_advise(struct setup *setup)
     const char *name = field_get(env_file_read(setup, "node.env"), "BATON_NODE");
     if (name != NULL) {
         node_advise(setup, name);
-    } else if (preflight_has_data(setup)) { /* configured by hand, so there are neither endpoints nor a token */
+    } else if (preflight_has_data(setup)) {
+        /* This node was configured by hand, so setup has neither endpoints nor a token to query its cluster with. */
         name = field_get(setup->settings, "BATON_NODE");
         command_complain("warning: this node may still be a voter. If it leaves for good and baton cluster lists it, "
                          "run as the admin: baton member rm %s",

@@ -1,5 +1,6 @@
-/* Symbolic links to the archive's installed programs, where a package would have the programs themselves. Cron, the agent's
- * crontabs and RHEL's sudo don't search /usr/local. */
+/* Manages the symbolic links /usr/bin/baton and /usr/sbin/batond, which point to the archive's programs in /usr/local.
+ * A package would install the programs themselves at these paths. The links are needed because cron, the agent's
+ * crontabs and RHEL's sudo don't have /usr/local in their PATH. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>

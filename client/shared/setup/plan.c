@@ -1,5 +1,6 @@
-/* The files that a bundle turns into. Those that several roles share are rendered from the record, so the order of a host's
- * setups does not matter. */
+/* Plans in memory which files a bundle installs, and their text. A host can have several bundles, such as a node's and
+ * a job host's. The files that they share are generated from the record (see `struct setup`), so the order in which the
+ * bundles are set up does not matter. */
 #include <string.h>
 #include <unistd.h>
 
@@ -77,7 +78,8 @@ static void plan_node(struct setup *setup)
     const struct bundle *bundle = &setup->bundle;
     struct setup_file *key = install_add(setup, "node.key", bundle->key, "batond");
     struct setup_file *certificate = install_add(setup, "node.pem", bundle->certificate, "batond");
-    /* Half of a new pair would keep the node from starting. */
+    /* If the operator has edited the key or the certificate, leave the other one alone too. A key and a certificate
+     * that don't match would keep the node from starting. */
     if (key->state == FILE_OUTDATED && certificate->state >= FILE_EDITED) {
         key->state = FILE_CONFLICT;
     } else if (certificate->state == FILE_OUTDATED && key->state >= FILE_EDITED) {
@@ -91,20 +93,24 @@ static void plan_node(struct setup *setup)
     if (bundle->join_token != NULL && field_get(setup->record, "joined") == NULL) {
         plan_secret(setup, "join-token", bundle->join_token, "batond");
     }
-    (void)install_add(setup, "node.env", node_env(setup), NULL); /* last: the unit can start once it exists */
+    /* node.env comes last among the node's files, because the unit can start as soon as that file exists. */
+    (void)install_add(setup, "node.env", node_env(setup), NULL);
     bool must_restart = preflight_moves_node(setup) ||
                         text_is_same(field_get(setup_section(setup, "actions"), units_name(SETUP_NODE)), "restart");
     if (must_restart || install_needs_reload(setup, "node.pem") || install_needs_reload(setup, "tokens")) {
         plan_action(setup, SETUP_NODE, must_restart ? "restart" : "reload");
     }
-    /* A node that waits to bootstrap reads BATON_JOIN and BATON_MOVED only at its start. */
+    /* A node that is still waiting to bootstrap the cluster must be restarted to use a changed node.env, because it
+     * reads BATON_JOIN and BATON_MOVED only at its start. */
     if (install_find(setup, "node.env")->state == FILE_OUTDATED &&
         text_is_same(field_get(probe_get(setup, setup->self, "/health", NULL).body, "role"), "founding")) {
         plan_action(setup, SETUP_NODE, "restart");
     }
 }
 
-/* The admin's token goes before a job host's, and that before a node's. */
+/* Plans three files: the one with the API token, client.env, and on a new job host agent.yaml. If several bundles are
+ * installed in the directory, client.env uses the admin's token if there is one, else the job host's, else the
+ * node's. */
 static void plan_client(struct setup *setup)
 {
     const struct bundle *bundle = &setup->bundle;

@@ -1,4 +1,5 @@
-/* The reasons to refuse a valid bundle on this host. Each *_fault function returns a message, or NULL if it has no objection. */
+/* The checks that refuse to install a valid bundle on this host. Each `_fault` function returns an error message, or
+ * NULL if its check passes. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,7 +16,7 @@ const char *preflight_data_mark(struct setup *setup)
     return setup_format(setup, "cluster=%s\nnode=%s\n", setup_cluster(setup), setup->bundle.name);
 }
 
-/* Whether a file that was written by hand has `setting`, but none of this cluster's URLs. */
+/* Whether the hand-written file `name` contains `setting`, but none of the URLs of the bundle's nodes. */
 static bool names_other_cluster(struct setup *setup, const char *name, const char *setting)
 {
     const char *text = setup_read(setup, setup_path(setup, name));
@@ -26,7 +27,8 @@ static bool names_other_cluster(struct setup *setup, const char *name, const cha
     return is_other;
 }
 
-/* The files that tie this host to its cluster. agent.yaml and the operator's own files are not among them. */
+/* Lists the files that tie this host to its current cluster, for the advice on how to leave that cluster. agent.yaml
+ * and the files that the operator created are not listed. */
 static const char *cluster_files(struct setup *setup)
 {
     json_t *files = json_object_get(setup->old_record, "files");
@@ -97,7 +99,8 @@ static const char *configuration_fault(struct setup *setup)
                    : setup_format(setup, "this host is node %s, but the bundle is for another node, %s: use %s.bundle",
                                   installed, setup->bundle.name, installed);
     }
-    /* The operator's variables override node.env, so on a new node they must not contradict it. */
+    /* This node is new. The operator's variables override node.env, so they must not contradict the planned
+     * node.env. */
     const json_t *planned = env_file_parse(setup, install_find(setup, "node.env")->text, "\n");
     static const char *const names[] = {"BATON_CLUSTER", "BATON_JOIN",     "BATON_NODE",    "BATON_CLUSTER_KEY_FILE",
                                         "BATON_TOKENS",  "BATON_TLS_CERT", "BATON_TLS_KEY", "BATON_TLS_CA"};
@@ -119,7 +122,8 @@ static const char *configuration_fault(struct setup *setup)
     return NULL;
 }
 
-/* Data without a mark on a node that is already set up was restored from a backup. */
+/* Refuses a data directory that belongs to another node or cluster, according to its SETUP_DATA_MARK file. Data without
+ * that file is accepted only on a node that is already set up, where it was restored from a backup. */
 static const char *data_fault(struct setup *setup)
 {
     const char *mark = setup_read(setup, setup_format(setup, "%s/" SETUP_DATA_MARK, setup->data_directory));
@@ -141,7 +145,8 @@ static const char *data_fault(struct setup *setup)
         setup->data_directory);
 }
 
-/* A node's entry in a value of BATON_MOVED or BATON_CLUSTER, which may be NULL; "": there is none. */
+/* Returns the NAME=ADDRESS entry of the node `name` in `list`, or "" if there is none. `list` is a value of BATON_MOVED
+ * or BATON_CLUSTER, or NULL. */
 static const char *entry_find(struct setup *setup, const char *list, const char *name)
 {
     const char *at = strstr(setup_format(setup, ",%s", list != NULL ? list : ""), setup_format(setup, ",%s=", name));
@@ -199,14 +204,16 @@ static const char *address_fault(struct setup *setup)
                         self->name, self->host, advice);
 }
 
-/* Whether the installed node has this port, which its restart frees. */
+/* Whether the node that is installed here uses `port`. Restarting the node frees that port, so it is no conflict. */
 static bool is_own_port(struct setup *setup, unsigned port)
 {
     const struct bundle_node installed = preflight_installed_address(setup, setup->bundle.name);
     return installed_node(setup) != NULL && ((int)port == installed.http_port || (int)port == installed.raft_port);
 }
 
-/* For a node that is new here or moves. Data without an installed node may belong to a batond that was started by hand. */
+/* Checks that the node's ports are free, if the node is new on this host or is changing its address. The check is
+ * skipped if the data directory has data but no node is installed, and the node has never moved: a batond that was
+ * started by hand may then be using the ports. */
 static bool ports_check(struct setup *setup)
 {
     bool has_moved = own_entry(setup, setup->bundle.moved)[0] != 0;
@@ -226,7 +233,7 @@ static bool ports_check(struct setup *setup)
     return true;
 }
 
-/* NULL: this setup replaces none. */
+/* Returns the installed API token if this setup replaces it, else NULL. */
 static const char *replaced_token(struct setup *setup)
 {
     return install_changes(setup, setup_token_name(setup)) ? setup_token(setup) : NULL;
@@ -237,14 +244,17 @@ static bool replaces_ca(struct setup *setup)
     return setup->bundle.first_ca != NULL && install_find(setup, "ca.pem")->state == FILE_OUTDATED;
 }
 
-/* The new CA must not cut this host off from a cluster that it still reaches. A node shares ca.pem with its host's jobs. */
+/* Refuses a host's or admin's bundle with a new CA that comes too early. If the host still reaches the cluster with the
+ * old CA, some node must already use the new one, or the host would be cut off. If the host is also a node, the node's
+ * bundle must be set up first, because both use the same ca.pem. */
 static const char *ca_order_fault(struct setup *setup)
 {
     if (!replaces_ca(setup)) {
         return NULL;
     }
     const char *own = field_get(setup->old_record, "node");
-    bool is_node = own != NULL && access(setup_path(setup, "node.env"), F_OK) == 0; /* deleted after a move */
+    /* The operator deletes node.env after moving the node to another machine, but the record still names the node. */
+    bool is_node = own != NULL && access(setup_path(setup, "node.env"), F_OK) == 0;
     if (is_node && bundle_find_node(&setup->bundle, own) != NULL) {
         return setup_format(setup,
                             "the bundle has a new CA, and this host is also node %s: first run batond setup %s.bundle",
@@ -284,7 +294,8 @@ static const char *token_fault(struct setup *setup)
     return NULL;
 }
 
-/* On a node, the tokens file shows it. The node's notifier would get this token too. */
+/* Refuses a bundle whose API token has been rotated. This can be detected only on a host that is also a node, where the
+ * tokens file gives the old token an expiry time. That node's notifier would get the outdated token too. */
 static const char *rotation_fault(struct setup *setup)
 {
     const char *tokens = setup_read(setup, setup_path(setup, "tokens"));
@@ -315,7 +326,8 @@ const char *preflight_own_holder(struct setup *setup)
     return field_get(env_file_parse(setup, units_property(setup, SETUP_AGENT, "Environment"), " "), "BATON_HOLDER");
 }
 
-/* The cluster would reject all of this host's jobs. */
+/* Refuses a token that is bound to one holder if the operator has configured another. The cluster would reject all of
+ * this host's jobs. */
 static const char *binding_fault(struct setup *setup)
 {
     const char *bound = setup->bundle.holder;
@@ -333,7 +345,8 @@ static const char *binding_fault(struct setup *setup)
         bound, own, own);
 }
 
-/* The token would be replaced, but not the holder that goes with it. */
+/* Refuses a token that is bound to a holder if the operator has edited client.env, and that file would give this host a
+ * different holder. Setup would replace the token, but keep the edited file with the wrong holder. */
 static const char *edited_holder_fault(struct setup *setup)
 {
     const char *bound = setup->bundle.holder;
@@ -357,7 +370,8 @@ const char *preflight_replaced_holder(struct setup *setup)
     return bound != NULL && strcmp(holder, bound) != 0 && replaced_token(setup) != NULL ? holder : NULL;
 }
 
-/* Running jobs would pick up a token that can't renew their locks. */
+/* Refuses to change this host's holder while it runs jobs, or while agent.yaml is invalid. Running jobs would pick up
+ * the new token, which can't renew their locks. */
 static const char *holder_fault(struct setup *setup)
 {
     const char *old = replaced_token(setup);

@@ -1,4 +1,5 @@
-/* Single requests to single nodes. libbaton would fail over, and hide which node gave which response. */
+/* Sends one request to one specific node, with libcurl. libbaton is not suitable, because it would fail over to other
+ * nodes and hide which node gave which response. */
 #include <curl/curl.h>
 #include <errno.h>
 #include <ifaddrs.h>
@@ -20,7 +21,8 @@ static bool address_print(const struct sockaddr *address, char text[NI_MAXHOST])
     return getnameinfo(address, len, text, NI_MAXHOST, NULL, 0, NI_NUMERICHOST) == 0;
 }
 
-/* With ip_nonlocal_bind, as on load balancers, bind accepts any address. */
+/* Whether no interface of this host has `address`. Calling bind is not enough to find out: with ip_nonlocal_bind, which
+ * load balancers set, bind accepts any address. */
 static bool address_is_foreign(const struct sockaddr *address)
 {
     char wanted[NI_MAXHOST];
@@ -58,7 +60,8 @@ int probe_bind(const char *host, unsigned port)
     return error;
 }
 
-/* Where this host's node listens, for CURLOPT_CONNECT_TO. Behind NAT, its public address may not work from inside. */
+/* Returns a value for CURLOPT_CONNECT_TO that routes a request to the address on which this host's node listens. Behind
+ * NAT, the node's public address may not be reachable from the host itself. */
 static const char *local_route(struct setup *setup)
 {
     const char *host = probe_bind(setup->self->host, 0) == 0 ? "" : "localhost";
@@ -70,7 +73,7 @@ static const char *local_route(struct setup *setup)
     return setup_format(setup, "::%s%s", host, port != NULL ? port : ":");
 }
 
-/* `b` may continue with a chain. */
+/* Whether the PEM text `b` begins with `a`, ignoring line ends. `b` may continue with a certificate chain. */
 static bool pem_begins(const char *a, const char *b)
 {
     do {

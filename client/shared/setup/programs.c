@@ -1,11 +1,13 @@
-/* Installs the release archive that this program runs from in /usr/local, or removes it again.
+/* Installs the unpacked release archive, from which this program runs, in /usr/local, or removes the installation.
  *
- * All changed files are copied before the first one is replaced, so a full disk leaves the old version whole. The server's folder
- * counts as one file, since its loader and libraries must match. The manifest is a JSON object, saved before and after the change:
+ * All changed files are copied before the first one is replaced, so a full disk leaves the old version intact. The
+ * folder lib/baton/server is replaced as a whole, since its loader and libraries must match.
  *
- *   version     of the archive
- *   files       the paths below the prefix, as keys
- *   restarts    the units that still run replaced programs, each with its restart_mark */
+ * The manifest describes the installation. It is saved before and after the change, as a JSON object with these keys:
+ *
+ *   version     the installed archive's version
+ *   files       the installed paths below the prefix, as keys
+ *   restarts    the units that still run replaced programs, each with its `restart_mark` */
 #include <elf.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -22,7 +24,8 @@
 
 static const char *const units[] = {"batond", "baton-notify", "baton-agent", "baton-cron"};
 
-/* What is installed. Each is named, since an archive may be unpacked among other software, even into the prefix. */
+/* The files and folders to install. They are listed by name, since the archive's folder may also contain other
+ * software. It may even be /usr/local itself. */
 static const char *const parts[] = {"bin/baton",
                                     "lib/baton/baton-agent-stop",
                                     "lib/baton/batond-configured",
@@ -46,8 +49,8 @@ struct programs {
     struct setup *setup;
     const char *archive, *prefix;
     bool has_server;
-    json_t *manifest, *files, *restarts; /* the latter two are parts of the first */
-    json_t *wanted, *changed;            /* paths, as keys */
+    json_t *manifest, *files, *restarts; /* `files` and `restarts` are members of `manifest` */
+    json_t *wanted, *changed; /* sets of paths: all that the archive installs, and those that must be replaced */
 };
 
 static const char *source_of(const struct programs *programs, const char *file)
@@ -65,15 +68,16 @@ static bool is_of_server(const char *file)
     return strstr(file, "batond") != NULL || strcmp(file, SERVER) == 0;
 }
 
-/* A manifest may be damaged. */
+/* Whether `file` is a path that setup may install or delete. This guards against a damaged manifest. */
 static bool is_ours(const char *file)
 {
     return strstr(file, "baton") != NULL && strstr(file, "..") == NULL && strcmp(file, MANIFEST) != 0;
 }
 
-/* ---- refusals ---- */
+/* ---- checks before an installation ---- */
 
-/* 0: it is no 64-bit program. A 64-bit kernel may well run a 32-bit system. */
+/* Returns the ELF machine type of a program, or 0 if it is not a 64-bit program. The caller takes the host's
+ * architecture from /bin/sh, because a 64-bit kernel may run a 32-bit system. */
 static unsigned machine_of(const char *path)
 {
     Elf64_Ehdr header = {0};
@@ -83,7 +87,8 @@ static unsigned machine_of(const char *path)
     return is_read && header.e_ident[EI_CLASS] == ELFCLASS64 ? header.e_machine : 0;
 }
 
-/* The output goes to memory, since a bare root has no /dev/null. */
+/* Whether the program runs `--version` successfully. The output goes to a memory file, since a minimal root file system
+ * may have no /dev/null. */
 static bool program_runs(const char *path)
 {
     FILE *output = system_require(fdopen(memfd_create("version", MFD_CLOEXEC), "w"));
@@ -92,7 +97,8 @@ static bool program_runs(const char *path)
     return code == 0;
 }
 
-/* On a full disk, tar leaves the remaining files empty. systemd would take such a unit for a masked one. */
+/* Returns the path of a part of the archive that is missing, empty or does not run, or NULL if there is none. On a full
+ * disk, tar leaves the remaining files empty, and systemd would treat an empty unit file as a masked unit. */
 static const char *missing_part(const struct programs *programs)
 {
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
@@ -151,7 +157,7 @@ static json_t *manifest_section(json_t *manifest, const char *key)
     return system_require(json_object_get(manifest, key));
 }
 
-/* An installation rebuilds a manifest that is lost or damaged. */
+/* Loads the manifest. If it is missing or damaged, starts with an empty one, which the installation fills again. */
 static void manifest_load(struct programs *programs)
 {
     json_t *manifest = setup_keep(programs->setup, json_load_file(target_of(programs, MANIFEST), 0, NULL));
@@ -184,7 +190,8 @@ static void files_find(struct programs *programs, const char *file)
     }
     if (names == NULL && is_ours(file)) {
         field_set(programs->wanted, file, "");
-        /* An archive that was unpacked over the installed one differs from it only in the version. */
+        /* If the new archive was unpacked over the installation, source and target are the same file. Only the version
+         * in the manifest then shows that the file has changed. */
         if (!text_is_same(field_get(programs->manifest, "version"), BATON_VERSION) ||
             !tree_is_same(programs->setup, source_of(programs, file), target_of(programs, file))) {
             field_set(programs->changed, file, "");
@@ -192,7 +199,8 @@ static void files_find(struct programs *programs, const char *file)
     }
 }
 
-/* Removes what is not wanted, with baton's own directories once they are empty, and all copies that were not put into place. */
+/* Removes the files in the manifest that are not in `wanted`, and baton's own directories once they are empty. Also
+ * removes all temporary copies that were not moved into place. */
 static bool files_prune(struct programs *programs)
 {
     json_t *files = system_require(setup_keep(programs->setup, json_copy(programs->files)));
@@ -227,7 +235,7 @@ static void restarts_plan(struct programs *programs)
     for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
         if (has_failed(programs->setup, units[i]) &&
             strcmp(units_show(programs->setup, units[i], "LoadState"), "not-found") == 0) {
-            continue; /* left over from an installation that was removed */
+            continue; /* a failed unit without a file is left over from a removed installation */
         }
         for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
             const char *file = json_object_iter_key(at);
@@ -257,7 +265,7 @@ static bool files_replace(struct programs *programs)
         const char *target = target_of(programs, json_object_iter_key(at));
         is_done = is_done && tree_commit(setup, target);
         (void)tree_discard(setup, target);
-        if (is_done && has_selinux) { /* a unit in a new directory has inherited the label of libraries */
+        if (is_done && has_selinux) { /* a unit file in a new directory has inherited the SELinux label of libraries */
             (void)system_run((const char *[]){"restorecon", "-R", target, NULL});
         }
     }
@@ -280,7 +288,9 @@ static bool units_reload(const struct setup *setup)
            system_run((const char *[]){"systemctl", "daemon-reload", NULL}) == 0;
 }
 
-/* `command` is an ExecStart as systemctl shows it. A unit from the days of a package names a program's link. */
+/* Whether `command`, an ExecStart as systemctl shows it, runs one of the archive's installed programs. The command may
+ * also name a link such as /usr/bin/baton (see links.c), if its unit was written while baton was installed from a
+ * package. */
 static bool runs_installed(struct setup *setup, const char *command)
 {
     char path[64] = "";
@@ -331,14 +341,15 @@ static bool units_disable(struct setup *setup)
             command_complain("can't stop %s: correct the cause, and repeat this command", unit);
             return false;
         }
-        if (has_failed(setup, unit)) { /* systemd would still list it once its file is gone */
+        if (has_failed(setup, unit)) { /* otherwise systemd would still list the unit after its file is gone */
             (void)system_run((const char *[]){"systemctl", "--quiet", "reset-failed", unit, NULL});
         }
     }
     return true;
 }
 
-/* This deletes the /tmp of the agent's jobs. The agent's unit keeps its control group while any of them runs. */
+/* Stops the unit baton-agent-sandbox, which deletes the private /tmp of the agent's jobs. So if jobs may still be
+ * running, this only warns. The agent's unit keeps its control group as long as any of its jobs runs. */
 static void sandbox_stop(struct setup *setup)
 {
     if (!is_of_archive(setup, SANDBOX) || strcmp(units_show(setup, SANDBOX, "ActiveState"), "inactive") == 0) {
@@ -352,7 +363,7 @@ static void sandbox_stop(struct setup *setup)
     (void)system_run((const char *[]){"systemctl", "--quiet", "stop", SANDBOX, NULL});
 }
 
-/* ---- the commands ---- */
+/* ---- installation and removal ---- */
 
 static int archive_install(struct programs *programs)
 {
@@ -389,7 +400,7 @@ static int archive_remove(struct programs *programs)
     }
     sandbox_stop(setup);
     for (size_t i = 0; field_get(programs->manifest, "version") == NULL && i < sizeof parts / sizeof parts[0]; i++) {
-        field_set(programs->files, parts[i], ""); /* the manifest is damaged */
+        field_set(programs->files, parts[i], ""); /* the manifest is damaged, so remove every known part */
     }
     if (!links_remove(setup) || !files_prune(programs) || !tree_remove(setup, target_of(programs, MANIFEST))) {
         return EXIT_OUTPUT;
@@ -442,7 +453,8 @@ bool programs_have_archive(struct setup *setup)
 
 int programs_change(const struct setup *setup, bool *has_restarted)
 {
-    struct setup host = *setup; /* the programs serve the whole host, also with the admin's bundle */
+    /* The programs are installed for the whole host, even if the bundle is for one user only, as the admin's is. */
+    struct setup host = *setup;
     host.is_system = setup->root[0] == 0;
     struct programs programs = programs_of(&host);
     bool is_removal = setup->request->is_uninstall;

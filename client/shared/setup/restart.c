@@ -1,4 +1,4 @@
-/* Restarts the units whose programs were replaced, by the rules of the Debian packages' scripts. */
+/* Restarts the units whose programs were replaced. It follows the same rules as the scripts of the Debian packages. */
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,8 @@ static bool has(struct setup *setup, const char *unit, const char *property, con
     return strcmp(units_show(setup, unit, property), value) == 0;
 }
 
-/* True of the agent's unit and of that of `baton adopt`, unless a drop-in changes it. systemd has RestartKillSignal since 244. */
+/* Whether restarting the unit leaves its jobs running. This holds for the agent's unit and for the unit of `baton
+ * adopt`, unless a drop-in changes them. systemd before version 244 has no RestartKillSignal, and uses KillSignal. */
 static bool restart_leaves_jobs(struct setup *setup, const char *unit)
 {
     const char *signal = units_show(setup, unit, "RestartKillSignal");
@@ -19,7 +20,7 @@ static bool restart_leaves_jobs(struct setup *setup, const char *unit)
     return has(setup, unit, "KillMode", "process") && strtol(signal, NULL, 10) == SIGUSR1;
 }
 
-/* An idle agent is one process. */
+/* Whether the agent in `unit` runs no jobs, which is so if the unit's control group has at most one process. */
 static bool is_idle(struct setup *setup, const char *unit)
 {
     const char *group = units_show(setup, unit, "ControlGroup");

@@ -1,4 +1,4 @@
-/* The order of a setup's steps. */
+/* The entry point of setup, which runs the steps in order. */
 #include <errno.h>
 #include <limits.h>
 #include <signal.h>
@@ -96,7 +96,8 @@ static bool has_bound_holder(struct setup *setup)
 
 static int setup_apply(struct setup *setup)
 {
-    /* A running agent would send the new token with its old holder. The check below starts it again. */
+    /* If the holder changes, stop the agent first, because a running agent would send the new token with its old
+     * holder. `verify_client` below starts the agent again. */
     const char *old_holder = has_bound_holder(setup) ? NULL : preflight_replaced_holder(setup);
     if (old_holder != NULL && !units_stop(setup, SETUP_AGENT)) {
         return EXIT_REFUSED;
@@ -133,7 +134,9 @@ static int setup_apply(struct setup *setup)
     return notifier_code != EXIT_DONE ? notifier_code : edits_code;
 }
 
-/* The directory is the lock. A refusal must leave neither a new one nor programs behind, so the bundle is checked before those too. */
+/* Installs the programs, if this program runs from an unpacked archive, and then the bundle. Concurrent setups are
+ * serialized by a lock on the configuration directory, and the preflight checks run under that lock. They also run once
+ * before that directory is created or programs are installed, so that a refused setup leaves neither behind. */
 static int setup_install(struct setup *setup)
 {
     bool has_archive = programs_have_archive(setup);
@@ -151,7 +154,8 @@ static int setup_install(struct setup *setup)
     code = code != EXIT_DONE ? code : setup_apply(setup);
     (void)fsync(lock);
     (void)close(lock);
-    if (code == EXIT_DONE && !has_restarted) { /* the bundle may have been what the unit lacked */
+    /* If a unit failed to restart, try again. It may have failed only because the bundle was not installed yet. */
+    if (code == EXIT_DONE && !has_restarted) {
         code = programs_change(setup, &has_restarted);
     }
     return code != EXIT_DONE || has_restarted ? code : EXIT_REFUSED;
@@ -176,7 +180,7 @@ static int setup_without_bundle(struct setup *setup)
         command_complain("writing " SYSTEM_PREFIX " needs root: use sudo, or --root DIR for a trial");
         return EXIT_DENIED;
     }
-    if (request->is_uninstall) { /* damaged settings must not prevent it */
+    if (request->is_uninstall) { /* damaged settings must not prevent the uninstall, so errors are ignored */
         setup->record = setup_keep(setup, json_load_file(setup_path(setup, "setup.state"), 0, NULL));
         settings_load(setup);
         leave_advise(setup);
@@ -203,7 +207,7 @@ int setup_run(const struct setup_request *request)
     setup.wait_ms = WAIT_MS;
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
     (void)signal(SIGPIPE, SIG_IGN);
-    /* After su without a dash, PATH lacks the tools that create users. */
+    /* After `su` without `-`, PATH lacks the sbin folders, which have the tools that create users. */
     const char *path = getenv("PATH");
     (void)setenv("PATH", setup_format(&setup, "%s:/usr/sbin:/sbin", path != NULL ? path : "/usr/bin:/bin"), 1);
     int code = EXIT_REFUSED;

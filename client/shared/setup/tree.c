@@ -1,5 +1,6 @@
-/* Copies files and whole directories in two steps: beside their place, and then into it. Copies have root as their owner, fixed
- * modes, and none of the source's attributes, such as an SELinux label. */
+/* Copies files and whole directories in two steps: `tree_stage` makes a temporary copy beside the target, and
+ * `tree_commit` renames it into place. A copy belongs to the user who runs setup, normally root, and has the mode 0755
+ * or 0644. It gets none of the source's extended attributes, such as an SELinux label. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -119,7 +120,9 @@ static int is_child(const struct dirent *entry)
     return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
 }
 
-/* A mount point fails with EBUSY before it is entered. Device numbers can't reveal one, since they differ within an overlay. */
+/* Removes a file, or a directory with its content. It never descends into a mount point, because `remove` fails there
+ * with EBUSY first. Comparing device numbers could not detect a mount point, since they also differ within one
+ * overlayfs. */
 bool tree_remove(struct setup *setup, const char *path)
 {
     struct stat status;
@@ -145,7 +148,8 @@ static const char *parent_of(struct setup *setup, const char *path)
     return setup_format(setup, "%.*s", (int)(strrchr(path, '/') - path), path);
 }
 
-/* The name is fixed, so that a repeat finds what an interrupted run has left. systemd ignores it. */
+/* The path of the temporary copy of `target`. The name is fixed, so that a repeated setup finds what an interrupted one
+ * has left. systemd ignores a file with such a name. */
 static const char *staged_path(struct setup *setup, const char *target)
 {
     return setup_format(setup, "%s/.%s.baton-new", parent_of(setup, target), strrchr(target, '/') + 1);
@@ -167,7 +171,8 @@ bool tree_commit(struct setup *setup, const char *target)
     const char *staged = staged_path(setup, target);
     bool is_moved = rename(staged, target) == 0;
     if (!is_moved && (errno == ENOTEMPTY || errno == EEXIST || errno == EXDEV)) {
-        /* NFS can't exchange directories, and neither can overlayfs if one is in a lower layer. */
+        /* Swap the two directories atomically, or else remove the old one first. NFS can't swap directories, and
+         * neither can overlayfs if one of them is in a lower layer. */
         is_moved = syscall(SYS_renameat2, AT_FDCWD, staged, AT_FDCWD, target, RENAME_SWAP) == 0 ||
                    (tree_remove(setup, target) && rename(staged, target) == 0);
     }

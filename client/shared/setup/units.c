@@ -1,4 +1,5 @@
-/* The three services: under systemd, or in the foreground with the settings of their units. */
+/* Runs the three services (node, agent and notifier), either through systemd or in the foreground with the settings
+ * that their units would have. */
 #include <errno.h>
 #include <grp.h>
 #include <limits.h>
@@ -13,7 +14,7 @@
 #include "shared/system/own_program.h"
 
 static const struct {
-    const char *name; /* of the unit and of its user */
+    const char *name; /* the name of both the unit and its user */
     const char *command, *file, *installer;
 } services[] = {
     [SETUP_NODE] = {"batond", "batond service", "node.env", "batond setup NODE.bundle"},
@@ -57,7 +58,7 @@ const char *units_property(struct setup *setup, enum setup_service service, cons
     return units_show(setup, units_name(service), property);
 }
 
-/* A masked unit counts as absent: the operator does not want it started. */
+/* Whether systemd has the service's unit. A masked unit counts as absent, because the operator wants it to stay off. */
 bool units_has(struct setup *setup, enum setup_service service)
 {
     const char *state = units_property(setup, service, "LoadState");
@@ -121,9 +122,9 @@ bool units_start(struct setup *setup, enum setup_service service)
     return install_save_record(setup) && units_check_active(setup, service);
 }
 
-/* ---- in the foreground ---- */
+/* ---- services in the foreground ---- */
 
-/* Variables that are already set win. */
+/* Adds `variables` to the environment. A variable that is already set keeps its value. */
 static bool variables_export(json_t *variables)
 {
     for (void *at = json_object_iter(variables); at != NULL; at = json_object_iter_next(variables, at)) {

@@ -1,4 +1,5 @@
-/* Starts the services, and asks the nodes until the result is good or the time is up. */
+/* The last step of a setup: starts the services, and polls the nodes until the setup is seen to work or the wait times
+ * out. */
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -10,7 +11,7 @@
 enum {
     POLL_MS = 400,
     RELOAD_MS = 3000, /* a node notices changed files by itself within about 2 s */
-    START_MS = 2000,  /* for a service that was started by hand a moment ago */
+    START_MS = 2000,  /* how long to wait for a service without a unit, which may just have been started by hand */
 };
 
 struct verdict {
@@ -49,7 +50,9 @@ static const char *start_advice(struct setup *setup, enum setup_service service)
     return setup_format(setup, "no systemd unit runs it. Start it with: %s", units_command(setup, service));
 }
 
-/* Without a unit, starting the service is left to the operator. Only --wait insists that it runs. */
+/* Starts the service's unit, and calls `look` until it reports success or the wait times out. Prints the result, and
+ * returns the exit code. Without a unit, the operator has to start the service, so a stopped service is an error only
+ * with --wait. */
 static int service_await(struct setup *setup, enum setup_service service, struct verdict (*look)(struct setup *))
 {
     bool has_unit = units_has(setup, service);
@@ -84,7 +87,7 @@ static const char *list_append(struct setup *setup, const char *list, const char
     return list == NULL ? item : setup_format(setup, "%s%s%s", list, separator, item);
 }
 
-/* NULL: all of them respond. */
+/* Lists the other nodes that don't respond, for a message. Returns NULL if all of them respond. */
 static const char *absent_peers(struct setup *setup)
 {
     const char *names = NULL;
@@ -103,7 +106,9 @@ static const char *absent_peers(struct setup *setup)
     return names;
 }
 
-/* A replaced node is listed twice until its old membership is removed. */
+/* Checks in `cluster`, the body of GET /cluster, whether the joining node has become a voter, and if so deletes its
+ * join token. The name must be listed exactly once: a replaced node appears twice until its old membership is
+ * removed. */
 static struct verdict join_finish(struct setup *setup, const json_t *cluster)
 {
     const char *name = setup->bundle.name;
@@ -128,7 +133,7 @@ static struct verdict join_finish(struct setup *setup, const json_t *cluster)
     return verdict_of(EXIT_DONE, setup_format(setup, "%s is up and has joined as a voter; the cluster is ready", name));
 }
 
-/* NULL: the node uses the installed files. */
+/* Returns a message if the running node does not use the installed tokens file or certificate, else NULL. */
 static const char *reload_fault(struct setup *setup, const struct probe *health)
 {
     const char *fault = NULL;
@@ -169,7 +174,7 @@ static struct verdict node_look(struct setup *setup)
     bool is_joining = field_get(setup_section(setup, "files"), "join-token") != NULL &&
                       access(setup_path(setup, "join-token"), F_OK) == 0;
     struct probe health = probe_get(setup, setup->self, "/health", NULL);
-    if (health.is_refused) { /* a joining node listens only once a member has accepted it */
+    if (health.is_refused) { /* a joining node listens only after a member has accepted it */
         const char *state = is_joining && preflight_has_data(setup)
                                 ? "has not joined (the other nodes must be up, with their current bundles)"
                                 : "not running";
@@ -221,7 +226,7 @@ int verify_node(struct setup *setup)
         command_complain("if this node has lost its data, get a new bundle with: baton bundle replace-node DIR %s",
                          setup->bundle.name);
     }
-    /* An agent on this host shares client.env. */
+    /* A running agent on this host shares client.env with the node, so it may have a reload pending. */
     if (code == EXIT_DONE && strcmp(units_property(setup, SETUP_AGENT, "ActiveState"), "active") == 0 &&
         field_get(setup->record, "host") != NULL && !units_start(setup, SETUP_AGENT)) {
         return EXIT_REFUSED;
@@ -231,7 +236,8 @@ int verify_node(struct setup *setup)
 
 /* ---- a job host or an admin ---- */
 
-/* Also sets `ready`. */
+/* Checks whether the nodes are ready and accept this host's API token. Sets `setup->ready` to a ready node, if there is
+ * one. */
 static struct verdict cluster_look(struct setup *setup)
 {
     const char *faults = NULL;
@@ -285,7 +291,8 @@ static struct verdict agent_look(struct setup *setup)
     return (struct verdict){EXIT_UNAVAILABLE, setup_format(setup, "the cluster sees no agent on %s", holder), true};
 }
 
-/* For a service that the cluster can't be asked about. */
+/* Starts the service's unit, or prints how to start the service by hand. Unlike `service_await`, it does not wait for
+ * the cluster to see the service, so it suits a service whose state the cluster can't report. */
 static int service_start(struct setup *setup, enum setup_service service, const char *title)
 {
     if (!units_has(setup, service)) {
