@@ -24,7 +24,7 @@ void command_log(const char *level, const char *text)
     }
     char *escaped = text_escape(text);
     size_t width = text_terminal_width(stderr);
-    if (width == 0) { /* in one write, since others may share the file */
+    if (width == 0) { /* no terminal: use a single write, since other processes may write to the same file */
         (void)fprintf(stderr, "baton: %s\n", escaped);
     } else {
         (void)fputs("baton: ", stderr);
@@ -36,7 +36,7 @@ void command_log(const char *level, const char *text)
 
 void command_complain(const char *format, ...)
 {
-    char line[4096]; /* longer than every text that the service or the library gives; the rest is cut */
+    char line[4096]; /* fits every message from the service or libbaton; a longer text is truncated */
     va_list values;
     va_start(values, format);
     (void)vsnprintf(line, sizeof line, format, values);

@@ -4,7 +4,8 @@
 #include <string.h>
 #include <sys/auxv.h>
 
-/* deploy/archive/launcher.c passes this file to the loader, which reports it as the executed one. */
+/* The real batond in the release archive. deploy/archive/launcher.c passes this file to the dynamic loader, which then
+ * reports its path in AT_EXECFN. */
 #define ARCHIVE_SERVER "/lib/baton/server/batond"
 
 const char *own_program_path(char buffer[PATH_MAX])

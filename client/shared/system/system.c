@@ -13,7 +13,8 @@
 
 #include "shared/system/errors.h"
 
-enum { FILE_BYTES = 16 << 20, ATTRIBUTE_BYTES = 64 << 10 /* the kernel's limit for a value, and for a list */ };
+/* ATTRIBUTE_BYTES is the kernel's limit for the value of an extended attribute, and for the list of their names. */
+enum { FILE_BYTES = 16 << 20, ATTRIBUTE_BYTES = 64 << 10 };
 
 void *system_require(void *memory)
 {
@@ -50,7 +51,8 @@ char *system_read(const char *path, struct stat *status)
     return text;
 }
 
-/* A new file may have inherited an ACL. The hashes of IMA and EVM belong to the old text. */
+/* Copies the extended attributes of `path` to the new `file`, after removing any ACL that `file` has inherited from its
+ * directory. The IMA and EVM attributes are not copied, because they are hashes of the old content. */
 static bool copy_attributes(const char *path, int file)
 {
     char *names = system_require(malloc(2 * ATTRIBUTE_BYTES));
@@ -62,7 +64,8 @@ static bool copy_attributes(const char *path, int file)
         const char *name = names + at;
         if (strcmp(name, "security.ima") != 0 && strcmp(name, "security.evm") != 0) {
             ssize_t size = lgetxattr(path, name, value, ATTRIBUTE_BYTES);
-            /* A file system with one label for all files lists it, but can't set it. */
+            /* A file system with one security label for all files lists that label, but fails to set it with
+             * ENOTSUP. */
             is_copied = size >= 0 && (fsetxattr(file, name, value, (size_t)size, 0) == 0 || errno == ENOTSUP);
         }
     }
@@ -70,7 +73,8 @@ static bool copy_attributes(const char *path, int file)
     return is_copied;
 }
 
-/* Cron ignores the temporary name. The rename changes the directory's time, by which cron notices it. */
+/* Replaces `path` atomically by renaming a temporary file in the same directory. This is safe for crontabs: cron
+ * ignores the temporary name, and notices the change because the rename updates the directory's modification time. */
 static bool replace(const char *path, const char *text, const struct stat *model, bool keeps_attributes)
 {
     char temporary[PATH_MAX];
@@ -107,8 +111,12 @@ bool system_has_systemd(void)
     return access("/run/systemd/system", F_OK) == 0;
 }
 
-/* An installed tree lacks the `baton` at the archive's top, which is a link or, after scp -r, a copy. The server's executable is a
- * file of any name in its folder. Without /proc, the path of the exec call serves. */
+/* Finds the archive's top folder from the path of the running executable, or from the path of the exec call if /proc is
+ * missing. Only the executable's folder matters, not its name, because the archive's batond is started through a
+ * dynamic loader in lib/baton/server, which then counts as the executable.
+ *
+ * An unpacked archive has a `baton` in its top folder, which is a link or, after scp -r, a copy. An installation in
+ * /usr/local lacks that file, which tells the two apart. */
 bool system_find_archive(char *folder)
 {
     const char *executed = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */

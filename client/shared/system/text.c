@@ -25,7 +25,7 @@ int32_t text_decode(const char *at, size_t *len)
     }
     int32_t value = byte[0] & (0x3f >> more);
     for (int i = 1; i <= more; i++) {
-        if ((byte[i] & 0xc0) != 0x80) { /* the zero at the end is none, so nothing behind it is read */
+        if ((byte[i] & 0xc0) != 0x80) { /* also stops at the terminating zero, so nothing after it is read */
             return -1;
         }
         value = value << 6 | (byte[i] & 0x3f);
@@ -42,7 +42,8 @@ struct range {
     int32_t last;
 };
 
-/* Not seen, yet with an effect: controls, reading direction, invisible marks, tags, other line ends. */
+/* Characters that are invisible but affect the display: control characters, changes of the writing direction,
+ * zero-width marks, tags, and Unicode's line and paragraph separators. */
 static const struct range unseen[] = {
     {0, 0x1f},        {0x7f, 0x9f},     {0xad, 0xad},     {0x61c, 0x61c},   {0x180e, 0x180e},   {0x200b, 0x200f},
     {0x2028, 0x202e}, {0x2060, 0x206f}, {0xfeff, 0xfeff}, {0xfff9, 0xfffb}, {0xe0000, 0xe0fff},
@@ -85,7 +86,8 @@ size_t text_escape_character(const char *at, size_t *len, char escaped[TEXT_CHAR
 
 char *text_escape(const char *text)
 {
-    char *escaped = malloc(strlen(text) * 4 + TEXT_CHARACTER_BYTES); /* of one byte the longest is "\x1b" */
+    /* One byte grows to at most four, as in "\x1b". */
+    char *escaped = malloc(strlen(text) * 4 + TEXT_CHARACTER_BYTES);
     if (escaped == NULL) {
         abort();
     }
@@ -97,14 +99,15 @@ char *text_escape(const char *text)
     return escaped;
 }
 
-static locale_t utf8; /* zero: this system has no such locale */
+static locale_t utf8; /* zero if this system has no C.UTF-8 locale */
 
 static void load_utf8(void)
 {
     utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
 }
 
-/* Texts are UTF-8 whatever the user's locale is. Most are ASCII, so the locale is loaded on first use. */
+/* Returns `wcwidth` in the C.UTF-8 locale, because baton's texts are UTF-8 whatever the user's locale is. Most texts
+ * are ASCII, so the locale is loaded only on first use. */
 static int unicode_width(int32_t value)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -115,7 +118,7 @@ static int unicode_width(int32_t value)
     return width;
 }
 
-/* As the locale knows it; one column for what it doesn't. */
+/* The number of terminal columns that a character takes. A character that the locale doesn't know counts as one. */
 static size_t character_width(int32_t value)
 {
     int width = value < 0x80 ? 1 : unicode_width(value);
@@ -151,8 +154,9 @@ bool text_is_same(const char *a, const char *b)
 
 /* ---- wrapping ---- */
 
-/* Commands stand unmarked in sentences, also in those of older nodes and of jobs, so their start has to tell: a known
- * program, a word with a short option, a crontab comment or a variable. A false match only makes a line longer. */
+/* Guesses whether a shell command begins at `word`. Commands in messages have no markup, and the messages may come from
+ * older nodes or from jobs, so the first word has to decide: a known program, a word followed by a short option, a
+ * crontab comment or a variable assignment. A false match only makes a line longer. */
 static bool begins_command(const char *word)
 {
     static const char *const programs[] = {
@@ -177,7 +181,8 @@ static size_t measure_word(const char *text)
     return strcspn(text, " ");
 }
 
-/* A command reaches to the end of its clause: a word outside quotes that ends in a comma, period or semicolon. */
+/* Returns the length in bytes of the word or shell command at the start of `text`. A command extends to the end of its
+ * clause, which is the first word outside quotes that ends in a comma, period or semicolon. */
 static size_t measure_word_or_command(const char *text)
 {
     if (!begins_command(text)) {
@@ -199,7 +204,7 @@ static size_t measure_word_or_command(const char *text)
     return len;
 }
 
-/* Returns the bytes at the start of `text` that must stay on one line. */
+/* Returns the number of bytes at the start of `text` that must stay on one line. */
 typedef size_t measure_unit(const char *text);
 
 static size_t fit_units(const char *text, size_t width, measure_unit *measure)

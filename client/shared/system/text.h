@@ -1,7 +1,8 @@
-/* text: what others wrote, made safe to print, and how wide it is.
+/* text: escapes untrusted text so that it is safe to print, and measures and wraps text for a terminal.
  *
- * Names, reasons and descriptions come from whoever could reach the service. On a terminal they must not move the cursor,
- * ring, change the title, or turn the reading direction; in a pipe they must not end the line or the column. */
+ * Anybody who can reach the service can choose names, reasons and descriptions. On a terminal, such a text must not
+ * move the cursor, ring the bell, change the window title or reverse the writing direction. In a pipe, it must not end
+ * the line or the tab-separated column. */
 #ifndef BATON_SHARED_SYSTEM_TEXT_H
 #define BATON_SHARED_SYSTEM_TEXT_H
 
@@ -10,44 +11,50 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* The character that `at` begins with, and its length in bytes. What isn't UTF-8 (too long a form, half a surrogate, too
- * large, cut off) is -1 and one byte long. */
+/* Decodes the UTF-8 character at `at`. Returns its code point, and sets `*len` to its length in bytes. For invalid
+ * UTF-8 (an overlong form, a surrogate, a value that is too large, a truncated sequence), returns -1 and sets `*len` to
+ * 1. */
 int32_t text_decode(const char *at, size_t *len);
 
-/* A copy, malloc'd, in which every control and formatting character, and every byte that isn't UTF-8, is written out:
- * "\n", "\x1b", "\u202e". A backslash stays as it is: this is for reading, not for undoing. */
+/* Returns a copy of `text`, which the caller frees. Control and formatting characters, and bytes that aren't valid
+ * UTF-8, become escapes such as "\n", "\x1b" and "\u202e". A backslash is not escaped, so the result is meant for
+ * people to read and can't be decoded again. */
 char *text_escape(const char *text);
 
 enum { TEXT_CHARACTER_BYTES = sizeof "\\U000e0001" };
 
-/* The same for the one character at `at`, which may be the zero byte. *len is its length. Returns the length of `escaped`. */
+/* Like `text_escape`, for the single character at `at`, which may be a zero byte. Sets `*len` to the character's length
+ * in the input. Returns the number of bytes written to `escaped`. */
 size_t text_escape_character(const char *at, size_t *len, char escaped[TEXT_CHARACTER_BYTES]);
 
 /* Whether text_escape would change nothing. */
 bool text_is_plain(const char *text);
 
-/* Columns on a terminal. `text` is escaped already. */
+/* The number of terminal columns that `text` takes. `text` must already be escaped. */
 size_t text_width(const char *text);
 
-/* Bytes of the longest beginning that fits `width` columns; *used are the columns that it takes. */
+/* Returns the length in bytes of the longest prefix of `text` that fits into `width` columns. Sets `*used` to the
+ * number of columns that the prefix takes. */
 size_t text_fit(const char *text, size_t width, size_t *used);
 
-/* Bytes of the first line of a text that is wrapped at `width` columns. It ends between words, and never within a shell command.
- * What is too long for any line is left to the terminal, whose own wrapping survives copy and paste. */
+/* Returns the length in bytes of the first line when `text` is wrapped at `width` columns. The line ends between words,
+ * and never within a shell command. A word or command that is longer than a line stays whole: the terminal then wraps
+ * it, which adds no line break to a text that the user copies. */
 size_t text_fit_line(const char *text, size_t width);
 
 struct text_margins {
-    size_t column; /* where the cursor is */
-    size_t indent; /* of the following lines */
+    size_t column; /* the column in which the first line begins */
+    size_t indent; /* the indentation of the following lines */
     size_t width;
 };
-/* Prints an escaped text in such lines. Ends no last line. */
+/* Prints an escaped text, wrapped as by `text_fit_line`. Prints no newline after the last line. */
 void text_print_wrapped(FILE *file, const char *text, struct text_margins margins);
 
-/* The same for a text that must keep its margins, such as --help: it may break between any words. */
+/* Like `text_print_wrapped`, but may also break a line within a shell command. Use it for a text that must stay within
+ * its margins, such as --help. */
 void text_print_prose(FILE *file, const char *text, struct text_margins margins);
 
-size_t text_terminal_width(FILE *file); /* 0: it is no terminal */
+size_t text_terminal_width(FILE *file); /* in columns; 0 if `file` is not a terminal */
 
 bool text_is_same(const char *a, const char *b); /* either may be NULL */
 
