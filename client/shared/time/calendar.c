@@ -1,7 +1,7 @@
 /* The computations use years that begin in March, so that the leap day comes last, and eras of 400 years. */
 #include "shared/time/calendar.h"
 
-enum { ERA_DAYS = 146097, EPOCH_DAYS = 719468 /* from 0000-03-01 to 1970-01-01 */ };
+enum { ERA_DAYS = 146097, EPOCH_DAYS = 719468 /* the days from 0000-03-01 to 1970-01-01 */ };
 
 static int64_t divide_down(int64_t a, int64_t b)
 {

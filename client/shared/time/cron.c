@@ -9,7 +9,8 @@ enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };
 
 /* ---- periods ---- */
 
-/* Equally spaced times, either local ones or instants. The functions consider those from `from_s` on and before `until_s`. */
+/* Equally spaced times, which are either all local times or all Unix times. The `series_` functions search or count
+ * those in the interval [`from_s`, `until_s`). */
 struct series {
     int64_t first_s;
     int64_t step_s;
@@ -55,21 +56,21 @@ static struct series elapsed_series(const struct cron *cron, const struct zone *
 
 /* ---- local time ---- */
 
-/* The lowest bit from `from` on; -1: none. */
+/* The index of the lowest set bit at or above `from`, or -1 if there is none. */
 static int bit_from(uint64_t bits, int64_t from)
 {
     bits = from < 64 ? bits >> from << from : 0;
     return bits != 0 ? __builtin_ctzll(bits) : -1;
 }
 
-/* The highest bit up to `until`, which is below 63; -1: none. */
+/* The index of the highest set bit at or below `until`, or -1 if there is none. `until` must be less than 63. */
 static int bit_until(uint64_t bits, int64_t until)
 {
     bits &= (UINT64_C(1) << (until + 1)) - 1;
     return bits != 0 ? 63 - __builtin_clzll(bits) : -1;
 }
 
-/* The first firing of a day, from its second `from_s` on; -1: none. */
+/* The first matching time of day at or after `from_s`, or -1 if there is none. Both are seconds since midnight. */
 static int64_t second_in_day(const struct cron *cron, int64_t from_s)
 {
     int64_t hour = from_s / HOUR_S;
@@ -87,7 +88,7 @@ static int64_t second_in_day(const struct cron *cron, int64_t from_s)
     return hour < 0 ? -1 : hour * HOUR_S + minute * MINUTE_S + second;
 }
 
-/* The last firing of a day, up to its second `until_s`; -1: none. */
+/* The last matching time of day at or before `until_s`, or -1 if there is none. Both are seconds since midnight. */
 static int64_t last_second_in_day(const struct cron *cron, int64_t until_s)
 {
     int64_t hour = until_s / HOUR_S;
@@ -110,7 +111,7 @@ static bool is_at_between(const struct cron *cron, int64_t from_s, int64_t until
     return cron->kind == CRON_AT && cron->at_local_s >= from_s && cron->at_local_s < until_s;
 }
 
-/* The first firing from `from_s` on and before `until_s`, both local. */
+/* Finds the first matching local time in [`from_s`, `until_s`), which are local times too. */
 static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
     if (cron->kind == CRON_PERIOD) {
@@ -130,7 +131,7 @@ static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s,
     return *found_s < until_s;
 }
 
-/* The last firing from `from_s` on and before `until_s`, both local. */
+/* Finds the last matching local time in [`from_s`, `until_s`), which are local times too. */
 static bool local_latest(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
     if (cron->kind == CRON_PERIOD) {
@@ -155,7 +156,7 @@ static uint64_t bits_below(uint64_t bits, int64_t limit)
     return (uint64_t)__builtin_popcountll(bits & ((UINT64_C(1) << limit) - 1));
 }
 
-/* The firings of a matching day before its second `until_s`, which is at most DAY_S. */
+/* The number of matching times of day before `until_s`, which is in seconds since midnight and at most DAY_S. */
 static uint64_t count_in_day(const struct cron *cron, int64_t until_s)
 {
     int64_t hour = until_s / HOUR_S;
@@ -169,14 +170,14 @@ static uint64_t count_in_day(const struct cron *cron, int64_t until_s)
     return count;
 }
 
-/* The firings before the local time `until_s`, on its day. */
+/* The number of matching local times that are before the local time `until_s` and on the same day. */
 static uint64_t count_today(const struct cron *cron, int64_t until_s)
 {
     int64_t day = calendar_day_of(until_s);
     return cron_days_count(cron, day, day) * count_in_day(cron, until_s - day * DAY_S);
 }
 
-/* The firings from `from_s` on and before `until_s`, both local and in that order. */
+/* The number of matching local times in [`from_s`, `until_s`). `from_s` must not be after `until_s`. */
 static uint64_t local_count(const struct cron *cron, int64_t from_s, int64_t until_s)
 {
     if (cron->kind == CRON_PERIOD) {
@@ -196,14 +197,16 @@ static int64_t span_end_s(const struct zone *zone, int i)
     return i + 1 < zone->count ? zone->spans[i + 1].from_s : zone->end_s;
 }
 
-/* The first local time of the span that comes after `after_s` and may fire. */
+/* The earliest local time in `span` at which the expression may fire after the instant `after_s`. Unless the expression
+ * follows the clock, this skips the local times that are repeated because the clock went back. */
 static int64_t span_first_local_s(const struct cron *cron, const struct zone_span *span, int64_t after_s)
 {
     int64_t from_s = MAX(after_s + 1, span->from_s) + span->offset_s;
     return cron->follows_clock ? from_s : MAX(from_s, span->shown_s);
 }
 
-/* Whether the span begins with a firing because the clock went forward past a matching time. */
+/* Whether the expression fires at the start of `span`, to make up for a matching time that was skipped when the clock
+ * went forward. */
 static bool span_makes_up(const struct cron *cron, const struct zone_span *span)
 {
     int64_t begin_local_s = span->from_s + span->offset_s;
@@ -264,7 +267,8 @@ bool cron_latest(const struct cron *cron, const struct zone *zone, int64_t after
     return false;
 }
 
-/* Only the first firing of a span can be one that makes up for skipped minutes, so cron_next finds that one. */
+/* Counts span by span. Only a span's first firing can be one that makes up for a skipped time, so `cron_next` finds
+ * that firing, and `local_count` counts the rest of the span. */
 uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s)
 {
     if (counts_elapsed_time(cron)) {

@@ -1,4 +1,4 @@
-/* The matching days of a month are computed as one set, in which bit n is day n. */
+/* The matching days of a month are computed together as a bit set, in which bit n stands for day n of the month. */
 #include "shared/time/cron_days.h"
 
 #include <sys/param.h>
@@ -8,11 +8,11 @@
 enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7, MONTH_WEEKS = 5 };
 
 #define BIT(n)     (UINT64_C(1) << (n))
-#define EVERY_WEEK UINT64_C(0x10204081) /* as a factor, it repeats seven bits five times */
+#define EVERY_WEEK UINT64_C(0x10204081) /* multiplying by this repeats one week's 7 bits for 5 weeks */
 
 struct month {
     struct date date;
-    int64_t day_zero; /* the last day of the month before */
+    int64_t day_zero; /* the last day of the previous month, in days since 1970-01-01 */
     int length;
 };
 
@@ -38,14 +38,16 @@ static void month_retreat(struct month *month)
     month->day_zero -= month->length;
 }
 
-/* Those of the days 1 to 7 whose weekday is among the low seven bits of `weekdays`. */
+/* Returns the set of those days 1 to 7 of a month whose weekday is set in the low seven bits of `weekdays`.
+ * `first_weekday` is the weekday of day 1. */
 static uint64_t in_first_week(uint64_t weekdays, int first_weekday)
 {
     weekdays %= BIT(WEEK_DAYS);
     return (weekdays | weekdays << WEEK_DAYS) >> first_weekday << 1 & (BIT(WEEK_DAYS + 1) - 2);
 }
 
-/* Moves Saturdays back and Sundays ahead by a day, or the other way by two where they would leave the month. */
+/* Replaces each day in the set `days` by the nearest working day: a Saturday by the Friday before, and a Sunday by the
+ * Monday after. If that would leave the month, the day moves by two in the other direction. */
 static uint64_t nearest_workdays(uint64_t days, int length, int first_weekday)
 {
     uint64_t saturdays = days & in_first_week(BIT(SATURDAY), first_weekday) * EVERY_WEEK;
@@ -92,7 +94,8 @@ static bool has_month(const struct cron *cron, const struct month *month)
     return (cron->months & BIT(month->date.month)) != 0;
 }
 
-/* Bit CRON_OFFSET_DAYS + n is day n, which may lie outside the month. */
+/* Returns the days that weekdays with an offset, such as tue#2+2, yield for `month`. An offset can lead out of the
+ * month, so the set is shifted: bit CRON_OFFSET_DAYS + n stands for day n. */
 static uint64_t offset_days_of(const struct cron *cron, const struct month *month)
 {
     if (!has_month(cron, month)) {
@@ -111,7 +114,8 @@ static uint64_t offset_days_of(const struct cron *cron, const struct month *mont
     return days;
 }
 
-/* Includes the days that an offset moves here from the months before and after. */
+/* Returns the days of `month` that match a weekday with an offset. This includes the days that an offset moves into
+ * `month` from the previous or the next month. */
 static uint64_t days_by_offset(const struct cron *cron, const struct month *month)
 {
     struct month before = *month;
@@ -123,7 +127,8 @@ static uint64_t days_by_offset(const struct cron *cron, const struct month *mont
     return days >> CRON_OFFSET_DAYS;
 }
 
-/* The matching days of `month` from `first` to `last`. The month must overlap that range. */
+/* Returns the set of matching days of `month` that lie between the days `first` and `last`, inclusive. The month must
+ * overlap that range. */
 static uint64_t matching_days(const struct cron *cron, const struct month *month, int64_t first, int64_t last)
 {
     uint64_t by_weekday = cron->has_offsets ? days_by_offset(cron, month) : 0;

@@ -1,4 +1,5 @@
-/* cron_days: the days that a cron expression matches, counted from 1970-01-01. Each function takes one step per month. */
+/* cron_days: finds and counts the days that a cron expression matches. Days are counted from 1970-01-01. The functions
+ * process a whole month at a time, so their cost grows with the number of months in the range. */
 #ifndef BATON_SHARED_TIME_CRON_DAYS_H
 #define BATON_SHARED_TIME_CRON_DAYS_H
 
@@ -9,14 +10,15 @@
 
 struct relative_weekday {
     int weekday; /* Sunday is 0 */
-    int nth;     /* in its month; 0: the last */
+    int nth;     /* 1 to 5 for the nth such weekday of the month; 0 for the last */
     int offset_days;
 };
 
-/* Makes the expression's weekday field match that day. */
+/* Adds `day`, such as fri#2 or friL-1, to the days that the expression's weekday field matches. */
 void cron_days_add(struct cron *cron, struct relative_weekday day);
 
-/* The first, or the last, matching day from `first` to `last`, both included. False: none. */
+/* These two find the first and the last matching day from `first` to `last`, inclusive. They return false if no day
+ * matches. */
 bool cron_days_first(const struct cron *cron, int64_t first, int64_t last, int64_t *day);
 bool cron_days_last(const struct cron *cron, int64_t first, int64_t last, int64_t *day);
 

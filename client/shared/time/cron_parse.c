@@ -1,4 +1,4 @@
-/* The grammar of cron.h. */
+/* The parser for cron expressions. cron.h describes the grammar. */
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,10 +12,10 @@ enum field_id { SECOND, MINUTE, HOUR, DAY, MONTH, WEEKDAY, FIELDS };
 enum { WEEK_DAYS = 7, WEEKS_MAX = 5, MONTH_DAYS_MAX = 31, ALL_HOURS = 0xffffff };
 
 struct field {
-    const char *name; /* with its article */
+    const char *name; /* for error messages, with its article: "a minute" */
     int least;
     int most;
-    int size; /* distinct values: Sunday is 0 and 7 */
+    int size; /* the number of distinct values; 0 and 7 are the same weekday */
     const char *const *names;
     const char *examples;
 };
@@ -48,12 +48,12 @@ static const char offset_hint[] = "an offset is at most 6 days, and follows #1 t
 struct parser {
     enum field_id id;
     const char *at;
-    const char *hint; /* NULL, or a more specific error than "isn't a minute" */
+    const char *hint; /* an error message to use instead of the general "isn't a minute"; may be NULL */
 };
 
 /* ---- tokens ---- */
 
-/* Letters match in either case. */
+/* Consumes `word` if the input continues with it, in any letter case. Returns whether it did. */
 static bool take(struct parser *parser, const char *word)
 {
     size_t len = strlen(word);
@@ -62,7 +62,7 @@ static bool take(struct parser *parser, const char *word)
     return is_there;
 }
 
-/* -1: no number of one or two digits in the range. */
+/* Consumes a number of one or two digits. Returns it, or -1 if there is none or it is not in `least` to `most`. */
 static int take_number(struct parser *parser, int least, int most)
 {
     const char *digits = parser->at;
@@ -75,7 +75,8 @@ static int take_number(struct parser *parser, int least, int most)
     return value >= least && value <= most ? value : -1;
 }
 
-/* A number, a name, or its first three letters. -1: none. */
+/* Consumes a value of the current field: a number, a name, or a name's first three letters. Returns -1 if there is
+ * none. */
 static int take_value(struct parser *parser)
 {
     const struct field *field = &fields[parser->id];
@@ -90,7 +91,7 @@ static int take_value(struct parser *parser)
 
 /* ---- elements of a list ---- */
 
-/* 0: it is invalid. */
+/* Consumes the number after a "/". Returns that step, or 0 if it is invalid. */
 static int take_step(struct parser *parser)
 {
     bool is_positive = isdigit((unsigned char)parser->at[strspn(parser->at, "0")]);
@@ -101,7 +102,7 @@ static int take_step(struct parser *parser)
     return step < 0 ? 0 : step;
 }
 
-/* `*`, a value or a range, each with an optional step. */
+/* Consumes `*`, a value or a range, each with an optional step, and adds the matching values to `bits`. */
 static bool take_range(struct parser *parser, uint64_t *bits)
 {
     const struct field *field = &fields[parser->id];
@@ -111,7 +112,8 @@ static bool take_range(struct parser *parser, uint64_t *bits)
         first = take_value(parser);
         if (take(parser, "-")) {
             last = take_value(parser);
-            last = parser->id == WEEKDAY && last == 0 && first > 0 ? WEEK_DAYS : last; /* sat-sun */
+            /* At the end of a range, as in sat-sun, Sunday counts as 7. */
+            last = parser->id == WEEKDAY && last == 0 && first > 0 ? WEEK_DAYS : last;
         } else {
             first = parser->id == WEEKDAY && first == WEEK_DAYS ? 0 : first;
             last = *parser->at == '/' ? last : first;
@@ -128,7 +130,7 @@ static bool take_range(struct parser *parser, uint64_t *bits)
     return step > 0;
 }
 
-/* L, L-3, LW or 15W. */
+/* Consumes a day of the month in one of the forms L, L-3, LW and 15W. */
 static bool take_relative_day(struct parser *parser, struct cron *cron)
 {
     if (take(parser, "LW")) {
@@ -148,7 +150,7 @@ static bool take_relative_day(struct parser *parser, struct cron *cron)
     return true;
 }
 
-/* 5L, L5 or 5#2, each with an optional offset. */
+/* Consumes a weekday in one of the forms 5L, L5 and 5#2, each with an optional offset such as +2. */
 static bool take_relative_weekday(struct parser *parser, struct cron *cron)
 {
     bool is_last = take(parser, "L");
@@ -216,7 +218,7 @@ static bool field_parse(enum field_id id, const char *word, struct cron *cron, u
     return false;
 }
 
-/* Returns the number of words, of which the first FIELDS are stored. */
+/* Stores the start of the first FIELDS words of `text` in `words`. Returns the total number of words. */
 static size_t split(const char *text, const char *words[FIELDS])
 {
     size_t count = 0;
@@ -235,7 +237,7 @@ static bool is_word(const char *word, const char *name)
     return len == strlen(name) && strncasecmp(word, name, len) == 0;
 }
 
-/* The fields that a nickname stands for; NULL: `word` is none. */
+/* Returns the five fields that a nickname such as @daily stands for, or NULL if `word` is not a nickname. */
 static const char *nickname_expand(const char *word)
 {
     for (size_t i = 0; i < sizeof nicknames / sizeof nicknames[0]; i++) {
@@ -289,7 +291,7 @@ static bool is_ascii(const char *text)
     return *text == 0;
 }
 
-/* `text` is what follows "@at". */
+/* Parses the text after "@at". */
 static bool at_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
     *cron = (struct cron){.kind = CRON_AT};
@@ -302,7 +304,8 @@ static bool at_parse(const char *text, struct cron *cron, char *why, size_t why_
     return true;
 }
 
-/* `text` is what follows "@every". A period without a start needs no zone, so it is a timetable but no expression. */
+/* Parses the text after "@every", which must have a start ("from …"). A period without a start needs no time zone, so
+ * `struct timetable` represents it, and it is not a cron expression. */
 static bool every_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
     if (!cron_parse_period(text, cron, why, why_size)) {
@@ -317,7 +320,7 @@ static bool every_parse(const char *text, struct cron *cron, char *why, size_t w
 
 static bool expression_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
-    const char *words[FIELDS + 1] = {"0"}; /* five fields mean second 0 */
+    const char *words[FIELDS + 1] = {"0"}; /* the default for the seconds, if there are only five fields */
     size_t count = split(text, words + 1);
     if (count > 0 && is_word(words[1], "@at")) {
         return at_parse(words[1] + strlen("@at"), cron, why, why_size);

@@ -1,4 +1,5 @@
-/* The grammar of "@every", and the spelling of expressions that contain a date. */
+/* Parses "@every", and writes the canonical spelling of the expressions that contain a date: "@at" and "@every …
+ * from". */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -16,7 +17,7 @@ static const char *skip_blanks(const char *text)
     return text + strspn(text, CRON_BLANKS);
 }
 
-/* `text` is what follows "from". */
+/* Parses the start of a period, which is the text after "from". */
 static bool start_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
     const char *rest = datetime_read_wall_time(skip_blanks(text), &cron->at_local_s);

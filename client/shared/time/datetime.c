@@ -10,7 +10,8 @@
 
 enum { ZONE_LABEL_BYTES = 32 };
 
-/* Each read_* function returns the text after what it has read, or NULL. It takes NULL too, so that calls can be chained. */
+/* Each `read_` function returns the text after what it has read, or NULL if the text does not match. Those that can
+ * follow another call also accept NULL as `text`, so that calls can be chained. */
 
 static const char *read_number(const char *text, int digits, int most, int *number)
 {
@@ -39,7 +40,7 @@ static const char *read_date(const char *text, struct date *date)
     return text != NULL && date->month > 0 && date->day > 0 && date->day <= calendar_month_length(*date) ? text : NULL;
 }
 
-/* H:MM, HH:MM or HH:MM:SS, as seconds since midnight. */
+/* Reads H:MM, HH:MM or HH:MM:SS as seconds since midnight. */
 static const char *read_time(const char *text, int *seconds)
 {
     int hour;
@@ -54,7 +55,7 @@ static const char *read_time(const char *text, int *seconds)
     return text;
 }
 
-/* The name, or at least three letters of it. Sunday is 0. */
+/* Reads a weekday's name, or a prefix of it with at least three letters. Sunday is 0. */
 static const char *read_weekday(const char *text, int *weekday)
 {
     static const char *const names[] = {"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"};
@@ -118,16 +119,16 @@ static int64_t local_day(int64_t at_s)
     return calendar_day_of(localtime_r(&(time_t){at_s}, &local) != NULL ? at_s + local.tm_gmtoff : at_s);
 }
 
-/* The zone's abbreviation at that instant, such as "CET". Returns `label`. */
+/* Writes the local time zone's abbreviation at `at_s`, such as "CET", to `label`. Returns `label`. */
 static const char *zone_label(int64_t at_s, char label[ZONE_LABEL_BYTES])
 {
     struct tm local;
-    /* The C library takes an abbreviation even from an invalid TZ, and shows UTC under it. */
+    /* If TZ is invalid, the C library uses UTC, but still takes the abbreviation from TZ. That label would mislead. */
     if (localtime_r(&(time_t){at_s}, &local) == NULL || (local.tm_gmtoff == 0 && !tz_variable_is_valid())) {
         (void)snprintf(label, ZONE_LABEL_BYTES, "UTC");
     } else if (local.tm_gmtoff != 0 &&
                (strcasecmp(local.tm_zone, "UTC") == 0 || strcasecmp(local.tm_zone, "GMT") == 0)) {
-        /* TZ=UTC+2 is two hours behind UTC, but is called "UTC". */
+        /* TZ=UTC+2 is two hours behind UTC, but its abbreviation is "UTC". Show the numeric offset instead. */
         (void)strftime(label, ZONE_LABEL_BYTES, "%z", &local);
     } else {
         (void)snprintf(label, ZONE_LABEL_BYTES, "%s", local.tm_zone);
@@ -135,16 +136,16 @@ static const char *zone_label(int64_t at_s, char label[ZONE_LABEL_BYTES])
     return label;
 }
 
-/* A local time as it was typed. */
+/* The parts of a local time that a user has typed, such as "monday 06:00". */
 struct typed {
     bool has_date, has_time;
     int64_t day;
-    int weekday; /* -1: any */
+    int weekday; /* -1 if no weekday was typed */
     int seconds;
-    const char *zone; /* the word after the time; NULL: none */
+    const char *zone; /* the zone's abbreviation after the time; NULL if there is none */
 };
 
-/* "today", "tomorrow" or "yesterday". */
+/* Reads "today", "tomorrow" or "yesterday" as a date relative to `now_s`. */
 static const char *read_relative_date(const char *text, time_t now_s, struct date *date)
 {
     static const char *const names[] = {"yesterday", "today", "tomorrow"};
@@ -172,14 +173,16 @@ static bool typed_parse(const char *text, int64_t now_s, struct typed *typed)
     return rest != NULL && (*rest == 0 || typed->zone != NULL);
 }
 
-/* Its date, or else the nearest day on which it lies after `now_s` (`step` 1) or does not (-1). */
+/* Returns the day that `typed` means. Without a typed date, a `step` of 1 finds the first day on which the typed time
+ * is after `now_s`, and a `step` of -1 finds the last day on which it is not. A typed weekday must match too.
+ *
+ * The local date may differ from the date in UTC, so the search starts one day early (or one day late, for -1). */
 static int64_t typed_day(const struct typed *typed, int64_t now_s, int step)
 {
     if (typed->has_date) {
         return typed->day;
     }
-    for (int64_t day = calendar_day_of(now_s) - step;;
-         day += step) { /* the local date may differ from the date in UTC */
+    for (int64_t day = calendar_day_of(now_s) - step;; day += step) {
         bool is_ahead = local_instant(calendar_date(day), typed->seconds) > now_s;
         if (is_ahead == (step > 0) && (typed->weekday < 0 || calendar_weekday(day) == typed->weekday)) {
             return day;

@@ -4,22 +4,22 @@
 #include <stdio.h>
 #include <string.h>
 
-static const uint64_t MOST_MS = (UINT64_C(1) << 53) - 1; /* what a number in JSON carries exactly */
+static const uint64_t MOST_MS = (UINT64_C(1) << 53) - 1; /* the largest integer that is safe in JSON */
 
 struct unit {
     const char *name;
     uint64_t ms;
-    bool is_printed; /* older releases cannot read the others */
+    bool is_printed; /* `duration_format` uses this unit; older releases cannot parse the other units */
 };
 
-/* The largest first. */
+/* Sorted from the largest unit to the smallest. */
 static const struct unit units[] = {
     {"w", 604800000, false}, {"d", 86400000, true}, {"h", 3600000, true}, {"min", 60000, false},
     {"m", 60000, true},      {"s", 1000, true},     {"ms", 1, true},
 };
 enum { UNITS = sizeof units / sizeof units[0] };
 
-/* Reads a number of at most MOST_MS; NULL when there is none, or a larger one. */
+/* Reads a decimal number, and returns the text after it. Returns NULL if there is no number or it exceeds MOST_MS. */
 static const char *number_parse(const char *at, uint64_t *number)
 {
     const char *begin = at;
@@ -33,7 +33,8 @@ static const char *number_parse(const char *at, uint64_t *number)
     return at == begin ? NULL : at;
 }
 
-/* The place of the unit that `at` begins with, or UNITS. Units are letters only, so the whole word has to be one. */
+/* Returns the index in `units` of the unit at `at`, or UNITS if there is none. The whole run of letters must match, so
+ * "ms" is not mistaken for "m". */
 static int unit_find(const char *at)
 {
     size_t len = strspn(at, "abcdefghijklmnopqrstuvwxyz");

@@ -8,22 +8,24 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* For a message about a text that is no duration. */
+/* Examples for the error message about an invalid duration. */
 #define DURATION_FORMS "90s, 10m, 1h30m, 2d or 1w"
 
-/* Units are w, d, h, m or min, s and ms, each at most once and the larger one first. False: it isn't a duration, or is longer than
- * 2^53 - 1 ms. A number without a unit is refused, but for "0". *ms is left alone then. */
+/* Parses a duration such as "1h30m". The units are w, d, h, m or min, s and ms. Each may occur once, and larger units
+ * come first. Only "0" needs no unit. Returns false and leaves `*ms` unchanged if the text is invalid or the duration
+ * exceeds 2^53 - 1 ms. */
 bool duration_parse(const char *text, uint64_t *ms);
 
-/* Exact, and such that duration_parse gives the same again. Begins with the largest unit up to d of which there are two or more, or
- * that says it all: "1m", "90s", "2m30s", "36h". At most 32 bytes with the zero. Returns `text`. */
+/* Formats a duration exactly, so that `duration_parse` gives the same value again. The text begins with the largest
+ * unit, up to d, that fits at least twice or equals the whole duration: "1m", "90s", "2m30s", "36h". It needs at most
+ * 32 bytes, including the terminating zero. Returns `text`. */
 const char *duration_format(uint64_t ms, char *text, size_t size);
 
-/* The same for a message. It lives until the end of the caller's block. */
+/* Formats a duration into a temporary buffer, which lives until the end of the caller's block. */
 #define DURATION_TEXT(ms_) duration_format(ms_, (char[32]){0}, 32)
 
-/* Without what nobody wants to read in a table: rounded down to seconds from 2 s on, to minutes from an hour
- * on, to hours from a day on. */
+/* Rounds a duration down for display in a table: to seconds if it is at least 2 s, to minutes if it is at least an
+ * hour, and to hours if it is at least a day. */
 uint64_t duration_coarse(uint64_t ms);
 
 #endif

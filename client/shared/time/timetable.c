@@ -20,13 +20,14 @@ static const char *skip_blanks(const char *text)
     return text + strspn(text, CRON_BLANKS);
 }
 
-/* What follows `prefix`, in either letter case; NULL: `text` doesn't begin with it. */
+/* Returns the text after `prefix`, which matches in any letter case, or NULL if `text` doesn't begin with it. */
 static const char *after(const char *text, const char *prefix)
 {
     return strncasecmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
 }
 
-/* The name in a zone prefix, up to the next blank; NULL: `text` has no such prefix. */
+/* Returns the text after a leading "CRON_TZ=" or "TZ=", or NULL if there is no such prefix. The zone's name reaches
+ * from there to the next blank. */
 static const char *prefix_zone(const char *text)
 {
     return after(text, "CRON_TZ=") != NULL ? after(text, "CRON_TZ=") : after(text, "TZ=");
@@ -143,7 +144,8 @@ bool timetable_fires_at(const struct timetable *timetable, int64_t at_s)
     return timetable_next(timetable, at_s - 1, &next_s) && next_s == at_s;
 }
 
-/* Only the next firing can be named early: any later one is more than its whole gap away. */
+/* Only the previous and the next firing are candidates. A firing may be chosen early by at most a quarter of the gap
+ * before it, and any firing after the next one is more than that whole gap away. */
 bool timetable_name(const struct timetable *timetable, int64_t now_ms, int64_t *planned_s)
 {
     int64_t now_s = now_ms / 1000;

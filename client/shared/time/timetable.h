@@ -1,6 +1,6 @@
-/* timetable: when a job is due, by a cron line in a time zone or by a period. Pure.
+/* timetable: computes when a job is due, from a cron expression in a time zone or from a fixed period. Pure.
  *
- * Firings are Unix times in whole seconds, the same on every node: that is what tells a firing from the next one. */
+ * A firing is identified by its planned time, a Unix time in whole seconds that is the same on every node. */
 #ifndef BATON_SHARED_TIME_TIMETABLE_H
 #define BATON_SHARED_TIME_TIMETABLE_H
 
@@ -12,59 +12,64 @@
 
 enum {
     TIMETABLE_EARLY_MS = 60000,
-    TIMETABLE_AT_WINDOW_MS = 3600000, /* the default window of @at */
+    TIMETABLE_AT_WINDOW_MS = 3600000, /* the default window of an @at timetable */
     TIMETABLE_MARKED_BYTES = 257,     /* the service stores expressions of up to 256 bytes */
 };
 
 struct timetable {
-    int64_t every_s; /* at each multiple of it since 1970-01-01T00:00:00Z; 0: by `cron` */
+    int64_t every_s; /* fires at each multiple of this since 1970-01-01T00:00:00Z; 0 if `cron` applies instead */
     struct cron cron;
     const struct zone *zone; /* borrowed */
 };
 
-/* Parses a cron expression or "@every DURATION", optionally after "CRON_TZ=ZONE" or "TZ=ZONE". `zone_name` gets that name, or
- * "": the caller sets timetable->zone. False: `why` says what is wrong. */
+/* Parses a cron expression or "@every DURATION", optionally preceded by "CRON_TZ=ZONE" or "TZ=ZONE". Writes the zone's
+ * name to `zone_name`, or "" if there is none. The caller must load the zone and set `timetable->zone`. On failure,
+ * returns false and writes an error message to `why`. */
 bool timetable_parse(const char *text, struct timetable *timetable, char zone_name[ZONE_NAME_BYTES], char *why,
                      size_t why_size);
 
-/* Parses a period such as "15m". One with a start, "2w from 2027-01-03 01:00", is an expression: cron_spell gives its text. */
+/* Parses a period such as "15m" into `every_s`. A period with a start, such as "2w from 2027-01-03 01:00", is stored in
+ * `cron` instead, and `cron_spell` gives its text. */
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size);
 
-/* Makes a timetable that was parsed from `text` fire as Debian's cron does when the clocks change, and writes the expression
- * that says so to `marked`. False, without a change: the two rules agree from `after_s` to `until_s` in the timetable's zone,
- * or the expression would become too long. */
+/* Switches a timetable that was parsed from `text` to the rule of Debian's cron for clock changes (see cron.h), and
+ * writes `text` with the marker "DST=cron" to `marked`. Returns false and leaves the timetable unchanged if both rules
+ * give the same firings from `after_s` to `until_s` in the timetable's zone, or if `marked` is too small. */
 bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t after_s, int64_t until_s,
                         char marked[TIMETABLE_MARKED_BYTES]);
 
-/* The first firing after `after_s`. False: none that is known of. */
+/* Finds the first firing after `after_s`. Returns false if there is none in the years that the zone covers. */
 bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t *next_s);
 
-/* The last firing after `after_s` and not after `until_s`. False: none. */
+/* Finds the last firing in (`after_s`, `until_s`]. Returns false if there is none. */
 bool timetable_latest(const struct timetable *timetable, int64_t after_s, int64_t until_s, int64_t *latest_s);
 
-/* The last firing that is not after `until_s`. False: none within the zone's table. */
+/* Finds the last firing at or before `until_s`. Returns false if there is none in the years that the zone covers. */
 bool timetable_previous(const struct timetable *timetable, int64_t until_s, int64_t *previous_s);
 
-/* The number of firings after `after_s` and not after `until_s`, neither of which is before 1970. */
+/* The number of firings in (`after_s`, `until_s`]. Neither time may be before 1970. */
 uint64_t timetable_count(const struct timetable *timetable, int64_t after_s, int64_t until_s);
 
-/* Whether it names times of the day, each of which fires once, rather than following the time that passes. */
+/* Whether the timetable fires at fixed local times, once each even when the clocks change. False for a timetable that
+ * counts elapsed time or follows the clock (see cron.h). */
 bool timetable_has_fixed_times(const struct timetable *timetable);
 
 bool timetable_is_manual(const struct timetable *timetable);
 bool timetable_is_at(const struct timetable *timetable);
 bool timetable_has_start(const struct timetable *timetable); /* a period with "from" */
 
-/* Whether it is an @at whose instant is not after `now_s`. */
+/* Whether the timetable is an @at whose instant is at or before `now_s`. */
 bool timetable_is_spent(const struct timetable *timetable, int64_t now_s);
 
-/* Whether it has no firing within the zone's table by mistake, that is, without being @manual or spent. */
+/* Whether the timetable has no firing after `now_s` in the years that the zone covers, although it is neither @manual
+ * nor a past @at. That indicates a mistake, such as 30 February. */
 bool timetable_never_fires(const struct timetable *timetable, int64_t now_s);
 
 bool timetable_fires_at(const struct timetable *timetable, int64_t at_s);
 
-/* The firing that a start at `now_ms` belongs to: the newest one that is at most `early` ahead, where `early` is the smaller of
- * TIMETABLE_EARLY_MS and a quarter of the gap before that firing. False: none within the zone's table. */
+/* Finds the firing to which a job that starts at `now_ms` belongs. That is normally the last firing up to `now_ms`. The
+ * next firing is chosen instead if the start is only slightly early: by at most TIMETABLE_EARLY_MS, and at most a
+ * quarter of the gap before that firing. Returns false if no firing in the years that the zone covers qualifies. */
 bool timetable_name(const struct timetable *timetable, int64_t now_ms, int64_t *planned_s);
 
 #endif

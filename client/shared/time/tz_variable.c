@@ -11,7 +11,7 @@
 #include "shared/time/zone_file.h"
 #include "shared/time/zone_rule.h"
 
-/* Without the optional colon; "" if TZ is unset. */
+/* Returns the value of TZ without its optional leading colon, or "" if TZ is unset. */
 static const char *tz_value(void)
 {
     const char *tz = getenv("TZ");
@@ -21,7 +21,7 @@ static const char *tz_value(void)
     return tz[0] == ':' ? tz + 1 : tz;
 }
 
-/* These need no file, because the C library's fallback is what they mean. */
+/* Whether `tz` is one of the names of UTC. These work without a zone file, because the C library falls back to UTC. */
 static bool is_name_of_utc(const char *tz)
 {
     static const char *const names[] = {"UTC", "GMT", "UCT", "Universal", "Zulu"};
@@ -34,7 +34,8 @@ static bool is_name_of_utc(const char *tz)
     return false;
 }
 
-/* Unlike the rule in a zone file, TZ may omit the days of the clock changes, as "EST5EDT" does. */
+/* Whether `tz` is a POSIX TZ rule. Unlike the rule in a zone file, TZ may omit the days of the clock changes, as
+ * "EST5EDT" does, so the rule is also tried with days appended. */
 static bool is_posix_rule(const char *tz)
 {
     struct zone_rule rule;
@@ -43,7 +44,7 @@ static bool is_posix_rule(const char *tz)
     return zone_rule_parse(tz, &rule) || zone_rule_parse(with_days, &rule);
 }
 
-/* Looks where the C library does: in one folder, and with the exact letter case. */
+/* Whether `tz` names a valid zone file. Like the C library, this searches only one folder, and letter case matters. */
 static bool is_zone_file(const char *tz)
 {
     const char *folder = getenv("TZDIR");
@@ -62,7 +63,8 @@ static bool is_zone_file(const char *tz)
 bool tz_variable_is_valid(void)
 {
     const char *tz = tz_value();
-    bool is_default = tz[0] == 0 || strcmp(tz, "/etc/localtime") == 0; /* a host without that file uses UTC */
+    /* TZ=/etc/localtime is valid even if that file is missing, because such a host uses UTC. */
+    bool is_default = tz[0] == 0 || strcmp(tz, "/etc/localtime") == 0;
     return is_default || is_name_of_utc(tz) || is_posix_rule(tz) || is_zone_file(tz);
 }
 

@@ -5,7 +5,7 @@
 enum { HEADER_BYTES = 44, VERSION_AT = 4, COUNTS_AT = 20, TYPE_BYTES = 6, RULE_BYTES = 128, OFFSET_MAX_S = 26 * 3600 };
 enum count { UT_FLAGS, STANDARD_FLAGS, LEAP_SECONDS, TRANSITIONS, TYPES, CHARACTERS, COUNTS };
 
-/* Big-endian, two's complement. */
+/* Reads a big-endian integer of `len` bytes in two's complement. */
 static int64_t read_signed(const uint8_t *bytes, size_t len)
 {
     uint64_t value = bytes[0] >= 0x80 ? UINT64_MAX : 0;
@@ -40,7 +40,7 @@ static bool block_is_sound(const struct tzif *tzif, size_t types)
     return types > 0;
 }
 
-/* Parses a header and its data block. Returns their length; 0: they are damaged. */
+/* Parses a header and its data block. Returns their total length, or 0 if they are damaged. */
 static size_t parse_block(const uint8_t *bytes, size_t len, size_t time_bytes, struct tzif *tzif)
 {
     if (len < HEADER_BYTES || memcmp(bytes, "TZif", 4) != 0) {
@@ -62,7 +62,7 @@ static size_t parse_block(const uint8_t *bytes, size_t len, size_t time_bytes, s
     return block_is_sound(tzif, counts[TYPES]) ? (size_t)end : 0;
 }
 
-/* The rule, which may be empty, between two newlines. */
+/* Parses the footer, which is a POSIX TZ rule between two newlines. The rule may be empty. */
 static bool parse_footer(const uint8_t *bytes, size_t len, struct tzif *tzif)
 {
     char rule[RULE_BYTES];

@@ -1,7 +1,7 @@
-/* tzif: the contents of a time zone file (RFC 8536).
+/* tzif: parses a time zone file in the TZif format (RFC 8536).
  *
- * The C library reads other zones than the process's only through TZ, which no process with threads may change, and it
- * silently uses UTC for a file that it can't read. */
+ * The C library is not used for this. It can switch to another zone only through the variable TZ, which a process with
+ * threads must not change, and it silently uses UTC if it can't read the zone's file. */
 #ifndef BATON_SHARED_TIME_TZIF_H
 #define BATON_SHARED_TIME_TZIF_H
 
@@ -11,19 +11,21 @@
 #include "shared/time/zone_rule.h"
 
 struct tzif {
-    const uint8_t *times;   /* of the transitions, ascending */
-    const uint8_t *indexes; /* for each transition, its type */
+    const uint8_t *times;   /* the times of the transitions, in ascending order */
+    const uint8_t *indexes; /* for each transition, an index into `types` */
     const uint8_t *types;
-    size_t count; /* of transitions */
+    size_t count; /* the number of transitions */
     size_t time_bytes;
     bool has_rule;
     struct zone_rule rule;
 };
 
-/* False: the file is truncated or damaged. `tzif` borrows `bytes`. */
+/* Parses a zone file. Returns false if it is truncated or damaged. `tzif` points into `bytes`, which must outlive
+ * it. */
 bool tzif_parse(const uint8_t *bytes, size_t len, struct tzif *tzif);
 
-/* Returns local time less Unix time at `at_s`. *until_s is the next instant at which it may change; INT64_MAX: never. */
+/* Returns the UTC offset (local time minus Unix time) at `at_s`. Sets `*until_s` to the next instant at which the
+ * offset may change, or to INT64_MAX if it never does. */
 int64_t tzif_offset(const struct tzif *tzif, int64_t at_s, int64_t *until_s);
 
 #endif

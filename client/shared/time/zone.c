@@ -10,7 +10,8 @@
 
 enum { DAY_S = 86400 };
 
-/* Without right/…, whose clocks count leap seconds: Unix time doesn't. */
+/* Whether `name` is acceptable as a zone's name. The zones below right/ are rejected, because they count leap seconds
+ * and Unix time doesn't. */
 static bool is_name(const char *name)
 {
     return strncasecmp(name, "right/", 6) != 0 && name[0] != 0 && strlen(name) < ZONE_NAME_BYTES &&
@@ -29,7 +30,8 @@ static void span_add(struct zone *zone, int64_t from_s, int64_t offset_s)
     zone->spans[zone->count++] = (struct zone_span){from_s, offset_s, shown_s};
 }
 
-/* A table that is full ends early. */
+/* Fills `zone->spans` from `at_s` to `zone->end_s`. If the array becomes full, `zone->end_s` is moved back to where the
+ * spans end. */
 static void spans_find(struct zone *zone, const struct tzif *tzif, int64_t at_s)
 {
     while (at_s < zone->end_s) {

@@ -11,11 +11,12 @@ struct zone_cache_entry {
     struct zone zone;
     struct zone_cache_entry *older;
     int64_t checked_s;
-    struct stat file; /* just before the rules were read; zero: not found */
+    struct stat file; /* the zone file's status just before it was read; zeros if it was not found */
 };
 
-/* Reads the rules unless their file is known to be unchanged. It is not known if the file was so new
- * that a second write could have had the same timestamp. */
+/* Rebuilds the cached zone, unless its file is known to be unchanged and its table is at most a day old. A file that
+ * had only just been written when it was read may have changed unnoticed, because a second write could have had the
+ * same timestamp. Such a file is read again. */
 static bool zone_update(struct zone_cache_entry *cached, const char *name, int64_t now_s, char *why, size_t why_size)
 {
     struct stat file = {0};
@@ -69,7 +70,8 @@ void zone_cache_refresh(struct zone_cache *cache, int64_t now_s)
     for (struct zone_cache_entry *cached = cache->newest; cached != NULL; cached = cached->older) {
         char why[256];
         if (cached->checked_s != now_s) {
-            (void)zone_update(cached, cached->zone.name, now_s, why, sizeof why); /* on failure the old rules stay */
+            /* If this fails, the zone keeps its old rules. */
+            (void)zone_update(cached, cached->zone.name, now_s, why, sizeof why);
         }
     }
 }

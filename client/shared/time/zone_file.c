@@ -14,7 +14,8 @@
 
 enum { FILE_BYTES_MAX = 64 * 1024 };
 
-/* malloc'd; NULL: there is no such file, or it is no zone file (the folder also has tables of text). */
+/* Returns the bytes of the file, which the caller frees. Returns NULL if the file can't be read or is not a TZif file,
+ * such as the text tables in the zoneinfo folder. */
 static uint8_t *read_file(const char *path, size_t *len)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -34,7 +35,7 @@ static uint8_t *read_file(const char *path, size_t *len)
     return bytes;
 }
 
-/* Gives `part`, the last part of `path`, the letter case of its directory entry. */
+/* Changes the letter case of `part`, the last component of `path`, to that of the matching directory entry. */
 static void respell_part(char *path, char *part)
 {
     part[-1] = 0;
@@ -52,7 +53,8 @@ static void respell_part(char *path, char *part)
     (void)closedir(directory);
 }
 
-/* `name` is the end of `path`. */
+/* Corrects the letter case of each component of `name` that does not exist as written. `name` points into `path`, at
+ * its last components. */
 static void respell(char *path, char *name)
 {
     while (*name != 0) {
@@ -67,14 +69,14 @@ static void respell(char *path, char *name)
     }
 }
 
-/* NULL: the default. */
+/* Returns the value of TZDIR, or NULL if it is unset or empty. */
 static const char *given_folder(void)
 {
     const char *given = getenv("TZDIR");
     return given != NULL && given[0] != 0 ? given : NULL;
 }
 
-/* NULL: there is none. */
+/* Returns the system's zoneinfo folder, or NULL if there is none. */
 static const char *system_folder(void)
 {
     static const char *const folders[] = {"/usr/share/zoneinfo", "/etc/zoneinfo" /* NixOS */, "/usr/lib/zoneinfo"};

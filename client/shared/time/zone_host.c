@@ -1,4 +1,4 @@
-/* The name of this host's time zone. */
+/* Finds the name of this host's time zone. */
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,8 @@
 
 #define LOCALTIME "/etc/localtime"
 
-/* What follows "zoneinfo/" in a path; NULL: there is no such part. */
+/* Returns the zone's name in `path`, which is the part after "zoneinfo/" or "zoneinfo/posix/", or NULL if there is
+ * none. */
 static const char *name_in_path(const char *path)
 {
     const char *name = strstr(path, "zoneinfo/");
@@ -27,14 +28,15 @@ static bool keep(const char *found, char name[ZONE_NAME_BYTES])
     if (found == NULL || found[0] == 0 || strlen(found) >= ZONE_NAME_BYTES) {
         return false;
     }
-    /* One spelling, so that hosts don't declare different timetables. */
+    /* Use one spelling of UTC, so that hosts with different spellings don't declare different timetables. */
     bool is_utc = strcmp(found, "Etc/UTC") == 0 || strcmp(found, "UTC0") == 0;
     (void)snprintf(name, ZONE_NAME_BYTES, "%s", is_utc ? "UTC" : found);
     return true;
 }
 
-/* Whether the zone `name` has other offsets in the coming year than the file at `path`. That happens in containers: cp and bind
- * mounts replace the rules of /etc/localtime, but leave its link to Etc/UTC and /etc/timezone as they are. */
+/* Whether the zone `name` has other offsets in the coming year than the zone file at `path`. That happens in
+ * containers: cp or a bind mount replaces the content of /etc/localtime, but the link still points to Etc/UTC, and
+ * /etc/timezone is unchanged. */
 static bool is_stale(const char *name, const char *path)
 {
     const int64_t week_s = 604800;
@@ -57,7 +59,8 @@ static bool keep_for(const char *path, const char *found, char name[ZONE_NAME_BY
     return keep(found, name) && !is_stale(name, path);
 }
 
-/* The link's own target first: it has the name that the administrator chose. */
+/* Derives a zone's name from `path`, else from the target of the link at `path`, else from the fully resolved path. The
+ * link's direct target is preferred because it has the name that the administrator chose. */
 static bool name_of_file(const char *path, char name[ZONE_NAME_BYTES])
 {
     char target[PATH_MAX] = "";
@@ -82,7 +85,7 @@ static bool name_in_etc_timezone(char name[ZONE_NAME_BYTES])
 static bool name_of_system(char name[ZONE_NAME_BYTES], char *why, size_t why_size)
 {
     if (access(LOCALTIME, F_OK) != 0) {
-        return keep("UTC", name); /* as in the C library */
+        return keep("UTC", name); /* the C library also falls back to UTC */
     }
     if (name_of_file(LOCALTIME, name) || name_in_etc_timezone(name)) {
         return true;

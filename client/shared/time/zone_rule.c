@@ -50,7 +50,7 @@ static bool parse_time(const char **text, int most_hours, int *seconds)
     return is_valid;
 }
 
-/* POSIX counts offsets westwards. */
+/* Parses a UTC offset and negates it, because POSIX counts offsets west of Greenwich as positive. */
 static bool parse_offset(const char **text, int *offset_s)
 {
     int west_s;
@@ -111,7 +111,9 @@ int64_t zone_rule_offset(const struct zone_rule *rule, int64_t at_s, int64_t *un
     int64_t since_s = INT64_MIN;
     int64_t year = calendar_date(calendar_day_of(at_s)).year;
     *until_s = INT64_MAX;
-    /* A change may lie up to a week outside its year. Permanent summer time ends as it begins again: the later year wins. */
+    /* Find the last change up to `at_s` and the first one after it. A change may lie up to a week outside its year, so
+     * the two changes of each of five years are examined. With permanent summer time, one year's end coincides with the
+     * next year's beginning, and the later year wins. */
     for (int i = 0; rule->has_summer && i < 10; i++) {
         bool begins = i % 2 == 0;
         const struct zone_rule_day *day = begins ? &rule->begin : &rule->end;
