@@ -11,15 +11,16 @@ static const struct {
     size_t text_bytes;
 } formats[BODY_FORMATS] = {
     [BODY_MAIL] = {NULL, 60000},
-    [BODY_SLACK] = {"slack", 4000},              /* what Slack recommends; Mattermost takes more */
-    [BODY_DISCORD] = {"discord", 2000},          /* characters */
-    [BODY_TEAMS] = {"teams", 12000},             /* 28 KB for the body, in which a byte may take two */
-    [BODY_GOOGLE_CHAT] = {"google-chat", 15000}, /* the same for 32,000 bytes */
-    [BODY_TEXT] = {"text", 4000},                /* ntfy takes 4,096 */
-    [BODY_WORKFLOW] = {NULL, 12000},             /* the longer of its two texts */
+    [BODY_SLACK] = {"slack", 4000},              /* Slack's recommended limit; Mattermost allows more */
+    [BODY_DISCORD] = {"discord", 2000},          /* Discord allows 2,000 characters */
+    [BODY_TEAMS] = {"teams", 12000},             /* Teams allows 28 KB, and encoding may double the text */
+    [BODY_GOOGLE_CHAT] = {"google-chat", 15000}, /* the limit is 32,000 bytes; encoding may double the text */
+    [BODY_TEXT] = {"text", 4000},                /* ntfy allows 4,096 bytes */
+    [BODY_WORKFLOW] = {NULL, 12000},             /* the larger of the limits of Teams and Slack */
 };
 
-/* Office 365 connectors (*.webhook.office.com) show Slack's body. */
+/* The services that need another format than Slack's, by the domain and path of their webhook URLs. Office 365
+ * connectors (*.webhook.office.com) are not listed, because they accept Slack's format. */
 static const struct {
     const char *host;
     const char *path;
@@ -75,7 +76,7 @@ enum body_format body_format_of_url(const char *url)
             format = services[i].format;
         }
     }
-    /* Discord takes Slack's body at this address. */
+    /* A Discord webhook accepts Slack's format if its URL ends in /slack. */
     return url_has_path(url, "*/slack") ? BODY_SLACK : format;
 }
 
@@ -99,7 +100,8 @@ const char *body_content_type(enum body_format format)
     return format == BODY_TEXT ? "text/plain; charset=utf-8" : "application/json";
 }
 
-/* An Adaptive Card. Its Markdown joins lines unless an empty one is between them. */
+/* Builds the body for Teams, which is an Adaptive Card. The card's Markdown joins consecutive lines, so an empty line
+ * is inserted between them. */
 static json_t *teams_body(const char *text)
 {
     char *spaced = allocated(calloc(2 * strlen(text) + 1, 1));

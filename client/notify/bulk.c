@@ -17,24 +17,25 @@ struct summary {
     char example[BATON_NAME_MAX + 1];
     size_t broken;
     size_t recovered;
-    int64_t problem_ms; /* the latest */
-    uint64_t in_a_row;  /* the most */
+    int64_t problem_ms; /* the latest `problem_ms` of its ids */
+    uint64_t in_a_row;  /* the highest `in_a_row` of its ids */
 };
 
 struct bulk {
     struct observation *observation;
     const struct record *record;
-    json_t *patterns; /* the number of ids, by pattern */
-    json_t *kinds;    /* the same by kind, without the ids whose pattern was already frequent */
-    json_t *kept;     /* the kind, by id, of the jobs in the observation that a summary may yet cover */
-    json_t *covered;  /* its keys are the ids whose problems are still to be removed */
+    json_t *patterns; /* maps each pattern to its number of ids */
+    json_t *kinds;    /* maps each kind to its number of ids, not counting ids whose pattern was already frequent */
+    json_t *kept;     /* maps id to kind, for the jobs in the observation that may still be summarized */
+    json_t *covered;  /* a set of the summarized ids whose entries must still be removed from the problems */
     struct summary *summaries;
     size_t count;
 };
 
 /* ---- patterns ---- */
 
-/* How many leading bytes of a word of `len` letters and digits belong to the pattern: all of "order", three of "job7", none of "3fa9". */
+/* Returns how many leading bytes of a word stay literal in the pattern: all of "order", three of "job7", none of
+ * "3fa9". The word consists of `len` letters and digits. */
 static size_t word_constant_len(const char *word, size_t len)
 {
     size_t letters = strspn(word, LETTERS);
@@ -60,13 +61,15 @@ static void pattern_of(const char *id, char pattern[BATON_NAME_MAX + 1])
     *pattern = 0;
 }
 
-/* Such a job is probably an ordinary one, and not an id that was taken for one request. */
+/* Whether the job has a problem now, but has succeeded before. Such a job is probably an ordinary one, and not a lock
+ * id that was used for a single request. */
 static bool has_stopped_succeeding(const struct subject *job)
 {
     return job->shows_problem && job->success_ms != 0;
 }
 
-/* A pattern without letters says nothing about a job, so an ordinary job never has one. */
+/* Like pattern_of, but an ordinary job (see has_stopped_succeeding) keeps its id as its pattern if the pattern would
+ * have no letters. A pattern such as `*-*` would not tell the reader which job is meant. */
 static void pattern_of_job(const char *id, const struct subject *job, char pattern[BATON_NAME_MAX + 1])
 {
     pattern_of(id, pattern);
@@ -85,8 +88,9 @@ static void count_increment(json_t *counts, const char *key)
     json_object_set_new(counts, key, json_integer(count_of(counts, key) + 1));
 }
 
-/* The name of the summary that covers such an id, by the counts so far. NULL: none does. A summary lasts until its last id is gone, or
- * else the end of a purge would report the remaining ids as new problems. */
+/* Returns the name of the summary for an id with this pattern and kind, judging by the counts so far, or NULL if the id
+ * is not summarized. A summary that is already in the record stays in use until its last id is gone. Otherwise the ids
+ * that remain near the end of a purge would be reported as new problems. */
 static const char *bulk_summary_name(const struct bulk *bulk, const char *pattern, const char *kind)
 {
     char key[SUBJECT_KEY_BYTES];
@@ -98,7 +102,8 @@ static const char *bulk_summary_name(const struct bulk *bulk, const char *patter
     return count_of(bulk->kinds, kind) > BULK_KIND_IDS ? "*" : NULL;
 }
 
-/* Once a kind is frequent, no further pattern is added for it, which bounds the memory. */
+/* Counts an id under its pattern and its kind, unless a summary already covers it. So once a kind is frequent, its ids
+ * add no more patterns, which bounds the memory. */
 static void bulk_count(struct bulk *bulk, const char *pattern, const char *kind)
 {
     if (bulk_summary_name(bulk, pattern, kind) == NULL) {
@@ -123,7 +128,8 @@ static struct summary *bulk_summary(struct bulk *bulk, const char *pattern)
     return summary;
 }
 
-/* The example is a broken id, or else one that has recovered. */
+/* Counts a broken or recovered id in the summary. The summary's example is a broken id if there is one, and otherwise a
+ * recovered one. */
 static void summary_add(struct summary *summary, const char *id, const struct subject *job)
 {
     bool has_recovered = job->state == STATE_CLEAR && !job->lacks_success;
@@ -156,7 +162,7 @@ static void summary_observe(const struct summary *summary, struct observation *o
     observation->summarized += summary->broken;
 }
 
-/* ---- reading ---- */
+/* ---- the pages of GET /status ---- */
 
 struct bulk *bulk_open(struct observation *observation, const struct record *record)
 {
@@ -170,7 +176,7 @@ struct bulk *bulk_open(struct observation *observation, const struct record *rec
     return bulk;
 }
 
-/* False: a summary covers the job. */
+/* Counts the job, and decides whether it gets a subject of its own. Returns false if a summary covers it instead. */
 static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_list)
 {
     const char *id = result_string(job, "id");
@@ -202,7 +208,8 @@ static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_
     return name == NULL;
 }
 
-/* A problem that several jobs share is still needed for the others. */
+/* Copies the problems in `from` to `to`, except those of summarized jobs. A problem that affects several jobs is always
+ * copied, because the other jobs still need it. */
 static void bulk_copy_problems(struct bulk *bulk, const json_t *from, json_t *to)
 {
     for (size_t i = 0; i < json_array_size(from); i++) {
@@ -233,7 +240,8 @@ void bulk_add_page(struct bulk *bulk, const json_t *page, json_t *problems)
     json_object_clear(bulk->covered);
 }
 
-/* Covers a job that was read before its pattern or kind became frequent. */
+/* A callback for observation_remove_if. If a job was read before its pattern or kind became frequent, moves it into the
+ * summary and returns true. */
 static bool bulk_take_subject(void *context, const struct subject *subject)
 {
     struct bulk *bulk = context;

@@ -1,4 +1,4 @@
-/* baton notify: the command line, and --test. */
+/* Parses the command line of `baton notify`, and then runs the notifier or, with --test, sends a sample. */
 #include "notify/command.h"
 
 #include <signal.h>
@@ -92,7 +92,7 @@ static bool is_dashboard_url(const char *url)
            name_is_printable(url, BATON_NAME_MAX) && strpbrk(url, "@<>&?#|`") == NULL;
 }
 
-/* NULL, or what is wrong. */
+/* Validates the options. Returns an error message, or NULL if they are valid. */
 static const char *notify_fault(const struct notify_options *given, const char *name)
 {
     if (given->webhook_file == NULL && given->command == NULL) {
@@ -187,7 +187,8 @@ static int notify_test(struct notifier_setup *setup)
     return code;
 }
 
-/* The library's own messages repeat at each retry, so they are shown only on request. */
+/* Opens the client for the service. libbaton's own log messages repeat at each retry, so they are shown only at the log
+ * level `debug`. */
 static int notify_connect(struct notify_options *given, struct baton **client)
 {
     struct common *common = &given->common;

@@ -1,4 +1,4 @@
-/* command: the entry point of `baton notify`, and all that other modules use of this one. */
+/* command: the entry point of `baton notify`. Other modules use nothing else from this folder. */
 #ifndef BATON_NOTIFY_COMMAND_H
 #define BATON_NOTIFY_COMMAND_H
 

@@ -1,5 +1,6 @@
-/* What the service's jobs and hosts add to its list of problems: the facts that a message quotes, when the last problem was, and
- * whether a success has ended it. */
+/* Turns the jobs of GET /status and the hosts of GET /hosts into subjects. These items supply what the service's list
+ * of problems lacks: the facts that a message quotes, the time of the last problem, and whether a success has ended
+ * it. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +10,8 @@
 #include "lib/result.h"
 #include "notify/observation.h"
 
-enum { HOST_LOSS_MS = 30000 }; /* agents that go down within this time went down with their host */
+/* If all agents of a host went down within this time of each other, that counts as one outage of the host. */
+enum { HOST_LOSS_MS = 30000 };
 
 static const char *text_of(const json_t *object, const char *key)
 {
@@ -18,8 +20,8 @@ static const char *text_of(const json_t *object, const char *key)
 
 /* ---- jobs ---- */
 
-/* The length of the newest series of problems among firings or runs, which are listed newest first. Of a rolling job, only those on
- * the host of its last problem count. */
+/* Returns the length of the job's newest series of consecutive failures and misses, at least 1. It is counted in
+ * `recent`, which lists firings or runs newest first. For a rolling job, only the host of its last problem counts. */
 static uint64_t last_series(const json_t *job)
 {
     const json_t *recent = json_object_get(job, "recent");
@@ -54,7 +56,8 @@ static const json_t *lock_of(const json_t *holders, const char *host)
     return json_array_get(holders, 0);
 }
 
-/* A run's message without the note about background processes. NULL: nothing remains. */
+/* Returns a run's message without the first line that `baton run` may add about background processes, or NULL if
+ * nothing remains. */
 static const char *output_of(const json_t *run)
 {
     const char *message = result_string(run, "message");
@@ -86,7 +89,9 @@ static json_t *job_details(const json_t *job, const struct subject *subject)
                      text_of(job, "source"), "description", text_of(job, "description"));
 }
 
-/* Returns its name, malloc'd. NULL: there is none, or it has no agent, so that it could not be told from a forgotten one. */
+/* Returns the malloc'd name of the job's culprit: the host that a rolling job's problem is about. Returns NULL if there
+ * is none, or if the host has no agent, because a later lookup could not tell such a host from a forgotten one. If the
+ * host did not return from a reboot, also adds it to `observation->unreturned`. */
 static char *observation_note_culprit(struct observation *observation, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
@@ -107,8 +112,8 @@ static bool job_is_rolling(const json_t *job)
     return result_has_string(json_object_get(job, "constraints"), "hosts", "each");
 }
 
-/* Whether a job that is new or ok has left its last problem behind without a success. A run that is under way hides that problem,
- * and a rolling job becomes ok when its failing host is paused, drained or skipped. */
+/* Whether a job in the state `new` or `ok` got there without a success after its last problem. That happens while a run
+ * is under way, which hides the problem, and when the failing host of a rolling job is paused, drained or skipped. */
 static bool job_lacks_success(const json_t *job, const struct subject *subject)
 {
     bool is_problem_newer = subject->problem_ms > subject->success_ms;
@@ -176,7 +181,8 @@ void subject_leave_out(struct subject *job, const char *host, bool is_drained)
 
 /* ---- hosts ---- */
 
-/* Of a host or an agent. `is_excused`: neither its absence nor its presence says anything. */
+/* Builds the subject for a host or an agent, which is either up or down. With `is_excused`, such as during a reboot,
+ * being down is no problem and being up is no recovery. */
 static struct subject presence_of(const json_t *object, bool is_excused)
 {
     bool is_down = result_has_string(object, "state", "down");
@@ -208,7 +214,8 @@ static bool agents_went_down_together(const json_t *agents, int64_t last_down_ms
     return true;
 }
 
-/* The last absence belongs either to the host or to its agents, so that it is reported once. */
+/* Adds a subject for the host and one for each of its agents. The last outage is attributed to the host if all agents
+ * went down together, and otherwise to the agents, so that it is reported only once. */
 void observation_add_host(struct observation *observation, const json_t *host)
 {
     const char *name = result_string(host, "name");

@@ -3,7 +3,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-enum { FAULT_SETTLE_MS = 30000 }; /* at most */
+/* The recovery from a fault of the cluster or of a host (see key_is_fault) is reported after at most this long, even if
+ * --settle is longer. */
+enum { FAULT_SETTLE_MS = 30000 };
 
 bool episode_has(const struct episode *episode, int receiver, enum news news)
 {
@@ -20,7 +22,8 @@ bool episode_was_told(const struct episode *episode, int receiver)
     return episode_has(episode, receiver, NEWS_TOLD) || episode_has(episode, receiver, NEWS_OUTDATED);
 }
 
-/* The first that a receiver is owed or was told. */
+/* Returns the first problem, in the order of the enum, whose state is not NEWS_NONE for some receiver. Returns
+ * PROBLEM_NONE if there is none. */
 static enum problem episode_first_problem(const struct episode *episode)
 {
     for (enum problem problem = PROBLEM_FAILING; problem < PROBLEMS; problem++) {
@@ -38,9 +41,9 @@ bool episode_has_begun(const struct episode *episode)
     return episode_first_problem(episode) != PROBLEM_NONE;
 }
 
-/* ---- observing ---- */
+/* ---- updates from an observation ---- */
 
-/* One transition, for each receiver that is in the state `from`. */
+/* Changes the problem's state to `to` for each receiver for which it is `from`. */
 static void episode_move(struct episode *episode, enum problem problem, enum news from, enum news to)
 {
     for (int r = 0; r < RECEIVERS; r++) {
@@ -56,7 +59,8 @@ static void episode_raise(struct episode *episode, enum problem problem)
     episode_move(episode, problem, NEWS_NONE, NEWS_OWED);
 }
 
-/* Nothing is owed any more, and a problem that outlasts the acknowledgement is reported again. */
+/* Handles an acknowledged problem: receivers are no longer owed a message about it. If the problem outlasts the
+ * acknowledgement, it is reported again. */
 static void episode_acknowledge(struct episode *episode)
 {
     for (enum problem problem = PROBLEM_FAILING; problem < PROBLEMS; problem++) {
@@ -70,7 +74,8 @@ static bool has_failed_often_enough(const struct subject *subject, const struct 
     return MAX(subject->in_a_row, 1) >= rules->after;
 }
 
-/* The last message then names the wrong host. */
+/* Whether a rolling job has a new halt by another host than the episode's culprit. The receivers' last message then
+ * names the wrong host. */
 static bool is_halted_by_another_host(const struct episode *episode, const struct episode_input *input)
 {
     const char *culprit = input->subject->culprit;
@@ -100,7 +105,9 @@ static void episode_observe_broken(struct episode *episode, const struct rules *
     }
 }
 
-/* `since` dates only the end of a failure: a job that was stuck, overdue or without a host may have been ok before. */
+/* Returns when the subject recovered. Its `since_ms` gives that time only if the problem was a failure, a miss or a
+ * loss of heartbeats. If a job was stuck, overdue or without a host, `since_ms` may be from an `ok` state before that
+ * problem, so `now_ms` is used. */
 static int64_t recovery_ms(const struct episode *episode, const struct subject *subject, int64_t now_ms)
 {
     bool is_dated = episode->problem == subject->problem && subject->problem_ms != 0 &&
@@ -108,7 +115,8 @@ static int64_t recovery_ms(const struct episode *episode, const struct subject *
     return is_dated ? MIN(subject->since_ms, now_ms) : now_ms;
 }
 
-/* A new problem of a clear subject has begun and ended between two observations. */
+/* Updates the episode of a subject that has no problem now. If the subject's last problem is new, that problem began
+ * and ended between two observations, and must still be reported. */
 static void episode_observe_clear(struct episode *episode, const struct rules *rules, const struct episode_input *input)
 {
     const struct subject *subject = input->subject;
@@ -130,7 +138,8 @@ static bool episode_is_removal(const struct episode *episode)
     return problem_is_removal(episode->problem, episode->key);
 }
 
-/* The episode goes on with a problem that it had before, if there was one. */
+/* Called when a job or host that was removed is in use again: cancels any unsent message about the removal. If the
+ * episode had another problem before the removal, it continues with that problem. */
 static void episode_cancel_removal(struct episode *episode)
 {
     for (enum problem problem = PROBLEM_FAILING; problem < PROBLEMS; problem++) {
@@ -187,7 +196,8 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
         episode_observe_absence(episode, input->observation);
     }
     if (episode_is_removal(episode)) {
-        /* The event of a removal may be out of date, so the next observation, which looks the subject up, decides. */
+        /* A subject in STATE_GONE comes from an event or note about its removal, which may be out of date. So the
+         * episode stays silent until the next observation has looked the subject up. */
         bool is_event = input->subject != NULL && input->subject->state == STATE_GONE;
         episode->state = is_event ? STATE_SILENT : STATE_GONE;
     }
@@ -201,9 +211,9 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
     }
 }
 
-/* ---- telling ---- */
+/* ---- changes to report ---- */
 
-/* How long it must be clear before that is reported. */
+/* Returns the settle time: how long the subject must be free of problems before its recovery is reported. */
 static int64_t episode_settle_ms(const struct episode *episode, const struct rules *rules)
 {
     int64_t settle_ms = key_is_fault(episode->key) ? MIN(rules->settle_ms, FAULT_SETTLE_MS) : rules->settle_ms;
@@ -213,8 +223,9 @@ static int64_t episode_settle_ms(const struct episode *episode, const struct rul
     return key_is_fault(episode->key) ? settle_ms : 0;
 }
 
-/* The present problem is one that the receiver believes to be over. A job that alternates between two problems must settle on one
- * first. */
+/* Whether to report the present problem again, because the receiver's earlier message about it is outdated. If the
+ * receiver was last told of another problem, the present one must first last for the settle time, so that a job that
+ * alternates between two problems doesn't cause a message each time. */
 static bool episode_needs_repeat(const struct episode *episode, const struct rules *rules, int receiver, int64_t now_ms)
 {
     bool knows_another = episode_has(episode, receiver, NEWS_TOLD);
@@ -258,7 +269,7 @@ void episode_mark_delivered(struct episode *episode, int receiver, const struct 
         }
     }
     bool broke_again = episode->clear_ms != change->clear_ms && episode->problem != PROBLEM_NONE;
-    if (ends_episode && broke_again) { /* while the message was being sent */
+    if (ends_episode && broke_again) { /* the subject broke again while the message was being sent */
         news[episode->problem] = NEWS_OWED;
     }
 }

@@ -1,14 +1,17 @@
-/* episode: one subject, from its first problem until every receiver knows that it is over. Pure.
+/* episode: tracks one subject (observation.h), from its first problem until every receiver knows that it is over. Pure.
  *
- * For each receiver and each problem, an episode is in one of four states:
+ * A *receiver* is the webhook or the command that gets the messages. For each receiver and each problem, an episode is
+ * in one of four states (enum news):
  *
- *               it counts            a message has it           a message says something else,
- *                                                               it is acknowledged, or another host halts it
+ *               the problem          a message that             a later message says something else,
+ *               becomes due          reports it is accepted     the problem is acknowledged,
+ *                                                               or another host halts the job
  *     NONE ───────────────▶ OWED ───────────────────▶ TOLD ───────────────────────────────▶ OUTDATED
  *          ◀───────────────                                ◀───────────────────────────────
- *          it is acknowledged                                   a message has it again
+ *          the problem is acknowledged                          a message reports it again
  *
- * The message that ends the episode returns TOLD and OUTDATED to NONE. */
+ * A problem becomes due once it has lasted for the subject's `grace_ms` and, for a failing job, has occurred as many
+ * times in a row as --after requires. The message that ends the episode returns TOLD and OUTDATED to NONE. */
 #ifndef BATON_NOTIFY_EPISODE_H
 #define BATON_NOTIFY_EPISODE_H
 
@@ -16,14 +19,15 @@
 
 enum { RECEIVER_WEBHOOK, RECEIVER_COMMAND, RECEIVERS };
 
-/* A miss is recorded a little after its instant, so the record's watermark of jobs trails the present by this much. No job settles
- * sooner, which keeps its episode until the watermark has passed its problem. */
+/* The service records a miss a little after the firing's planned time. So the watermark for jobs, the time up to which
+ * their problems count as processed (record.h), stays this far behind the present. The report of a job's recovery is
+ * delayed by at least as long, which keeps its episode in the record until the watermark has passed its problem. */
 enum { LATE_RECORD_MS = 5000 };
 
 struct rules {
     uint64_t after;
     int64_t settle_ms;
-    int64_t remind_ms; /* 0: never */
+    int64_t remind_ms; /* the interval of reminders; 0: never */
     bool has_receiver[RECEIVERS];
 };
 
@@ -34,7 +38,8 @@ static inline bool news_was_told(enum news news)
     return news == NEWS_TOLD || news == NEWS_OUTDATED;
 }
 
-/* The receiver's last message does not have it. */
+/* Whether a problem has become due, but the receiver's last message doesn't report it as present: either no message has
+ * reported it yet, or that message is outdated. */
 static inline bool news_is_open(enum news news)
 {
     return news == NEWS_OWED || news == NEWS_OUTDATED;
@@ -42,35 +47,38 @@ static inline bool news_is_open(enum news news)
 
 struct episode {
     char *key;
-    char *culprit; /* when the subject was last broken, or NULL */
+    char *culprit; /* the subject's `culprit` when it was last broken, or NULL */
     enum subject_state state;
-    enum problem problem; /* the latest one */
+    enum problem problem; /* the subject's latest problem */
     enum news news[RECEIVERS][PROBLEMS];
     bool lacks_success;
-    int64_t broken_ms; /* since when it has been observed with this problem without a gap */
-    int64_t stuck_ms;  /* with PROBLEM_STUCK: since when. Only a later success is a recovery */
-    int64_t clear_ms;  /* since when it has had no problem; 0: it has one */
+    int64_t broken_ms; /* since when consecutive observations have shown this problem */
+    int64_t stuck_ms;  /* for PROBLEM_STUCK, when the job got stuck; only a later success is a recovery */
+    int64_t clear_ms;  /* since when the subject has had no problem; 0: it has one */
 };
 
-bool episode_has(const struct episode *episode, int receiver, enum news news); /* for any problem */
+/* Whether any problem of the episode is in the state `news` for this receiver. */
+bool episode_has(const struct episode *episode, int receiver, enum news news);
 bool episode_was_told(const struct episode *episode, int receiver);
-bool episode_has_begun(const struct episode *episode); /* a receiver is owed or was told something */
+/* Whether any receiver is owed a message about the episode, or has been sent one. */
+bool episode_has_begun(const struct episode *episode);
 
 /* What one observation shows of an episode's subject. */
 struct episode_input {
     const struct observation *observation;
-    const struct subject *subject; /* NULL: the observation lacks it */
+    const struct subject *subject; /* NULL: the subject is not in the observation */
     bool has_new_problem;          /* the subject's last problem is newer than the record's watermark */
-    bool has_new_halt;             /* so is its halt */
+    bool has_new_halt;             /* the subject's halt is newer than that watermark */
 };
-/* Borrows the subject's culprit. */
+/* Applies one observation to the episode. Afterwards `episode->culprit` may point to the subject's string, so the
+ * caller must copy it to keep the episode. */
 void episode_update(struct episode *episode, const struct rules *rules, const struct episode_input *input);
 
-/* In the order of a message. */
+/* What a message says about an episode. A message lists its changes in this order. */
 enum change_kind {
     CHANGE_BROKEN,
-    CHANGE_WAS_BROKEN, /* it is fine at the moment, but has not settled */
-    CHANGE_PASSED,     /* it broke and recovered since the receiver's last message */
+    CHANGE_WAS_BROKEN, /* the subject was broken and is fine now, but not yet for as long as --settle requires */
+    CHANGE_PASSED,     /* the subject broke and recovered since the receiver's last message */
     CHANGE_RECOVERED,
     CHANGE_DELETED,
     CHANGE_CONTINUED, /* the problem has ended without a success, as when its host is drained */
@@ -78,15 +86,16 @@ enum change_kind {
     CHANGE_NONE,
 };
 
-/* What the receiver's next message would say. */
+/* Returns what the receiver's next message would say about this episode. */
 enum change_kind episode_change(const struct episode *episode, const struct rules *rules, int receiver, int64_t now_ms);
 
-/* An episode as one message has it. The episode may go on while that is being sent. */
+/* One entry of a message: a copy of an episode's state when the message was built. The episode itself may change while
+ * the message is being sent. */
 struct change {
     char *key;
     enum change_kind kind;
     enum problem problem;
-    enum news news[PROBLEMS]; /* before the message */
+    enum news news[PROBLEMS]; /* the receiver's states before this message */
     int64_t clear_ms;
 };
 

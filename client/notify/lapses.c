@@ -19,24 +19,26 @@ struct lapses {
     pthread_t thread;
     int stop_fd;
     atomic_bool is_stopping;
-    /* The thread's. Each connection replays the retained events. */
+    /* Only the thread uses the fields from here to `leaving`. Each new connection replays the events that the service
+     * retains, so events up to `since_ms` are skipped. */
     struct baton *client;
     char *path;
     struct event_stream stream;
     int64_t since_ms;
     int64_t newest_ms;
-    /* The latest removals, each within TOGETHER_MS of the one before. They are held back while all are of one job. */
+    /* The current series of removal events, each within TOGETHER_MS of the one before. They move to `events` only once
+     * the series includes more than one job. */
     json_t *removals;
     int64_t removed_ms;
     bool has_several_jobs;
-    json_t *leaving; /* its keys are the hosts of the participants among them */
-    /* Under `mutex`. */
+    json_t *leaving; /* a set of the hosts that have left a rolling job in this series */
+    /* `mutex` protects `events` and `retired`, which the thread fills and lapses_drain empties. */
     pthread_mutex_t mutex;
     json_t *events;
-    json_t *retired; /* the time by host */
+    json_t *retired; /* maps each host that may be retired to the time of its event */
 };
 
-/* The participants JOB@HOST of a rolling job count as one. */
+/* Whether two events are about the same job. All participants JOB@HOST of a rolling job count as one job. */
 static bool is_same_job(const json_t *a, const json_t *b)
 {
     const char *first = result_string(a, "schedule_id");
@@ -44,7 +46,8 @@ static bool is_same_job(const json_t *a, const json_t *b)
     return strcspn(first, "@") == strcspn(second, "@") && strncmp(first, second, strcspn(first, "@")) == 0;
 }
 
-/* A host may be retired if it has just left a rolling job, and now leaves another or is forgotten. Its episode looks it up. */
+/* Called when a host leaves a rolling job or is forgotten. If the host has just left another rolling job, it is
+ * probably being retired, and is added to `retired`. A later observation looks the host up to confirm that. */
 static void lapses_check_host(struct lapses *lapses, const char *host, int64_t at_ms)
 {
     if (json_object_get(lapses->leaving, host) != NULL && at_ms - lapses->removed_ms <= TOGETHER_MS) {
@@ -52,7 +55,7 @@ static void lapses_check_host(struct lapses *lapses, const char *host, int64_t a
     }
 }
 
-/* NULL: the event is not about a participant JOB@HOST. */
+/* Returns HOST if the event is about a participant JOB@HOST, and otherwise NULL. */
 static const char *participant_host_of(const json_t *event)
 {
     const char *id = result_string(event, "schedule_id");

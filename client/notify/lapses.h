@@ -1,6 +1,8 @@
-/* lapses: the jobs that the service deletes as unused, and the hosts that leave their rolling jobs. Before feature version 7,
- * which has notes for removed jobs, the latter are replaced by the schedules that are removed together.
- * No list shows them afterwards, so a thread follows the events. */
+/* lapses: follows GET /events on a thread, to find the deletions that no list of the service shows afterwards:
+ * - Jobs that the service deletes as unused.
+ * - From feature version 7 on, hosts that are retired from their rolling jobs.
+ * - Before feature version 7, the schedules of several jobs that are removed together. From that version on, the
+ *   service has notes for removed jobs (removals.h). */
 #ifndef BATON_NOTIFY_LAPSES_H
 #define BATON_NOTIFY_LAPSES_H
 
@@ -9,13 +11,14 @@
 
 struct lapses;
 
-/* Collects the deletions after `since_ms`, as far as the service retains its events. `prefix` may be NULL. */
+/* Starts the thread, which collects the deletions after `since_ms`, as far back as the service retains its events.
+ * `prefix` may be NULL. */
 struct lapses *lapses_open(const struct baton *client, const char *prefix, int64_t since_ms);
 
-/* Moves those that were collected into the observation. */
+/* Adds the deletions collected since the last call to the observation, as subjects in STATE_GONE. */
 void lapses_drain(struct lapses *lapses, struct observation *observation);
 
-/* NULL is allowed. */
+/* Stops the thread and frees `lapses`, which may be NULL. */
 void lapses_close(struct lapses *lapses);
 
 #endif

@@ -1,5 +1,5 @@
-/* legacy: what the notifier does to stay compatible with the nodes and stored records of 0.5.0 and 0.6.0. No new kind of problem belongs here.
- * Pure. `problems` has entries as in GET /status. */
+/* legacy: keeps the notifier compatible with the nodes and stored records of 0.5.0 and 0.6.0. Don't add new kinds of
+ * problem here. Pure. `problems` is a JSON array of entries in the format of GET /status. */
 #ifndef BATON_NOTIFY_LEGACY_H
 #define BATON_NOTIFY_LEGACY_H
 
@@ -7,14 +7,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* `alert_after_ms` of a problem of the cluster, also if the entry lacks it. */
+/* Returns `alert_after_ms` of a cluster problem. If the entry lacks that field, returns a default for its code. */
 int64_t legacy_alert_after_ms(const json_t *problem);
 
-/* Whether records have this code of the cluster without a node's name. Under another key it would be reported again. */
+/* Whether stored records use this code of a cluster problem as the key by itself, without the node's name. The key must
+ * stay the same, or else the problem would be reported again. */
 bool legacy_key_lacks_node(const char *code);
 
-/* A node of 0.5.0 lists no problems. These add what the first page of GET /status shows, and what a member of GET /cluster and its
- * health show beside the reasons. `health` may be NULL. */
+/* A node of 0.5.0 has no list of problems, so these functions derive entries from other fields. legacy_add_restore adds
+ * `restored` from the first page of GET /status. legacy_add_member adds `member_unreachable` from a member in GET
+ * /cluster, and `certificate_expiring` from that member's GET /health. `health` may be NULL. */
 void legacy_add_restore(json_t *problems, const json_t *page);
 void legacy_add_member(json_t *problems, const json_t *member, const json_t *health, int64_t now_ms);
 

@@ -12,7 +12,8 @@
 
 enum { HEALTH_TIMEOUT_MS = 1000 };
 
-/* A node that can't serve responds with 503, and yet in full. NULL: it didn't respond. */
+/* Returns the body of GET /health, or NULL if the node didn't respond. A node that can't serve responds with 503, but
+ * still with a complete body, so the status is ignored. */
 static json_t *health_get(struct baton *client)
 {
     json_t *health = NULL;
@@ -26,7 +27,8 @@ static json_t *health_get(struct baton *client)
     return health;
 }
 
-/* Without the token: the address comes from the cluster, not from the operator. */
+/* Reads GET /health at the member's own address. The API token is not sent, because that address comes from the cluster
+ * and not from the operator. */
 static json_t *health_get_member(const struct reader *reader, const json_t *member)
 {
     char url[CLIENT_URL_MAX];
@@ -48,7 +50,8 @@ static json_t *health_get_member(const struct reader *reader, const json_t *memb
     return health;
 }
 
-/* Only the member itself could confirm or end these. */
+/* For a member whose health can't be read, marks its recorded problems as undecided, since only the member itself could
+ * confirm or end them. The exception is `member_unreachable`, which other nodes report. */
 static void member_keep_problems(struct reader *reader, const char *node)
 {
     for (size_t i = 0; i < reader->record->count; i++) {
@@ -60,7 +63,7 @@ static void member_keep_problems(struct reader *reader, const char *node)
     }
 }
 
-/* The entries from `first` on, in their order. */
+/* Moves the entries from index `first` on to the front of the array, and keeps their order. */
 static void move_to_front(json_t *entries, size_t first)
 {
     for (size_t i = first; i < json_array_size(entries); i++) {
@@ -69,7 +72,8 @@ static void move_to_front(json_t *entries, size_t first)
     }
 }
 
-/* Behind a load balancer, the members' own addresses may be out of reach. The endpoint then speaks for one of them. */
+/* Behind a load balancer, the members' own addresses may be unreachable. So this also reads GET /health at the client's
+ * endpoint, and uses the response for whichever member sent it. */
 void member_health_read(struct reader *reader, const json_t *page, const json_t *cluster)
 {
     size_t n_listed = json_array_size(reader->problems);
@@ -99,5 +103,7 @@ void member_health_read(struct reader *reader, const json_t *page, const json_t 
         json_decref(response);
     }
     json_decref(nearest);
-    move_to_front(reader->problems, n_listed); /* of two with the same key, a message has the later one */
+    /* Move the new entries in front of those from GET /status. Of two entries with the same key, a message shows the
+     * later one, and that should be the one from GET /status. */
+    move_to_front(reader->problems, n_listed);
 }

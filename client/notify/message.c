@@ -15,14 +15,14 @@
 
 enum {
     QUOTE_BYTES = 1400,
-    QUOTE_LINE_BYTES = 700, /* mail allows 998 */
+    QUOTE_LINE_BYTES = 700, /* mail allows 998 bytes in a line */
     NAMES_LINE_BYTES = 120,
-    TAIL_BYTES = 160, /* kept free for the last lines */
+    TAIL_BYTES = 160, /* reserved for a message's closing lines, such as "And 3 more" */
     DETAILED_CHANGES = 50,
     AFFECTED_NAMES = 10,
 };
 
-/* A string that is written like a file. */
+/* A growing string that is written through a FILE, with open_memstream. */
 struct text {
     FILE *out;
     char *bytes;
@@ -40,7 +40,7 @@ static char *text_finish(struct text *text)
     return allocated(fclose(text->out) == 0 ? text->bytes : NULL);
 }
 
-/* ---- harmless text ---- */
+/* ---- escaping of untrusted text ---- */
 
 /* Whether the character at `at` begins a mention, a code fence or a Markdown link. */
 static bool begins_markup(const char *text, const char *at)
@@ -56,7 +56,8 @@ static bool begins_markup(const char *text, const char *at)
            strncasecmp(at, "<http", 5) == 0 || strncmp(at, "``", 2) == 0 || strncmp(at, "](", 2) == 0;
 }
 
-/* Writes one line. After QUOTE_LINE_BYTES it goes on behind `wrap`. */
+/* Writes one line of untrusted text. Escapes unprintable characters, and with `is_slack` also & < >, and breaks up
+ * markup with a zero-width space. Inserts `wrap` after every QUOTE_LINE_BYTES. */
 static void write_harmless(FILE *out, const char *raw, bool is_slack, const char *wrap)
 {
     char *text = allocated(text_escape(raw));
@@ -73,7 +74,8 @@ static void write_harmless(FILE *out, const char *raw, bool is_slack, const char
     free(text);
 }
 
-/* The lines of `raw`, each behind `mark`. malloc'd. */
+/* Returns a malloc'd copy of `raw` in which each line is escaped by write_harmless and prefixed with `mark`. Empty
+ * lines are dropped. */
 static char *harmless_lines(const char *raw, bool is_slack, const char *mark)
 {
     struct text text;
@@ -88,7 +90,7 @@ static char *harmless_lines(const char *raw, bool is_slack, const char *mark)
     return text_finish(&text);
 }
 
-/* Keeps the last lines that fit `room`, and at least one. */
+/* Writes a job's output as a quote. Keeps only the last lines that fit into `room` bytes, but at least one line. */
 static void write_quote(FILE *out, const char *output, bool is_slack, size_t room)
 {
     char *quote = harmless_lines(output, is_slack, "> ");
@@ -100,7 +102,7 @@ static void write_quote(FILE *out, const char *output, bool is_slack, size_t roo
     free(quote);
 }
 
-/* ---- words ---- */
+/* ---- wording ---- */
 
 static const char *subject_name(const struct change *change)
 {
@@ -146,7 +148,7 @@ static const char *deletion_predicate(const struct change *change)
     return change->problem == PROBLEM_DOWN ? "was removed, and is no longer planned" : "was deleted";
 }
 
-/* "is stuck", "has recovered". */
+/* Writes the words that follow the subject's name, such as "is stuck" or "has recovered". */
 static void write_predicate(FILE *out, const struct change *change)
 {
     const char *problem = change->problem == PROBLEM_NO_HOST ? "without a host" : problem_name(change);
@@ -157,7 +159,7 @@ static void write_predicate(FILE *out, const struct change *change)
     } else if (change->kind == CHANGE_CONTINUED) {
         (void)fprintf(out, "is no longer %s, but has not succeeded since", problem);
     } else if (change->kind == CHANGE_RECOVERED && key_is_summary(change->key)) {
-        (void)fputs("is no longer failing", out); /* its ids may also be purged or paused */
+        (void)fputs("is no longer failing", out); /* not "recovered": a summary's ids may have been purged or paused */
     } else if (change->kind == CHANGE_RECOVERED) {
         (void)fputs(strcmp(state_name(change), "up") == 0 ? "has recovered and is back" : "has recovered", out);
     } else {
@@ -195,7 +197,8 @@ static void write_subject(FILE *out, const struct digest *digest)
 
 /* ---- one change ---- */
 
-/* What describes the change's problem, with the job's URL. Never NULL. */
+/* Returns a new JSON object with the subject's details, if they apply to this change, and for a job that still exists,
+ * its URL in the dashboard. Never NULL. */
 static json_t *details_of(const struct message_format *format, const struct change *change,
                           const struct observation *observation)
 {
@@ -244,7 +247,8 @@ static void write_facts(FILE *out, const json_t *details, bool is_slack)
     }
 }
 
-/* Writes the first strings of an array as one line. */
+/* Writes `label` and up to AFFECTED_NAMES strings of the array as one line, and counts the rest. Writes nothing for an
+ * empty array. */
 static void write_list(FILE *out, const char *label, const json_t *list, const char *separator, bool is_slack)
 {
     size_t count = json_array_size(list);
@@ -259,7 +263,8 @@ static void write_list(FILE *out, const char *label, const json_t *list, const c
     (void)fputs(count > 0 ? "\n" : "", out);
 }
 
-/* "web-2 is degraded (file_rejected)" of a host, and "is degraded (n1/disk_low)" of the cluster. */
+/* Writes the headline of a fault: "web-2 is degraded (file_rejected)" for a host, or "is degraded (n1/disk_low)" for
+ * the cluster. */
 static void write_fault(FILE *out, const struct change *change, bool is_slack)
 {
     char *name = allocated(strdup(change->key + 1));
@@ -276,7 +281,7 @@ static void write_fault(FILE *out, const struct change *change, bool is_slack)
     free(name);
 }
 
-/* malloc'd. */
+/* Returns the malloc'd paragraph that describes one change. */
 static char *paragraph_of(const struct change *change, const json_t *details, bool is_slack, size_t quote_bytes)
 {
     struct text text;
@@ -315,14 +320,14 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     if (json_object_get(details, "output") != NULL) {
         write_quote(out, result_string(details, "output"), is_slack, quote_bytes);
     } else if (json_object_get(details, "exit_code") != NULL) {
-        bool has_agent = json_object_get(details, "source") != NULL; /* every agent declares one */
+        bool has_agent = json_object_get(details, "source") != NULL; /* every agent declares its jobs' `source` */
         (void)fprintf(out, "Any output is on that host.%s\n",
                       has_agent ? " The job printed nothing, or report_output is off." : "");
     }
     return text_finish(&text);
 }
 
-/* Consumes `details`, which may be NULL. */
+/* Builds one entry of the JSON array `changes`. Consumes `details`, which may be NULL. */
 static json_t *change_object(const struct change *change, json_t *details)
 {
     json_t *object = allocated(json_object());
@@ -348,14 +353,14 @@ static json_t *change_object(const struct change *change, json_t *details)
     return object;
 }
 
-/* ---- the whole ---- */
+/* ---- the whole message ---- */
 
 size_t message_text_limit(const struct message_format *format)
 {
     return MAX(body_text_limit(format->body) >> format->halvings, MESSAGE_SHORTEST_BYTES);
 }
 
-/* Lists the changes from `first` on by name, as far as they fit. */
+/* Lists the changes from index `first` on by name only, until the message has `limit` bytes, and counts the rest. */
 static void write_names(FILE *out, const struct digest *digest, size_t first, bool is_slack, long limit)
 {
     long line = 0;
@@ -389,7 +394,8 @@ static void write_names(FILE *out, const struct digest *digest, size_t first, bo
     }
 }
 
-/* A paragraph for each of the first changes. It leaves room to name the others, up to half of the message. */
+/* Writes a paragraph for each of the first changes, and then lists the others by name. Up to half of the message is
+ * reserved for those names. */
 static void write_changes(FILE *out, const struct message_format *format, const struct digest *digest,
                           const struct observation *observation)
 {
@@ -452,7 +458,9 @@ static char *message_finish(const struct message_format *format, struct text *te
     return body;
 }
 
-/* The digest without the jobs whose cause it also has: that change names them. The result borrows the keys. */
+/* Returns a copy of the digest without the jobs whose problem was caused by another subject in it, such as a host that
+ * is down. That subject's paragraph names those jobs. A job is left out only if its change is of the same kind as its
+ * cause's. The result borrows the keys, and the caller frees its `changes`. */
 static struct digest digest_of_causes(const struct digest *digest, const struct observation *observation)
 {
     struct digest causes = *digest;
@@ -475,7 +483,7 @@ static struct digest digest_of_causes(const struct digest *digest, const struct 
     return causes;
 }
 
-/* What a message says in any format: a notice, or else a digest. */
+/* The content of a message, independent of its format: a notice or, if `notice` is NULL, a digest. */
 struct content {
     const char *subject;
     const struct notice *notice;
@@ -502,7 +510,7 @@ static char *content_render_as(const struct content *content, struct message_for
     return message_finish(&format, &text, changes, content->digest->count + content->digest->unnamed);
 }
 
-/* malloc'd. */
+/* Returns the malloc'd body of the message in the receiver's format. */
 static char *content_render(const struct content *content, const struct message_format *format)
 {
     if (format->body == BODY_WORKFLOW) {
@@ -512,7 +520,8 @@ static char *content_render(const struct content *content, const struct message_
     return content_render_as(content, *format, format->body);
 }
 
-/* `subject` NULL: the counts. */
+/* Builds the message for a digest. If `subject` is NULL, the subject line counts the changes, as in "[baton] 1 new
+ * problem". */
 static struct message message_compose(const struct message_format *format, const struct digest *digest,
                                       const struct observation *observation, const char *subject)
 {

@@ -22,36 +22,38 @@
 
 enum {
     POLL_MS = 2000,
-    POLL_ROWS_PER_MS = 10, /* long lists are read less often */
+    /* The polling interval grows by 1 ms for this many jobs or hosts read, so that long lists are read less often. */
+    POLL_ROWS_PER_MS = 10,
     STANDBY_DELAY_MS = 100,
     HEARTBEAT_MS = 60000,
 };
 
-/* What a busy receiver is being told. */
+/* The content of the message that is being sent to a receiver, kept so that it can be recorded once it is accepted. */
 struct delivery {
     struct digest digest;
     enum outage_news news;
 };
 
-/* Since when a receiver has not accepted what it is owed. Only a delivery ends it, even if the message has become obsolete. */
+/* Tracks how long a receiver has been owed a message without accepting one. Only a successful delivery ends a backlog,
+ * even if the message has become obsolete meanwhile. */
 struct backlog {
-    uint64_t since_ms; /* 0: it is owed nothing */
+    uint64_t since_ms; /* when the backlog began; 0: there is none */
     char error[sizeof(struct attempt){0}.error + 16];
 };
 
-/* Times are CLOCK_BOOTTIME. */
+/* The state of a running notifier. `worked_ms`, `heartbeat_ms` and the backlogs use CLOCK_BOOTTIME. */
 struct notifier {
     struct notifier_setup *setup;
     struct log *log;
     struct term term;
-    struct lapses *lapses; /* while it holds the lock */
+    struct lapses *lapses; /* open only while this notifier holds the lock */
     struct outage outage;
-    struct baton_result failure; /* the last one */
+    struct baton_result failure; /* the last failed request to the service */
     struct delivery deliveries[RECEIVERS];
     struct backlog backlogs[RECEIVERS];
-    struct report report; /* of the last observation */
-    uint64_t worked_ms;   /* when this notifier or the active one was last seen at work; 0: never */
-    const char *role;     /* as last logged; NULL: the service has not accepted this notifier yet */
+    struct report report; /* the next report to store, with the time and feature version of the last observation */
+    uint64_t worked_ms;   /* when this notifier or the active one was last seen working; 0: never */
+    const char *role;     /* "active" or "standing by", as last logged; NULL: not yet accepted by the service */
     bool follows_gap;
     bool is_stopping;
     int code;
@@ -60,7 +62,8 @@ struct notifier {
     int done_fd;
 };
 
-/* SIGHUP needs no action: the files are read at each use. */
+/* Reads the pending signals, and returns whether the notifier must stop. SIGHUP needs no action, because the URL files
+ * are read at each use. */
 static bool notifier_is_stopping(void *context)
 {
     struct notifier *notifier = context;
@@ -111,7 +114,7 @@ static void notifier_fail(struct notifier *notifier, struct baton_result *result
     outage_update(&notifier->outage, false, clock_boot_ms());
 }
 
-/* How long the oldest backlog has lasted. */
+/* Returns the report to store, with the age and the error of the oldest backlog. */
 static struct report notifier_report(const struct notifier *notifier)
 {
     struct report report = notifier->report;
@@ -127,7 +130,8 @@ static struct report notifier_report(const struct notifier *notifier)
     return report;
 }
 
-/* A record that can't be stored doesn't hold up messages. It is written again after the next observation. */
+/* Stores the record and the report in the service. A failure doesn't hold up messages: it is only logged, and the write
+ * is repeated after the next observation. */
 static void notifier_store(struct notifier *notifier)
 {
     struct baton_result result;
@@ -151,7 +155,8 @@ static void notifier_log_attempt(struct notifier *notifier, const struct receive
     }
 }
 
-/* Ends the attempts that are over, or with `waits` all of them. A message is logged after it is recorded. */
+/* Handles the results of the send attempts that have finished. With `waits`, it also waits for the others. An accepted
+ * message is recorded before it is logged. */
 static void notifier_collect(struct notifier *notifier, bool waits)
 {
     for (int r = 0; r < RECEIVERS; r++) {
@@ -196,7 +201,8 @@ static struct message outage_message(const struct notifier *notifier, struct rec
     return message_of_notice(receiver_format(receiver), has_ended ? &ended : &began);
 }
 
-/* Whether a problem would reach the receivers now. Only then is the dead man's switch pinged. */
+/* Whether a new problem would reach the receivers now. Only then is the heartbeat URL (a dead man's switch)
+ * requested. */
 static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
 {
     int64_t undelivered_ms =
@@ -205,7 +211,7 @@ static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
            undelivered_ms < REPORT_UNDELIVERED_MS;
 }
 
-/* What needs no lock. */
+/* Sends the outage notices and the heartbeat. These need no lock, so a standby sends them too. */
 static void notifier_send_notices(struct notifier *notifier)
 {
     struct notifier_setup *setup = notifier->setup;
@@ -226,8 +232,9 @@ static void notifier_send_notices(struct notifier *notifier)
     }
 }
 
-/* Without it, a repaired receiver would count as broken until the next problem. A successor does not know which receiver has failed
- * and sends it to each, so the text must be true while another one is still broken. */
+/* Sends a test message to a receiver that has a backlog but is owed nothing. Otherwise a repaired receiver would count
+ * as broken until the next problem. After a takeover, the new notifier doesn't know which receiver has failed and tests
+ * all of them, so the text must be true even while another receiver is still broken. */
 static void notifier_send_probe(struct notifier *notifier, struct receiver *receiver)
 {
     static const struct notice probe = {"ok", "Alerts reach this receiver",
@@ -237,8 +244,9 @@ static void notifier_send_probe(struct notifier *notifier, struct receiver *rece
     }
 }
 
-/* A receiver that causes the problem `undelivered` ends it by accepting a message, so none tells it of that problem.
- * False: nothing else is due. */
+/* The service lists the problem `undelivered` if this notifier can't deliver to a receiver. This function removes that
+ * problem from the digest for the receiver that causes it: the problem ends as soon as that receiver accepts a message,
+ * so it would be out of date on arrival. Returns false if nothing else is due. */
 static bool notifier_omit_undelivered(const struct notifier *notifier, const struct backlog *backlog,
                                       struct digest *due)
 {
@@ -250,7 +258,9 @@ static bool notifier_omit_undelivered(const struct notifier *notifier, const str
     return digest_omit(due, key);
 }
 
-/* Links lead to the first endpoint, for which a browser may have remembered the token. But that node may be the one that is down. */
+/* Returns the format for a digest. Without --dashboard-url, links lead to the first endpoint, for which a browser may
+ * have remembered the API token. While a node is unreachable, they lead to the endpoint in use instead, because the
+ * first one may be that node. */
 static struct message_format digest_format(const struct notifier_setup *setup, struct receiver *receiver,
                                            const struct observation *observation)
 {
@@ -289,7 +299,7 @@ static void notifier_send_digests(struct notifier *notifier, const struct observ
     }
 }
 
-/* ---- the loop: each step returns the delay before the next ---- */
+/* ---- the main loop ---- */
 
 static uint64_t notifier_observe(struct notifier *notifier)
 {
@@ -338,7 +348,9 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
     if (reported_ms != 0 && notifier->term.report.at_ms != 0 && notifier->term.report.at_ms != reported_ms) {
         notifier->worked_ms = clock_boot_ms();
     }
-    /* A takeover doesn't restart the time. It may lie before this machine's boot, and unsigned numbers wrap around. */
+    /* Copy the age of the backlog from the stored report, so that a takeover doesn't reset it. The backlog may have
+     * begun before this machine booted. The unsigned subtraction then wraps around, and the age still comes out
+     * right. */
     for (int r = 0; r < RECEIVERS; r++) {
         uint64_t undelivered_ms = (uint64_t)notifier->term.report.undelivered_ms;
         notifier->backlogs[r].since_ms = undelivered_ms != 0 ? clock_boot_ms() - undelivered_ms : 0;
@@ -352,7 +364,8 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
     return status == BATON_OK ? 0 : status == BATON_HELD ? STANDBY_DELAY_MS : POLL_MS;
 }
 
-/* A message is recorded as soon as it is accepted. */
+/* Waits for `delay_ms`, which notifier_observe or notifier_stand_by has returned. Meanwhile it sends notices, and
+ * records each message as soon as its receiver has accepted it. */
 static void notifier_sleep(struct notifier *notifier, uint64_t delay_ms)
 {
     uint64_t end_ms = clock_boot_ms() + delay_ms;
@@ -376,7 +389,8 @@ static bool never(void *context)
     return false;
 }
 
-/* Messages that are under way are completed and recorded, so that the successor doesn't repeat them. */
+/* Shuts down. Messages that are being sent are first completed and recorded, so that the next active notifier doesn't
+ * repeat them. */
 static void notifier_stop(struct notifier *notifier)
 {
     baton_call_cancel_when(notifier->setup->client, -1, never, NULL);

@@ -1,4 +1,5 @@
-/* notifier: the loop of `baton notify`. It stands by for the lock, and while it holds it observes, sends and records. */
+/* notifier: the main loop of `baton notify`. A notifier stands by until it gets the lock that elects the active
+ * notifier. While it holds the lock, it reads the status, sends messages, and records what it has sent. */
 #ifndef BATON_NOTIFY_NOTIFIER_H
 #define BATON_NOTIFY_NOTIFIER_H
 
@@ -17,8 +18,8 @@ struct notifier_setup {
     struct log log;
 };
 
-/* Until SIGTERM or SIGINT, or until the service rejects the token or the name before it has ever accepted them. Returns the
- * exit code. */
+/* Runs the notifier until SIGTERM or SIGINT, and returns the exit code. It also returns if the service rejects the API
+ * token or the name, but only if the service has never accepted them. */
 int notifier_run(struct notifier_setup *setup);
 
 #endif

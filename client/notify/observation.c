@@ -7,7 +7,8 @@
 #include "lib/result.h"
 #include "shared/time/datetime.h"
 
-enum { DETAILS_BYTES_MAX = 32 << 20 }; /* further subjects are reported by name only */
+/* The limit on the details of all subjects together. Subjects beyond it are reported by name only. */
+enum { DETAILS_BYTES_MAX = 32 << 20 };
 
 void *allocated(void *memory)
 {

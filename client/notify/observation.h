@@ -1,9 +1,11 @@
-/* observation: the state of each subject at one moment. Pure.
+/* observation: the state of each subject at one moment. A *subject* is anything that a message can be about: a job, a
+ * host, an agent, or one fault of a host or of the cluster. Pure.
  *
- * The service's list of problems decides what is broken (problems.c). Its jobs and hosts add the details for a message, and what has
- * happened since the last observation (details.c).
+ * The service's list of problems decides which subjects are broken (problems.c). The service's lists of jobs and hosts
+ * add the details for a message, and show what has happened since the last observation (details.c).
  *
- * Times are Unix milliseconds by the service's clock; 0 is none. Running out of memory aborts, here and in the whole module. */
+ * Times are Unix milliseconds by the service's clock; 0 means none. Running out of memory aborts, here and in all of
+ * client/notify. */
 #ifndef BATON_NOTIFY_OBSERVATION_H
 #define BATON_NOTIFY_OBSERVATION_H
 
@@ -14,23 +16,26 @@
 
 #include "baton.h"
 
-/* A subject's key is one of these characters and its name, so sorted keys are in the order of a message. */
+/* A subject's key is one of these characters followed by the subject's name. The characters are chosen so that sorted
+ * keys are in the order in which a message lists the subjects. */
 enum subject_kind {
-    SUBJECT_CLUSTER = 'c',    /* CODE, NODE/CODE, or the pattern of a summary */
-    SUBJECT_HOST_FAULT = 'g', /* HOST/CODE: any problem of a host but its absence */
+    SUBJECT_CLUSTER = 'c',    /* named CODE or NODE/CODE, or by the pattern of a summary */
+    SUBJECT_HOST_FAULT = 'g', /* named HOST/CODE: any problem of a host other than being down */
     SUBJECT_HOST = 'h',
-    SUBJECT_AGENT = 'i', /* HOST/AGENT */
+    SUBJECT_AGENT = 'i', /* named HOST/AGENT */
     SUBJECT_JOB = 'j',
 };
 enum { SUBJECT_KEY_BYTES = 2 * BATON_NAME_MAX + 3 };
 
-/* Such a subject is itself a problem, so it is over when an observation lacks it. */
+/* Whether the key names a fault of the cluster or of a host. Such a subject exists only while its problem does, so the
+ * problem is over when an observation lacks the subject. */
 static inline bool key_is_fault(const char *key)
 {
     return key[0] == SUBJECT_CLUSTER || key[0] == SUBJECT_HOST_FAULT;
 }
 
-/* Many lock ids as one subject (bulk.h). It is stored as the cluster's, so that no release looks its pattern up as a job. */
+/* Whether the key names a summary of many lock ids (bulk.h). A summary has the kind SUBJECT_CLUSTER, so that a notifier
+ * of another release that reads the record doesn't look the pattern up as a job. */
 static inline bool key_is_summary(const char *key)
 {
     return key[0] == SUBJECT_CLUSTER && strchr(key, '*') != NULL;
@@ -41,17 +46,18 @@ static inline bool key_is_about_jobs(const char *key)
     return key[0] == SUBJECT_JOB || key_is_summary(key);
 }
 
-/* What follows "OWNER/" in a key of this kind. NULL: the key is another one. */
+/* If `key` is of this kind and its name is OWNER/PART, returns PART. Otherwise returns NULL. */
 const char *key_part_of(const char *key, enum subject_kind kind, const char *owner);
 
-/* What a message calls the subject. The stored record relies on this order. */
+/* The kind of a subject's problem, which decides the word that a message uses, such as "failing". The format of the
+ * stored record depends on this order. */
 enum problem {
     PROBLEM_NONE,
     PROBLEM_FAILING,
     PROBLEM_STUCK,
     PROBLEM_NO_HOST,
-    PROBLEM_DOWN,   /* of a job: it was removed from its hosts */
-    PROBLEM_UNUSED, /* of a host: it was retired */
+    PROBLEM_DOWN,   /* a host or agent is down, a job was removed from its hosts, or the subject is a fault */
+    PROBLEM_UNUSED, /* a job was deleted as unused, or a host was retired */
     PROBLEMS,
 };
 
@@ -62,54 +68,60 @@ enum subject_state {
     STATE_GONE,
 };
 
-#define NOT_COUNTED UINT64_MAX /* as `in_a_row`: --after does not apply */
+#define NOT_COUNTED UINT64_MAX /* a value of `in_a_row` for a problem to which --after does not apply */
 
 struct subject {
     char *key;
     enum subject_state state;
-    enum problem problem; /* the present one; when STATE_CLEAR, that of `problem_ms` */
-    int64_t since_ms;     /* of the state */
-    int64_t problem_ms;   /* the last failure, miss or loss of heartbeats */
-    int64_t success_ms;   /* a job's last one */
+    enum problem problem; /* the present problem; in STATE_CLEAR, the one at `problem_ms` */
+    int64_t since_ms;     /* when the present state began */
+    int64_t problem_ms;   /* the time of the last failure, miss or loss of heartbeats */
+    int64_t success_ms;   /* the time of a job's last success */
     int64_t halted_ms;    /* when a job's present halt began */
-    int64_t grace_ms;     /* the problem counts once it has lasted so long */
-    uint64_t in_a_row;    /* failures and misses up to `problem_ms` */
+    int64_t grace_ms;     /* the problem is reported only after it has lasted this long */
+    uint64_t in_a_row;    /* the number of consecutive failures and misses up to `problem_ms` */
     char *culprit;        /* the host that a rolling job's problem is about, or NULL */
     char *root;           /* the key of the subject whose problem has caused this one, or NULL */
-    bool shows_problem;   /* its details are those of a present problem. It is silent until the list confirms that */
+    /* Whether the subject's own data shows a present problem, which `details` then describes. The subject stays in
+     * STATE_SILENT until the service's list of problems confirms the problem. */
+    bool shows_problem;
     bool is_acknowledged;
     bool is_in_use;     /* a job has a timetable, or a host has a job */
-    bool lacks_success; /* STATE_CLEAR, but not by a success */
-    bool is_left_out;   /* the job goes on without the culprit of its episode */
+    bool lacks_success; /* the subject is in STATE_CLEAR, but no success ended its problem */
+    bool is_left_out;   /* a rolling job goes on without its culprit, which is drained or forgotten */
     char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
-    size_t order;       /* of two with the same key, the later one counts */
+    size_t order;       /* the order of adding; of two subjects with the same key, the later one is kept */
 };
 
-/* Starts as all zeros. A job, host or agent of the record that it lacks was deleted. */
+/* A zeroed struct is an empty observation. If the record has an episode for a job, host or agent that the complete
+ * observation lacks, that subject was deleted. */
 struct observation {
-    int64_t now_ms;         /* before the first list was read */
-    int64_t jobs_quiet_ms;  /* no job has a later `problem_ms`; 0: none has one, or the node is old */
-    int64_t hosts_quiet_ms; /* the same of hosts */
-    bool has_list;          /* of problems, which a node of 0.5.0 lacks */
-    bool has_whole_list;    /* it was not truncated */
-    bool lists_removals;    /* as notes, which needs feature version 7 */
-    bool follows_gap;       /* the service did not respond, or this notifier was not active, before this one */
+    int64_t now_ms; /* the service's time before the first list was read */
+    /* The latest `problem_ms` that any job can have, from the response's `quiet_since`; 0: no job has had a problem, or
+     * the node is too old to report this. */
+    int64_t jobs_quiet_ms;
+    int64_t hosts_quiet_ms; /* the same for hosts */
+    bool has_list;          /* the response had a list of problems, which a node of 0.5.0 lacks */
+    bool has_whole_list;    /* that list was present and not truncated */
+    bool lists_removals;    /* the service lists removed jobs as notes, which needs feature version 7 */
+    bool follows_gap;       /* just before this observation, a request failed or this notifier was not active */
     json_t *unreturned;     /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     bool has_unreachable_node;
-    size_t summarized; /* broken jobs that have no subject of their own */
+    size_t summarized; /* the number of broken jobs that a summary covers (bulk.h) */
     struct subject *list;
     size_t count;
-    size_t sorted; /* how many are in order of key, without duplicates */
+    size_t sorted; /* this many subjects at the start of `list` are sorted by key, without duplicates */
     size_t capacity;
     size_t added;
     size_t details_bytes;
 };
 
-/* Copies `name`, and consumes `details`, which may be NULL. */
+/* Appends a subject with this kind and name. Copies `name`, and consumes `details`, which may be NULL. */
 void observation_add(struct observation *observation, enum subject_kind kind, const char *name, struct subject subject,
                      json_t *details);
 
-/* For a recorded fault that can't be checked now, and so is neither confirmed nor over. */
+/* Adds a subject in STATE_SILENT for a recorded fault that can't be checked now. The fault then counts as neither
+ * confirmed nor over. */
 void observation_add_undecided(struct observation *observation, const char *key);
 
 void observation_sort(struct observation *observation);
@@ -118,32 +130,35 @@ void observation_sort(struct observation *observation);
 void observation_remove_if(struct observation *observation, bool (*takes)(void *context, const struct subject *subject),
                            void *context);
 
-/* Among those that were added before the last sort. NULL: none. */
+/* Returns the subject with this key, or NULL. It finds only subjects that were added before the last sort. */
 struct subject *observation_find(const struct observation *observation, const char *key);
 
 void observation_close(struct observation *observation);
 
-/* A field that is an RFC 3339 instant; else 0. */
+/* Returns a field that holds an RFC 3339 time as Unix milliseconds, or 0 if the field is missing or invalid. */
 int64_t instant_of(const json_t *object, const char *key);
 
-/* Returns `memory`, unless it is NULL. */
+/* Returns `memory`, or aborts if it is NULL. */
 void *allocated(void *memory) __attribute__((returns_nonnull));
 
 /* ---- details.c ---- */
 
-/* Of an item of GET /status, without key, culprit and details. */
+/* Converts a job of GET /status to a subject, without setting `key`, `culprit` and `details`. */
 struct subject subject_of_job(const json_t *job);
 
-/* An item of GET /status, and one of GET /hosts with its agents. */
+/* These add the subjects for a job of GET /status, and for a host of GET /hosts and its agents. */
 void observation_add_job(struct observation *observation, const json_t *job);
 void observation_add_host(struct observation *observation, const json_t *host);
 
-/* The job is no longer broken, and `host` is drained or was forgotten. */
+/* Marks a rolling job that is no longer broken as going on without `host`. That host is drained or, if `is_drained` is
+ * false, was forgotten. */
 void subject_leave_out(struct subject *job, const char *host, bool is_drained);
 
 /* ---- problems.c ---- */
 
-/* After the jobs and hosts. `problems` has entries as in GET /status. That the notifier `own_name` is down is left out. Sorts. */
+/* Marks the subjects that the service's list of problems names as broken, adds those that are missing, and sorts the
+ * observation. Call it after adding the jobs and hosts. `problems` is an array of entries as in GET /status. The
+ * problem `notifier_down` of the notifier `own_name` is ignored. */
 void observation_apply_problems(struct observation *observation, const json_t *problems, const char *own_name);
 
 #endif

@@ -1,5 +1,5 @@
-/* outage: when a notifier tells a receiver that it can't use the service, and that it can again. Pure; times are
- * CLOCK_BOOTTIME milliseconds. */
+/* outage: decides when the receivers must be told that the notifier can't use the service, and that the outage has
+ * ended. Pure; times are CLOCK_BOOTTIME milliseconds. */
 #ifndef BATON_NOTIFY_OUTAGE_H
 #define BATON_NOTIFY_OUTAGE_H
 
@@ -9,11 +9,11 @@ enum { OUTAGE_MS = 120000 };
 
 enum outage_news { OUTAGE_NO_NEWS, OUTAGE_BEGAN, OUTAGE_ENDED };
 
-/* Starts as all zeros. */
+/* A zeroed struct means that there is no outage. */
 struct outage {
-    uint64_t since_ms;                /* the first of the present failures; 0: the last request succeeded */
-    bool is_long;                     /* they have lasted for OUTAGE_MS */
-    enum outage_news owed[RECEIVERS]; /* an end replaces a beginning that could not be sent */
+    uint64_t since_ms;                /* when requests began to fail; 0: the last request succeeded */
+    bool is_long;                     /* requests have been failing for OUTAGE_MS */
+    enum outage_news owed[RECEIVERS]; /* the notice that each receiver is owed; ENDED replaces an unsent BEGAN */
 };
 
 void outage_update(struct outage *outage, bool has_contact, uint64_t now_ms);

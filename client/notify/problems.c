@@ -1,4 +1,5 @@
-/* Marks what the service's list of problems calls broken. A code that this file doesn't name is reported all the same. */
+/* Applies the service's list of problems to an observation, by marking the listed subjects as broken. A problem is
+ * reported even if this file doesn't know its code. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +29,7 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
     observation->has_unreachable_node |= is_unreachable;
     if (node != NULL && json_object_get(observation->unreturned, host != NULL ? host : node) != NULL &&
         is_unreachable) {
-        subject.grace_ms = 0; /* so that one message has both the failed reboot and its node */
+        subject.grace_ms = 0; /* report the node at once, in the same message as its host's failed reboot */
     }
     observation_add(
         observation, SUBJECT_CLUSTER, name, subject,
@@ -37,7 +38,8 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
 
 /* ---- jobs and hosts ---- */
 
-/* False: it is about the cluster, or about a kind of subject that a later release has added. */
+/* Writes the key of the job or host subject that the problem is about. Returns false if the problem is about the
+ * cluster, or about a kind of subject that a later release has added. */
 static bool problem_key(const json_t *problem, char key[SUBJECT_KEY_BYTES])
 {
     const char *name = result_string(problem, "name");
@@ -60,7 +62,8 @@ static struct subject *find_with_problem(const struct observation *observation, 
     return subject != NULL && subject->shows_problem ? subject : NULL;
 }
 
-/* For a problem whose subject has brought no details. */
+/* Adds a subject for a problem that no job or host in the observation shows, with details from the problem's own
+ * entry. */
 static void problem_add_subject(struct observation *observation, const json_t *problem, const char *key)
 {
     bool is_job = key[0] == SUBJECT_JOB;
@@ -74,7 +77,8 @@ static void problem_add_subject(struct observation *observation, const json_t *p
                               result_string(problem, "text"), "host", is_job ? NULL : result_string(problem, "name")));
 }
 
-/* A subject with several problems is acknowledged only if all of them are. */
+/* Marks the subject as broken, unless the problem is acknowledged. A subject with several problems counts as
+ * acknowledged only if all of them are. */
 static void subject_confirm(struct subject *subject, const json_t *problem)
 {
     if (!json_is_true(json_object_get(problem, "acknowledged"))) {
@@ -88,7 +92,7 @@ static void subject_add_advice(struct subject *subject, const json_t *problem, j
 {
     json_t *details = subject->details != NULL ? json_loads(subject->details, 0, NULL) : NULL;
     if (details != NULL) {
-        if (subject->key[0] == SUBJECT_HOST) { /* only the problem's text says what the host's jobs need */
+        if (subject->key[0] == SUBJECT_HOST) { /* use the problem's text, which alone says what the host's jobs need */
             json_object_set(details, "text", json_object_get(problem, "text"));
         }
         json_object_set(details, "next", json_object_get(problem, "next"));
@@ -111,7 +115,8 @@ static void problem_confirm_agents(struct observation *observation, const json_t
     }
 }
 
-/* Confirms the problem's subject, `root`, and those that it affects. */
+/* Calls subject_confirm for the problem's own subject, whose key is `root`, and for the jobs and agents that the
+ * problem affects. Also adds the problem's advice to the details of its own subject. */
 static void problem_confirm(struct observation *observation, const json_t *problem, const char *root)
 {
     const json_t *jobs = json_object_get(problem, "jobs");
@@ -138,7 +143,8 @@ static void problem_confirm(struct observation *observation, const json_t *probl
     json_decref(affected);
 }
 
-/* A list that is truncated or missing must not hide a problem. */
+/* Marks every subject that shows an unacknowledged problem as broken. This is for when the service's list of problems
+ * is truncated or missing, which must not hide a problem. */
 static void observation_confirm_unlisted(struct observation *observation)
 {
     for (size_t i = 0; i < observation->count; i++) {

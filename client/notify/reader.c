@@ -13,16 +13,19 @@
 #include "notify/removals.h"
 
 enum {
-    ROWS_PER_REQUEST = 20, /* cost about the same as one more request */
-    SCANNED_PER_ROW = 4,   /* for a filtered list, the service still scans everything */
+    /* The cost of an observation is counted in rows, which are the jobs or hosts read. One request costs about as much
+     * as this many rows. */
+    ROWS_PER_REQUEST = 20,
+    /* The service scans all items even for a filtered list. Scanning this many costs as much as one row. */
+    SCANNED_PER_ROW = 4,
 };
 
-/* Jobs or hosts. */
+/* Describes one of the two lists that are read: the jobs or the hosts. */
 struct collection {
     const char *path;
-    const char *field;  /* of a page */
-    const char *name;   /* of an item */
-    const char *broken; /* states */
+    const char *field;  /* the field of a page that holds the items */
+    const char *name;   /* the field of an item that holds its name */
+    const char *broken; /* the value of `state` that selects the broken items */
     enum subject_kind kind;
     void (*add)(struct observation *observation, const json_t *item);
 };
@@ -32,7 +35,7 @@ static const struct collection jobs = {"/status",          "jobs", "id", "failin
 static const struct collection hosts = {"/hosts",          "hosts",      "name",
                                         "down,agent_down", SUBJECT_HOST, observation_add_host};
 
-/* NULL: it failed. Frees `path`. */
+/* Sends a GET request, and frees `path`. Returns the response, or NULL with the error in `reader->result`. */
 static json_t *reader_get(struct reader *reader, char *path)
 {
     json_t *response = NULL;
@@ -69,7 +72,8 @@ static void reader_add_page(struct reader *reader, const struct collection *coll
     }
 }
 
-/* Reads all pages, and returns the first one, or NULL. Frees `query`. */
+/* Reads all pages of a list into the observation. Returns the first page, or NULL if any request failed. Frees
+ * `query`. */
 static json_t *reader_list(struct reader *reader, const struct collection *collection, char *query,
                            enum selection selection)
 {
@@ -96,7 +100,7 @@ static char *list_path(const struct collection *collection, const char *limit)
     return request_query(allocated(strdup(collection->path)), "limit", limit);
 }
 
-/* Whether the episode belongs to the collection, and the lists did not show it. */
+/* Whether the episode's subject belongs to the collection, but is not yet in the observation. */
 static bool reader_misses(const struct reader *reader, const struct collection *collection,
                           const struct episode *episode)
 {
@@ -134,7 +138,9 @@ static bool reader_look_up(struct reader *reader, const struct collection *colle
     return is_found || request_is_not_found(&reader->result);
 }
 
-/* What became of the episodes that are no longer broken: one by one, or from the whole list if that is cheaper. */
+/* Reads the jobs or hosts that have an episode but were in none of the lists so far, to learn what became of them. It
+ * requests them one by one, or reads the whole list if that is cheaper. `counts` has the number of items in each
+ * state. */
 static bool reader_follow_up(struct reader *reader, const struct collection *collection, const json_t *counts)
 {
     const struct record *record = reader->record;
@@ -172,7 +178,8 @@ static int64_t reader_watermark_ms(const struct reader *reader, const struct col
     return collection == &jobs ? reader->record->jobs_ms : reader->record->hosts_ms;
 }
 
-/* A record without a watermark is new, and reports no history. */
+/* Whether a job or host may have had a problem after the record's watermark. A record without a watermark is new, and
+ * past problems are then not reported. */
 static bool reader_may_find_later_problem(const struct reader *reader, const struct collection *collection)
 {
     int64_t watermark_ms = reader_watermark_ms(reader, collection);
@@ -180,8 +187,9 @@ static bool reader_may_find_later_problem(const struct reader *reader, const str
     return watermark_ms != 0 && (!reader->has_quiet_since || quiet_ms > watermark_ms);
 }
 
-/* Reads the items that had a problem after the watermark, and those of the record. `broken` is the first page of the broken ones,
- * which come first: an item that recovers between the two lists is then in at least one of them. */
+/* Reads the items that had a problem after the watermark, and those that have an episode in the record. `broken` is the
+ * first page of the list of broken items. That list must be read first, so that an item that recovers between the two
+ * reads is in at least one of the lists. */
 static bool read_history(struct reader *reader, const struct collection *collection, const json_t *broken)
 {
     if (reader_may_find_later_problem(reader, collection)) {
@@ -200,7 +208,8 @@ static bool read_history(struct reader *reader, const struct collection *collect
     return reader_follow_up(reader, collection, json_object_get(broken, "counts"));
 }
 
-/* Whether a host may be down, or was in a way that the receivers have yet to learn or to see end. */
+/* Whether the hosts must be read: a host may be down now, a host or agent has an open episode, or one may have been
+ * down since the watermark. */
 static bool reader_needs_hosts(const struct reader *reader)
 {
     for (size_t i = 0; i < json_array_size(reader->problems); i++) {
@@ -223,7 +232,8 @@ static bool read_hosts(struct reader *reader)
     return is_read;
 }
 
-/* A rolling job's problem also ends when its host is drained or forgotten. Many jobs may have the same culprit. */
+/* Looks up the culprit of each rolling job that is no longer broken, because the problem also ends without a success if
+ * that host is drained or forgotten. Many jobs may have the same culprit, so each host is requested only once. */
 static bool read_culprits(struct reader *reader)
 {
     json_t *known = allocated(json_object());
@@ -250,7 +260,8 @@ static bool read_culprits(struct reader *reader)
     return is_read;
 }
 
-/* The service lists no other problem of a host that is away or drained, so those are neither confirmed nor over. */
+/* Looks up the host of each recorded host fault that the service no longer lists. The service may leave out the faults
+ * of a host that is not up, is rebooting or is drained, so those become undecided instead of over. */
 static bool read_host_faults(struct reader *reader)
 {
     bool is_read = true;
@@ -288,7 +299,7 @@ static bool read_missing_health(struct reader *reader, const json_t *page)
     return true;
 }
 
-/* Reads the problems and their jobs. Returns the first page, or NULL. */
+/* Reads the list of problems and the broken jobs from GET /status. Returns the first page, or NULL on failure. */
 static json_t *read_problems(struct reader *reader)
 {
     struct observation *observation = reader->observation;

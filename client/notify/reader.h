@@ -7,21 +7,22 @@
 
 struct reader {
     struct baton *client;
-    const char *name;   /* of the notifier */
+    const char *name;   /* the notifier's name */
     const char *prefix; /* NULL: all jobs */
-    bool needs_series;  /* --after must know how often a job failed before it recovered */
+    bool needs_series;  /* for --after: also read how often a job failed before it recovered */
     const struct record *record;
     struct observation *observation;
-    json_t *problems;           /* of all pages, during reader_run */
-    struct bulk *bulk;          /* while the jobs are read */
-    bool is_truncated;          /* some were on no page */
-    bool has_quiet_since;       /* the first page has that field, which an old node lacks */
-    size_t rows;                /* out: its cost, in objects read */
-    struct baton_result result; /* out: why it failed */
+    json_t *problems;           /* the problems of all pages; valid only during reader_run */
+    struct bulk *bulk;          /* valid only while the jobs are being read */
+    bool is_truncated;          /* the service truncated its list of problems */
+    bool has_quiet_since;       /* the first page has the field `quiet_since`, which an old node lacks */
+    size_t rows;                /* out: the cost of the observation, counted in rows (jobs or hosts) read */
+    struct baton_result result; /* out: the error if reader_run fails */
 };
 
-/* Adds everything that is broken, that had a problem after the record's watermarks, or that the record has. False: the
- * observation is incomplete and must not be used. */
+/* Fills the observation with every subject that is broken, that had a problem after the record's watermarks, or that
+ * has an episode in the record. Returns false if a request failed. The observation is then incomplete and must not be
+ * used. */
 bool reader_run(struct reader *reader);
 
 #endif

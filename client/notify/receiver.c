@@ -62,7 +62,8 @@ bool receiver_finish(struct receiver *receiver)
     message_close(&receiver->message);
     receiver->is_busy = false;
     receiver->failures = attempt->is_accepted ? 0 : receiver->failures + 1;
-    /* If the shortest message is refused too, the length was not the reason. */
+    /* Halve the size limit after each message that is refused as too large. If the shortest message is refused too, its
+     * length was not the reason, so return to the full size. */
     if (attempt->is_accepted ||
         (attempt->is_too_large && message_text_limit(&receiver->format) == MESSAGE_SHORTEST_BYTES)) {
         receiver->format.halvings = 0;

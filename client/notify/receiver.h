@@ -1,4 +1,5 @@
-/* receiver: a webhook, a command or a heartbeat URL. Each attempt runs on a thread of its own, so one that hangs delays nothing. */
+/* receiver: a destination that the notifier sends to: a webhook, a command or a heartbeat URL. Each attempt runs on its
+ * own thread, so a receiver that hangs delays nothing else. */
 #ifndef BATON_NOTIFY_RECEIVER_H
 #define BATON_NOTIFY_RECEIVER_H
 
@@ -14,21 +15,22 @@ struct attempt {
     bool is_accepted;
     bool is_too_large;
     uint64_t retry_after_ms;
-    char error[320]; /* one line of UTF-8, never with the URL */
+    char error[320]; /* one line of UTF-8, which never contains the secret URL */
 };
 
 struct receiver {
     const char *name; /* for the log */
-    /* One of these; neither: it is not configured. */
-    const char *url_file; /* read for each attempt */
+    /* At most one of `url_file` and `command` is set. With neither, the receiver is not configured. */
+    const char *url_file; /* the file with the URL, which is read again for each attempt */
     const char *command;
     uint64_t timeout_ms;
     struct message_format format;
-    bool has_format;   /* else the URL decides */
-    uint64_t failures; /* in a row */
+    bool has_format;   /* --format was given; otherwise the URL decides the format */
+    uint64_t failures; /* the number of consecutive failed attempts */
     uint64_t retry_ms; /* CLOCK_BOOTTIME: no attempt before this */
     bool is_busy;
-    /* The thread's, from receiver_start until it sets `is_done` and signals `done_fd`. */
+    /* The sending thread owns the remaining fields from receiver_start until it sets `is_done`
+     * and signals `done_fd`. */
     pthread_t thread;
     int done_fd;
     atomic_bool is_done;
@@ -40,19 +42,24 @@ struct receiver {
 bool receiver_is_configured(const struct receiver *receiver);
 bool receiver_is_ready(const struct receiver *receiver, uint64_t now_ms);
 
-/* For the next message. The receiver is not busy. */
+/* Returns the format for the next message, which may depend on the URL that is in the file now. The receiver must not
+ * be busy. */
 const struct message_format *receiver_format(struct receiver *receiver);
 
-/* Takes over the message. One without a body is a GET. `done_fd` is an eventfd, or -1. */
+/* Starts a thread that sends `message`, and takes ownership of the message. A message without a body is sent as a GET.
+ * `done_fd` is an eventfd to signal when the attempt ends, or -1. */
 void receiver_start(struct receiver *receiver, struct message message, int done_fd);
 
-/* Waits for the attempt, and plans the next one if it failed. Returns whether the message was accepted. */
+/* Waits for the attempt to end, and sets the time of the next one if it failed. Returns whether the message was
+ * accepted. */
 bool receiver_finish(struct receiver *receiver);
 
-/* How long to wait after so many failures in a row. */
+/* Returns the delay before the next attempt after `failures` consecutive failures: an exponential backoff, or the
+ * server's Retry-After if that is longer. */
 uint64_t receiver_back_off_ms(uint64_t failures, uint64_t retry_after_ms);
 
-/* webhook_curl.c. The caller wipes `url`. False: receiver->attempt says what is wrong with the file. */
+/* Reads the secret URL from `receiver->url_file` (webhook_curl.c). The caller must wipe `url`. Returns false if the
+ * file is unusable, with the reason in `receiver->attempt.error`. */
 bool webhook_read_url(struct receiver *receiver, char url[SECRET_BYTES_MAX + 1]);
 
 /* webhook_curl.c and shell.c: send receiver->message within the timeout, and fill receiver->attempt. */

@@ -5,16 +5,17 @@
 #include <string.h>
 #include <sys/param.h>
 
-enum { CLOCK_STEP_MS = 60000 }; /* a watermark that is further ahead comes from a clock that has been set back */
+/* A stored time that is further than this in the future shows that the clock has been set back. */
+enum { CLOCK_STEP_MS = 60000 };
 
-/* ---- updating ---- */
+/* ---- updates ---- */
 
 static const char *culprit_text(const struct episode *episode)
 {
     return episode->culprit != NULL ? episode->culprit : "";
 }
 
-/* In a way that a successor must know. */
+/* Whether two versions of an episode differ in a way that must be stored for the next active notifier. */
 static bool episode_differs(const struct episode *a, const struct episode *b)
 {
     return (episode_has_begun(a) || episode_has_begun(b)) &&
@@ -65,13 +66,15 @@ struct update {
     struct record next;
 };
 
-/* Whether the stored record had no room for such a key. */
+/* Whether the stored record may have omitted an episode with this key for lack of room. Omitted keys sort after the
+ * last stored one. */
 static bool record_may_omit(const struct record *record, const char *key)
 {
     return record->omitted > 0 && (record->count == 0 || strcmp(key, record->episodes[record->count - 1].key) > 0);
 }
 
-/* What has been broken since before a receiver's last message was in that message. */
+/* Reconstructs what the receivers know about an episode that the stored record may have omitted. If the subject has
+ * been broken since before a receiver's last message, that message included it, so it is not reported again. */
 static void update_restore_omitted(struct update *update, struct episode *episode, const struct subject *subject)
 {
     int64_t due_ms = subject->in_a_row == update->rules->after ? subject->problem_ms : subject->since_ms;
@@ -87,7 +90,8 @@ static void update_restore_omitted(struct update *update, struct episode *episod
     }
 }
 
-/* `subject` may be NULL. */
+/* Applies the observation to one episode, and adds the episode to the next record if it is still needed. `subject` is
+ * NULL if the observation lacks the episode's subject. */
 static void update_episode(struct update *update, const struct episode *before, const struct subject *subject)
 {
     const struct record *previous = update->previous;
@@ -144,7 +148,9 @@ void record_update(struct record *record, const struct rules *rules, const struc
     *record = update.next;
     record_move_watermarks(record, observation);
     record->omitted -= MIN(record->omitted, observation->summarized);
-    for (int r = 0; r < RECEIVERS; r++) { /* the omitted episodes that were neither restored nor summarized are over */
+    /* Omitted episodes that were neither restored nor summarized are over. Their names are unknown, so the next message
+     * only counts them. */
+    for (int r = 0; r < RECEIVERS; r++) {
         record->audiences[r].unnamed += rules->has_receiver[r] ? record->omitted : 0;
     }
     record->omitted = 0;
@@ -152,7 +158,7 @@ void record_update(struct record *record, const struct rules *rules, const struc
 
 /* ---- digests ---- */
 
-/* Also after the clock was set back. */
+/* Whether `period_ms` has passed since `since_ms`. Also true if the clock has been set back far behind `since_ms`. */
 static bool has_passed(int64_t since_ms, int64_t period_ms, int64_t now_ms)
 {
     return now_ms - since_ms >= period_ms || since_ms > now_ms + CLOCK_STEP_MS;

@@ -1,9 +1,18 @@
-/* The record as the service stores it: words separated by blanks, with numbers in hexadecimal.
+/* Encodes and decodes the record as the service stores it: one line of words separated by blanks, with numbers in
+ * hexadecimal.
  *
- *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…  [removed REMOVED]  (KEY CULPRIT)…
+ *     FORMAT
+ *     (SHARED KEY PROBLEMS CLEAR [STUCK])…    for each episode
+ *     .
+ *     OMITTED JOBS HOSTS UNUSED               the number of omitted episodes, and three watermarks
+ *     (SENT REMINDED UNNAMED)…                for each receiver
+ *     [removed REMOVED]                       the fourth watermark
+ *     (KEY CULPRIT)…                          for each episode that has a culprit
  *
- * A key leaves out the SHARED bytes that it has in common with the previous one. Culprits get
- * the room that is left, and 0.5.0 ignores them, like the report that follows on a line of its own.
+ * Most words are named after fields of struct episode, struct record and struct audience: CLEAR is `clear_ms`.
+ *
+ * An episode's KEY leaves out the first SHARED bytes, which it has in common with the previous key. Culprits are
+ * written only while there is room. 0.5.0 ignores them, and also the report that follows on a line of its own.
  * REMOVED defaults to UNUSED, and 0.6.0 skips it as the culprit of an unknown key. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -22,8 +31,9 @@ static void number_write(FILE *out, uint64_t number)
     (void)fprintf(out, "%" PRIx64 " ", number);
 }
 
-/* PROBLEMS is five sets, each with one bit for each problem. From the lowest bits on: the latest problem, what the webhook and the
- * command were told, and what is open for the command and the webhook. */
+/* The word PROBLEMS packs five sets, each with one bit for each problem. From the lowest bits on, they hold: the latest
+ * problem, the problems told to the webhook, those told to the command, those open for the command, and those open for
+ * the webhook. See news_was_told and news_is_open. */
 enum { SET_BITS = 5, LATEST_SET = 0 };
 _Static_assert(PROBLEMS - 1 == SET_BITS, "a further problem needs a new format");
 static const unsigned told_sets[RECEIVERS] = {[RECEIVER_WEBHOOK] = 1, [RECEIVER_COMMAND] = 2};
@@ -72,7 +82,9 @@ char *record_encode(const struct record *record)
     number_write(out, FORMAT);
     const char *previous = "";
     size_t omitted = record->omitted;
-    int64_t rewind_ms = INT64_MAX; /* a successor must find the omitted news again */
+    /* If an omitted episode still has news for a receiver, the stored watermarks are set back to that receiver's last
+     * message, so that the next active notifier finds the problem again. */
+    int64_t rewind_ms = INT64_MAX;
     for (const struct episode *episode = record->episodes; episode < record->episodes + record->count; episode++) {
         if (ftell(out) > RECORD_BYTES_MAX - RESERVE_BYTES) {
             omitted +=

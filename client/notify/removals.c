@@ -7,8 +7,9 @@ static bool note_is_new(const json_t *note, const struct record *record)
     return result_has_string(note, "code", "job_removed") && instant_of(note, "since") > record->removed_ms;
 }
 
-/* The instant up to which removals are reported now; 0: none is due. One that is due takes along those that have waited for half
- * their time, so that one edit causes one message. */
+/* Returns the time up to which removals are reported now, or 0 if none is due. A removal is due after its
+ * `alert_after_ms`. Once one is due, those that have waited half as long are reported with it, so that one edit of the
+ * hosts' files causes one message. */
 static int64_t due_until_ms(const json_t *notes, const struct record *record, int64_t now_ms)
 {
     for (size_t i = 0; i < json_array_size(notes); i++) {
@@ -27,7 +28,7 @@ static bool is_being_reported(const struct record *record, const char *job)
     return episode != NULL && episode->problem == PROBLEM_DOWN && episode_has_begun(episode);
 }
 
-/* NULL for the further jobs of a shared note. */
+/* Returns the details for the job that the note is named after, and NULL for the other jobs that share the note. */
 static json_t *details_of(const json_t *note, const char *job)
 {
     if (!result_has_string(note, "name", job)) {
@@ -38,7 +39,8 @@ static json_t *details_of(const json_t *note, const char *job)
                      json_object_get(note, "alternative"));
 }
 
-/* The jobs are silent until the note is due, so that one that was failing is not also reported as deleted. */
+/* Adds a subject for each job of a note. The subjects stay in STATE_SILENT until the note is due, so that a job that
+ * was failing is not reported as deleted before it is reported as removed. */
 static void note_observe(struct observation *observation, const struct record *record, const json_t *note,
                          int64_t due_ms)
 {

@@ -1,10 +1,12 @@
-/* removals: turns the notes `job_removed` into subjects. A note lasts a week, and the record's watermark makes it one message. Pure. */
+/* removals: turns the notes `job_removed` into subjects. The service lists such a note for a week, and the record's
+ * watermark `removed_ms` ensures that it is reported only once. Pure. */
 #ifndef BATON_NOTIFY_REMOVALS_H
 #define BATON_NOTIFY_REMOVALS_H
 
 #include "notify/record.h"
 
-/* Call it last, since it replaces what else the observation has of these jobs. `notes` are those of GET /status. */
+/* Adds a subject for each removed job in `notes`, the notes of GET /status. Call it last, because these subjects
+ * replace any others that the observation has for the same jobs. */
 void removals_observe(struct observation *observation, const struct record *record, const json_t *notes);
 
 #endif

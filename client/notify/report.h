@@ -1,5 +1,6 @@
-/* report: the last line of the stored state, by which the active notifier shows that it works. Standbys read it, and so does the
- * service (server/core/status/notifiers.c). Pure. */
+/* report: a status line by which the active notifier shows that it works. It is the last line of the *state*, the text
+ * that the service stores for the notifier. Standbys read the report, and so does the service
+ * (server/core/status/notifiers.c). Pure. */
 #ifndef BATON_NOTIFY_REPORT_H
 #define BATON_NOTIFY_REPORT_H
 
@@ -8,21 +9,23 @@
 
 enum {
     REPORT_INTERVAL_MS = 20000,
-    REPORT_VALID_MS = 120000,       /* without a newer one, no notifier works */
-    REPORT_UNDELIVERED_MS = 300000, /* a message that waits so long can't be delivered */
+    REPORT_VALID_MS = 120000,       /* if the newest report is older than this, no notifier is working */
+    REPORT_UNDELIVERED_MS = 300000, /* a message that has waited this long counts as undeliverable */
 };
 
 struct report {
-    int64_t feature_version; /* of the node that the notifier reads; below 6 only standbys heed the report */
-    int64_t at_ms;           /* by the service's clock; 0: there is no report */
-    int64_t undelivered_ms;  /* how long a message has been waiting; 0: none is */
-    const char *error;       /* why, in one line; is not read back */
+    /* 6 if the node that the notifier reads has a list of problems, and 5 for an older node. Below 6, the service
+     * ignores the report, and only standbys use it. */
+    int64_t feature_version;
+    int64_t at_ms;          /* when the report was made, by the service's clock; 0: there is no report */
+    int64_t undelivered_ms; /* how long a message has been waiting; 0: none is */
+    const char *error;      /* why the message is waiting, in one line; report_parse doesn't read it */
 };
 
-/* `state` with the report. malloc'd. */
+/* Returns a malloc'd copy of `state` with the report appended as its last line. */
 char *report_append(const char *state, const struct report *report);
 
-/* `state` may be NULL. */
+/* Parses the report in the stored state. Returns a zeroed report if there is none, or if `state` is NULL. */
 struct report report_parse(const char *state);
 
 #endif

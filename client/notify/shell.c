@@ -1,4 +1,5 @@
-/* Runs --command with the message as its standard input. The input is a file in memory, so the command need not read it. */
+/* Runs --command with the message as its standard input. The input is a file in memory, so the command need not read
+ * it. */
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -16,7 +17,8 @@
 
 enum { WAIT_STEP_NS = 10000000, EXIT_NOT_FOUND = 127 };
 
-/* Between fork and exec, beside other threads: nothing here may allocate or lock. */
+/* Runs in the child between fork and exec. The parent has other threads, so nothing here may allocate memory or take a
+ * lock. */
 static _Noreturn void shell_exec(const char *line, int input, char **environment)
 {
     sigset_t none;
@@ -31,7 +33,7 @@ static _Noreturn void shell_exec(const char *line, int input, char **environment
     _exit(EXIT_NOT_FOUND);
 }
 
-/* -1: errno says why. */
+/* Starts the command in its own process group. Returns its pid, or -1 with errno set. */
 static pid_t shell_start(const struct receiver *receiver)
 {
     struct words environment = {0};
@@ -49,7 +51,7 @@ static pid_t shell_start(const struct receiver *receiver)
     }
     int error = errno;
     if (pid > 0) {
-        (void)setpgid(pid, pid); /* whichever of the two comes first */
+        (void)setpgid(pid, pid); /* the child does this too, since either process may run first */
     }
     if (input >= 0) {
         (void)close(input);
@@ -59,7 +61,8 @@ static pid_t shell_start(const struct receiver *receiver)
     return pid;
 }
 
-/* What a successful command leaves running is left alone: a mail system delivers in the background. */
+/* A timeout kills the command's whole process group. Processes that outlive a command that has exited are left alone,
+ * because a mail system may deliver in the background. */
 void shell_send(struct receiver *receiver)
 {
     struct attempt *attempt = &receiver->attempt;

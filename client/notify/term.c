@@ -7,9 +7,9 @@
 #include "lib/call.h"
 #include "shared/system/text.h"
 
-enum { LEASE_MS = 9000 /* the most that the service grants */, STANDBY_MS = 5000 };
+enum { LEASE_MS = 9000 /* the longest TTL for a notifier without a policy */, STANDBY_MS = 5000 };
 
-/* Consumes `body`. */
+/* Sends a PUT with `body` to /notifiers/NAME, or a GET if `body` is NULL. Consumes `body`. */
 static enum baton_status term_call(const struct term *term, json_t *body, json_t **response,
                                    struct baton_result *result)
 {
@@ -29,7 +29,7 @@ static enum baton_status term_load(struct term *term, struct baton_result *resul
     if (status == BATON_OK) {
         if (text != NULL && !text_is_same(text, term->stored) && !text_is_same(text, term->attempted)) {
             record_clear(&term->record);
-            (void)record_decode(&term->record, text); /* without it, this is a first start */
+            (void)record_decode(&term->record, text); /* on failure the record is empty, as at a first start */
         }
         term->report = report_parse(text);
         free(term->stored);
@@ -53,7 +53,7 @@ enum baton_status term_begin(struct term *term, struct baton_result *result)
     }
     struct baton_request request = {.schedule = term->name, .ttl_ms = LEASE_MS, .wait_ms = STANDBY_MS};
     if (baton_acquire(term->client, &request, &term->lock, result) != BATON_OK && result->minimum_ms > LEASE_MS) {
-        request.ttl_ms = result->minimum_ms; /* an admin has given it a policy */
+        request.ttl_ms = result->minimum_ms; /* an admin has set a policy that requires a longer TTL */
         (void)baton_acquire(term->client, &request, &term->lock, result);
     }
     if (term->lock == NULL) {

@@ -1,4 +1,5 @@
-/* term: a notifier's lock, and the record that the service stores for whoever holds it. */
+/* term: the period during which one notifier is the active one. This module takes and releases the lock that elects
+ * that notifier, and reads and writes the record (record.h) that the service stores for the lock's holder. */
 #ifndef BATON_NOTIFY_TERM_H
 #define BATON_NOTIFY_TERM_H
 
@@ -10,19 +11,21 @@ struct term {
     struct baton *client;
     const char *name;
     struct baton_lock *lock; /* NULL: standing by */
-    struct record record;    /* outlasts the lock */
-    struct report report;    /* as last read or written */
-    char *stored;            /* the service's text as last read or written here; NULL: none */
-    char *attempted;         /* of a later write that may have taken effect */
+    struct record record;    /* kept in memory after the lock has ended */
+    struct report report;    /* the stored report, as last read or written */
+    char *stored;            /* the stored text, as this notifier last read or wrote it; NULL: none */
+    char *attempted;         /* the text of a later write that failed but may have taken effect, or NULL */
 };
 
-/* Registers the name if necessary, waits a few seconds for the lock, and reads the record. BATON_HELD: another notifier is
- * active. If no other has written since this one's last term, the record in memory stays: it may know of one more message. */
+/* Registers the name if necessary, waits a few seconds for the lock, and reads the stored record. Returns BATON_HELD if
+ * another notifier is active. If no other notifier has written since this one's last term, the record in memory is
+ * kept, because it may include a sent message that could not be stored. */
 enum baton_status term_begin(struct term *term, struct baton_result *result);
 
 bool term_is_live(const struct term *term);
 
-/* Writes the record and the report if the record has changed, or the last report is old or says the opposite. */
+/* Stores the record and the report in the service, but only if the record has changed, the stored report is
+ * REPORT_INTERVAL_MS old, or the two reports disagree on whether messages are undeliverable. */
 enum baton_status term_store(struct term *term, const struct report *report, struct baton_result *result);
 
 /* Releases the lock, if there is one. */

@@ -1,4 +1,5 @@
-/* One request to a secret URL. It shares nothing with the service's client: no token, no CA file, no connection. */
+/* Sends one request to a webhook or heartbeat URL, which is a secret. The request shares nothing with the client for
+ * the service: no API token, no CA file and no connection. */
 #include <curl/curl.h>
 #include <stdio.h>
 #include <string.h>
@@ -46,7 +47,8 @@ static size_t response_append(const char *bytes, size_t size, size_t count, void
     return size * count;
 }
 
-/* Its beginning as one line. A server may repeat the URL, so the path and each long part of the URL are masked. */
+/* Writes the beginning of the response's body to `quote` as one line, for an error message. A server may echo the
+ * secret URL, so the URL's path and each long part of the URL are masked. */
 static void response_quote(const struct response *response, const char *url, char quote[QUOTE_BYTES + 1])
 {
     char secrets[2 * SECRET_BYTES_MAX + 16];
@@ -85,7 +87,9 @@ static bool response_says_too_long(const struct response *response)
     return false;
 }
 
-/* The status decides, even if the rest of the response never comes. libcurl's detailed errors would name the host. */
+/* Fills `receiver->attempt` from the result of the request. A 2xx status means that the message was accepted, even if
+ * the rest of the response never arrives. Only libcurl's generic error texts are used, because its detailed ones would
+ * reveal the URL's host. */
 static void webhook_judge(CURL *easy, CURLcode code, const char *url, const struct response *response,
                           struct receiver *receiver)
 {
