@@ -90,7 +90,7 @@ static bool actions_equal(const struct advised_action *a, const struct advised_a
            a->wait == b->wait && a->all == b->all;
 }
 
-/* ---- its command line ---- */
+/* ---- the command line of an action ---- */
 
 static void append_quoted(struct buffer *text, struct slice word)
 {
@@ -121,7 +121,7 @@ static void append_option(void *line, const char *name, struct slice value)
     }
 }
 
-/* JOB, JOB@HOST, HOST, GROUP, NODE or nothing. */
+/* Appends the command's argument, if it has one: JOB, JOB@HOST, HOST, GROUP or NODE. */
 static void append_argument(struct buffer *line, const struct advised_action *action)
 {
     struct buffer word = {0};
@@ -201,8 +201,11 @@ bool advice_only_reads(const struct advice *advice)
     return size > 0 && verbs[advice_at(advice, size - 1)->verb].only_reads;
 }
 
-/* A child's advice triggers each ancestor and waits for it. If the ancestor has a trigger of its own, the list keeps only that one,
- * which then waits, in the earlier of both places. */
+/* Appends `action` unless the list already has it.
+ *
+ * The advice for a job with `after` triggers each ancestor with `--wait`, and the ancestor's own advice may trigger
+ * that ancestor too. The two triggers become one: it has the options of the ancestor's own trigger plus `--wait`, and
+ * takes the earlier of the two positions. */
 static void advice_merge_action(struct advice *advice, const struct advised_action *action)
 {
     for (size_t i = 0; i < advice_size(advice); i++) {

@@ -1,8 +1,9 @@
-/* advice: the actions that end a problem, as data. Status prints each as a command line after "Next:".
+/* advice: the actions that end a problem, as data. `baton status` prints each as a command line after "Next:".
  *
- * These actions are always safe. They never kill a run whose host may be alive, never run a job a second time that is waiting to run,
- * and never continue a round past a missing host. A command that does is the alternative, whose purpose says what it will cause.
- * The same goes for a command that ends or overrides a pause or a drain: see hold.h. */
+ * These actions are always safe. They never kill a run whose host may be alive, never trigger a job that is already
+ * waiting to run, and never continue a round past a missing host. A command with such a risk is offered only as the
+ * *alternative*, together with a *purpose*: a phrase that says what the command will cause. The same goes for a command
+ * that ends or overrides a pause or a drain: see hold.h. */
 #ifndef BATON_PROBLEMS_ADVICE_H
 #define BATON_PROBLEMS_ADVICE_H
 
@@ -19,7 +20,7 @@ enum advice_verb {
     ADVISE_HOST_RM,
     ADVISE_SCHEDULE_RM,
     ADVISE_MEMBER_RM,
-    ADVISE_START_NODE, /* the exception: a command for the node's machine */
+    ADVISE_START_NODE, /* not a subcommand: `systemctl start batond` on the node's machine */
     ADVISE_CLUSTER,
     ADVISE_FIRINGS,
     ADVISE_FREEZES,
@@ -33,13 +34,13 @@ enum advice_verb {
     ADVISE_STATUS,
 };
 const char *advice_verb_name(enum advice_verb verb);               /* "trigger", "host rm", … */
-bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: it is unknown */
+bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: unknown name */
 
-/* Unused fields are absent or 0. */
+/* One command to advise, such as `baton trigger backup --wait`. Unused fields are absent or 0. */
 struct advised_action {
     enum advice_verb verb;
-    /* What it acts on. With both a job and a host, that host's part of a rolling job. */
-    struct slice job; /* or the scope of a freeze, or a prefix of such scopes */
+    /* The command's arguments. `job` and `host` together mean JOB@HOST, that host's part of a rolling job. */
+    struct slice job; /* a job's id, the scope of a freeze, or a prefix of such scopes */
     struct slice host;
     struct slice group;
     struct slice node;
@@ -52,7 +53,7 @@ struct advised_action {
     bool all, remaining, halt, force, timetable, purge, wait;
 };
 
-/* The purposes of the alternatives that give up on a host. Each says what the command will cause. */
+/* The purposes of the alternatives that give up on an absent host. Each says what the command will cause. */
 #define PURPOSE_OF_DRAIN   "If it stays away, so that the other hosts run its rolling jobs without it"
 #define PURPOSE_OF_HOST_RM "If it stays away, to forget it, so that the other hosts run its rolling jobs without it"
 
@@ -63,13 +64,15 @@ void advised_action_visit_options(const struct advised_action *action,
 /* Appends "baton VERB …", quoted for a shell. */
 void advised_action_render(const struct advised_action *action, struct buffer *line);
 
-/* Zero is an empty one. It owns copies of its actions' texts. */
+/* The advice for one problem. It owns copies of its actions' texts. A zeroed struct is empty advice. */
 struct advice {
-    struct buffer actions; /* to be taken in this order */
+    struct buffer actions; /* an array of struct advised_action, in the order in which to run them */
     struct advised_action alternative;
-    const char *purpose;   /* of the alternative, a literal without a colon; NULL: there is none */
-    bool bars_triggers;    /* the actions of its effects must not trigger the job either */
-    size_t n_root_actions; /* the first ones are about another job, which has its own if it has a problem */
+    const char *purpose; /* the alternative's purpose, a literal without a colon; NULL: no alternative */
+    bool bars_triggers;  /* the job must not be triggered, so advice_merge adds no actions to this advice */
+    /* The number of leading actions that concern another job, whose halt caused this problem. advice_merge skips them,
+     * because that job's problem has its own advice. */
+    size_t n_root_actions;
     struct arena texts;
 };
 void advice_add(struct advice *advice, struct advised_action action);
@@ -77,10 +80,12 @@ void advice_set_alternative(struct advice *advice, const char *purpose, struct a
 size_t advice_size(const struct advice *advice);
 struct advised_action *advice_at(const struct advice *advice, size_t position);
 
-/* No action can end the problem, so the advice ends by showing where to look. */
+/* Whether the last action only shows information. Advice ends that way if no safe command can end the problem. */
 bool advice_only_reads(const struct advice *advice);
 
-/* Appends the actions of a problem that this one has caused. */
+/* Adds the advice for a dependent problem to the advice for its cause: appends the actions of `effect` to `advice`, or
+ * replaces those of `advice` if advice_only_reads is true for it. Does nothing if advice_only_reads is true for
+ * `effect`, or if `advice->bars_triggers` is set. */
 void advice_merge(struct advice *advice, const struct advice *effect);
 void advice_close(struct advice *advice);
 

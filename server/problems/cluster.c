@@ -4,9 +4,10 @@
 #include "problems/text.h"
 
 #define OLD_FREEZE_MS        (7 * 86400000LL)
-#define NEARLY_FULL_PERMILLE 800u /* BatonNearCapacity in deploy/prometheus/alerts.yaml has the same share */
+#define NEARLY_FULL_PERMILLE 800u /* the same threshold as BatonNearCapacity in deploy/prometheus/alerts.yaml */
 
-/* Only the user knows which names are unused, so the advised action lists them, and the text says how to delete them. */
+/* Only the user knows which names are unused, so the advised action lists them, and the text says how to delete
+ * them. */
 #define HOW_TO_PURGE "To make room, delete unused names with baton schedule rm 'PREFIX*' --purge."
 
 static const struct {
@@ -37,7 +38,9 @@ static const struct {
                         {ADVISE_STATUS, .all = true}},
 };
 
-/* Every API token sees these entries, because the limits refuse its jobs too. They name no job. */
+/* Adds a note if the cluster is near this capacity limit, or a problem if it has reached the limit. The entry names no
+ * job, and is shown even to a client whose API token covers only some jobs, because the limit affects those jobs
+ * too. */
 static void cluster_add_capacity(const struct lock_table *table, enum capacity capacity, struct problem_list *list)
 {
     uint64_t permille = capacity_used_permille(table, capacity);
@@ -92,7 +95,8 @@ void cluster_add_notifier_problem(const struct notifier_fault *fault, struct pro
                            (struct advised_action){ADVISE_SCHEDULE_RM, .job = fault->id, .purge = true});
 }
 
-/* No later page has the rest, and all that is listed may be acknowledged. */
+/* The truncation is a problem in its own right: no later page has the omitted entries, and all listed problems may be
+ * acknowledged, so the cluster could otherwise look healthy. */
 void cluster_add_truncation(struct problem_list *list)
 {
     list->is_truncated = true;

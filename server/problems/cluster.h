@@ -12,8 +12,8 @@ void cluster_add_notifier_problem(const struct notifier_fault *fault, struct pro
 /* Adds the problem that says that the list is incomplete, because there were too many hosts or notifiers. */
 void cluster_add_truncation(struct problem_list *list);
 
-/* A pause or a drain is old after a week, and may have been forgotten. `name` is the pause's scope or the drained
- * host. */
+/* A pause or a drain is old after a week, and the operator may then have forgotten it. cluster_note_old_freeze adds a
+ * note as a reminder. Its `name` is the pause's scope or the drained host. */
 bool freeze_is_old(const struct freeze_view *freeze, int64_t wall_ms);
 void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze, struct problem_list *list);
 

@@ -80,11 +80,12 @@ static void set_ending_alternative(struct advice *advice, const struct hold *hol
                            action_to_end(hold));
 }
 
-/* `usual` is the advice for a job without a hold. A forced trigger is preferred, since it leaves other jobs paused. */
+/* Chooses the alternative for a job that has a hold. `usual` is the advice that the job would get without the hold. A
+ * forced trigger is preferred to ending a pause, because it leaves the other jobs paused. */
 static void choose_alternative(struct advice *advice, const struct hold *hold, const struct advice *usual)
 {
     bool has_alternative = usual->purpose != NULL;
-    if (hold->is_host_away && has_alternative) { /* that host would not run the job without the hold either */
+    if (hold->is_host_away && has_alternative) { /* an absent host would not run the job even without the hold */
         advice_set_alternative(advice, usual->purpose, usual->alternative);
     } else if (advice_size(usual) > 0 && action_can_be_forced(advice_at(usual, 0), hold)) {
         set_forced_alternative(advice, "To run only this job in spite of the pause", *advice_at(usual, 0));
@@ -119,7 +120,7 @@ void hold_restrict_advice(const struct hold *hold, const struct job_status *job,
 
 void hold_describe(const struct hold *hold, const struct job_status *job, struct buffer *text)
 {
-    if (hold->freeze == NULL || job->state == JOB_PAUSED) { /* that state's cause is the pause */
+    if (hold->freeze == NULL || job->state == JOB_PAUSED) { /* the cause of a paused job already describes the pause */
         return;
     }
     if (hold->freeze->is_drain) {

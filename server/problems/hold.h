@@ -8,23 +8,28 @@
 #include "core/status.h"
 #include "problems/advice.h"
 
-/* Points into the job's status. */
+/* The hold on one job. Its pointers and slices point into the job's struct job_status. */
 struct hold {
     const struct freeze_view *freeze; /* the pause or drain; NULL: there is no hold */
-    struct slice job;                 /* that has to run */
-    struct slice host;                /* where it has to run; absent: on any host */
+    struct slice job;                 /* the job that has to run; may be another job, such as an ancestor */
+    struct slice host;                /* the host on which it has to run; absent: any host */
     bool is_host_away;
 };
 
-/* `runner` is the job or host that has to run again, or NULL. Of several holds, a drain comes first, since a forced
- * trigger would not pass it. */
+/* Finds the pause or drain that keeps the job's problem from ending. `runner` describes the job or host that has to run
+ * again, and may be NULL. A drain takes precedence over a pause, because a forced trigger doesn't override a drain. */
 struct hold hold_find(const struct job_status *job, const struct retry_facts *runner);
 
-/* Replaces the actions by one that shows the hold, and makes a command that gets past the hold the alternative. Only a
- * hold that is itself the problem is ended. */
+/* Adapts a job's advice to its hold. Does nothing if there is no hold.
+ *
+ * Normally the advised actions are replaced by one that shows the hold, and a command that ends or overrides the hold
+ * becomes the alternative. A job in the state `paused` gets only that alternative. Ending the hold is advised directly
+ * only if the hold is itself the problem: the pause after a restore, or an indefinite drain that leaves the job without
+ * a host. */
 void hold_restrict_advice(const struct hold *hold, const struct job_status *job, struct advice *advice);
 
-/* Appends a sentence that says who has set the hold, and why. Nothing if there is no hold. */
+/* Appends a sentence that says who has set the hold, and why. Appends nothing if there is no hold, or if the job's
+ * state is `paused`. */
 void hold_describe(const struct hold *hold, const struct job_status *job, struct buffer *text);
 
 #endif

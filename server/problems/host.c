@@ -39,7 +39,8 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
     }
 }
 
-/* Only a repair on the host ends it, so the text has the steps. A report about moved lines of cron brings its own. */
+/* Adds the problem `file_rejected`. Only a repair on the host ends it, so the text lists the steps instead of advising
+ * an action. If a cron line that `baton adopt` moved has changed, the agent's own message already has the steps. */
 static void add_rejection(struct problem_list *list, const struct agent_facts *facts)
 {
     const struct agent_image *agent = facts->image;
@@ -47,7 +48,7 @@ static void add_rejection(struct problem_list *list, const struct agent_facts *f
     const struct rejection rejection = agent_rejection(agent);
     bool is_text_shown = slice_equal(text, rejection.text);
     bool is_about_cron = rejection.kind == REJECTION_CRON_CHANGED && is_text_shown;
-    if (is_about_cron && agent->state != AGENT_UP) { /* the old lines don't run */
+    if (is_about_cron && agent->state != AGENT_UP) { /* the outdated cron lines run only while the agent is up */
         return;
     }
     struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "file_rejected");
@@ -108,7 +109,8 @@ struct job_message {
     struct slice text;
 };
 
-/* The lines "ID MESSAGE" of an agent's report that the client may see. Returns how many. */
+/* Parses the lines "ID MESSAGE" of an agent's report into `messages`, and returns their number. Skips jobs that the
+ * client's API token doesn't cover, and shortens JOB@HOST to JOB. */
 static size_t read_job_messages(const struct host_facts *host, struct slice lines,
                                 struct job_message messages[LIMIT_CANNOT_START])
 {
@@ -136,7 +138,8 @@ static void add_unstartable_jobs(struct problem_list *list, const struct host_fa
     }
 }
 
-/* Jobs with the same warning, as from a default in their file, share a note. */
+/* Adds the notes `agent_warning`. Jobs with the same warning, for example from a default in their file, share one
+ * note. */
 static void add_warnings(struct problem_list *list, const struct host_facts *host, struct slice lines)
 {
     struct job_message messages[LIMIT_CANNOT_START];

@@ -7,17 +7,18 @@
 
 struct agent_facts {
     const struct agent_image *image;
-    struct slice rejection; /* why the agent rejected its file, as far as the client may see it */
-    bool is_over_limit;     /* the rejection is about its list of jobs, and not about its file */
-    /* These two are set only for an agent that is down. */
+    struct slice rejection; /* why the agent rejected its file, as far as the client's API token may see that */
+    bool is_over_limit; /* the rejection means that the agent's job list exceeds a limit, not that its file is wrong */
+    /* The next two fields are set only for an agent that is down. */
     int64_t seen_wall_ms;
-    /* When this node's certificate expired, if that may have locked the agent out; else 0. */
+    /* The time at which a certificate of this node or its CA expired, if that may have kept the agent from connecting;
+     * else 0. */
     int64_t certificate_expired_s;
 };
 
 struct host_facts {
     struct slice name;
-    struct agent_facts agents[LIMIT_HOST_AGENTS]; /* those that the client may see */
+    struct agent_facts agents[LIMIT_HOST_AGENTS]; /* only the agents that the client may see */
     size_t n_agents;
     int64_t wall_ms;
     bool (*shows_job)(const void *scope, struct slice id);

@@ -24,7 +24,8 @@ static void problem_find_root(struct problem *problem, const struct job_status *
     }
 }
 
-/* An outage of the service has no entry of its own, so the first job that it cost a firing stands for the others. */
+/* Returns the name of the first unacknowledged job in the list that missed a firing because the service was down. An
+ * outage has no entry of its own, so that job's problem serves as the root of the others. */
 static struct slice find_outage(const struct problem_list *list)
 {
     for (size_t i = 0; i < problem_list_size(list); i++) {
@@ -52,7 +53,9 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
     problem->advice = job_advice(job);
     if (job->cause.kind == CAUSE_NO_HOST) {
         problem_set_host(problem, job->absent_host.name);
-    } else { /* the two differ if another host has halted this one */
+    } else {
+        /* The host with the fault is normally `cause.holder`. If another host's halt made the job miss a firing, that
+         * other host has the fault, and `cause.holder` is only listed as affected. */
         buffer_append_slice(&problem->host, job_cause_host(job));
         problem_add_affected_host(problem, job->cause.holder);
     }

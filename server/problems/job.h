@@ -7,7 +7,8 @@
 #include "problems/hold.h"
 #include "problems/problem.h"
 
-void job_add_problem(const struct job_status *job, struct problem_list *list); /* nothing if it has none */
+/* Adds the job's problem, if it has one. */
+void job_add_problem(const struct job_status *job, struct problem_list *list);
 void job_add_notes(const struct job_status *job, struct problem_list *list);
 
 /* ---- job_advice.c ---- */
@@ -17,7 +18,8 @@ void job_add_notes(const struct job_status *job, struct problem_list *list);
 struct advice job_advice(const struct job_status *job);
 struct hold job_find_hold(const struct job_status *job);
 
-/* For tests: the name of the rule that gives this advice (NULL: none applies), and of each rule in order (NULL after the last). */
+/* For tests. job_advice_rule returns the name of the rule that applies to the job, or NULL if none does.
+ * job_advice_rule_at returns the name of the rule at `position` in the table of rules, or NULL past its end. */
 const char *job_advice_rule(const struct job_status *job);
 const char *job_advice_rule_at(size_t position);
 
@@ -25,14 +27,16 @@ const char *job_advice_rule_at(size_t position);
 
 /* Appends the cause to `text`, in sentences, and returns the problem's code. */
 const char *job_describe_cause(const struct job_status *job, struct buffer *text);
-struct slice job_cause_host(const struct job_status *job); /* absent: none, or unknown */
+struct slice job_cause_host(const struct job_status *job); /* the host with the fault; absent: none, or unknown */
 const char *job_firing_code(const struct job_firing *problem);
 
-enum next_attempt job_next_attempt(const struct job_status *job); /* of the firing that is the job's cause */
-bool job_is_being_retried(const struct job_status *job);          /* a run is under way that may end the problem */
+/* The state of the next attempt at the firing that is the job's problem. */
+enum next_attempt job_next_attempt(const struct job_status *job);
+/* Whether a run is under way that may end the job's problem. */
+bool job_is_being_retried(const struct job_status *job);
 
-/* Whether the job has no agent to take a firing, so that its problem ends when somebody runs its script by hand and the
- * script gets a firing. */
+/* Whether the job is failing and has no agent that could retry it, because a script takes its lock over HTTP. For a
+ * retry, somebody has to run that script by hand, and the script has to be granted a firing. */
 bool job_awaits_script(const struct job_status *job);
 
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)

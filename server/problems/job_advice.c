@@ -1,9 +1,15 @@
-/* The advice for a job comes from the first rule that applies. The table `rules` at the end of this file has their order.
+/* The advice for a job comes from the first rule that applies. The table `rules` at the end of this file has their
+ * order.
  *
- * A rule's actions end the problem once its fault is repaired. They only show where to look if the repair alone ends the problem, or
- * if the command that ends it is not safe (see advice.h). That command is then the rule's alternative.
+ * A rule normally advises the commands that end the problem once the operator has repaired the fault. It advises only a
+ * command that shows information if the repair alone ends the problem, or if the command that would end it is not safe
+ * (see advice.h). The unsafe command is then the rule's alternative.
  *
- * The rules ignore pauses and drains, which hold.c takes into account afterwards. */
+ * The rules ignore pauses and drains, which hold.c takes into account afterwards.
+ *
+ * A *child* is a job with the key `after`, which names its *parents*. Its *ancestors* are those parents and the jobs
+ * that they in turn wait for. A *canary* is a host in an earlier stage of a rolling job, which must run before the
+ * later stages. */
 #include "problems/job.h"
 
 #define PURPOSE_OF_GOING_ON "To go on without that host, so that the other hosts run the job"
@@ -21,7 +27,7 @@ static struct advised_action action_on_job(enum advice_verb verb, const struct j
     return (struct advised_action){verb, .job = job->id};
 }
 
-/* On the job, or in a rolling job on the host that caused its state. */
+/* An action on the job. For a rolling job it is on JOB@HOST, with the host that caused the job's state. */
 static struct advised_action action_on_culprit(enum advice_verb verb, const struct job_status *job)
 {
     struct advised_action action = action_on_job(verb, job);
@@ -46,7 +52,8 @@ static struct advised_action trigger_of_remaining(const struct job_status *job)
     return (struct advised_action){ADVISE_TRIGGER, .job = job->id, .remaining = true};
 }
 
-/* For a job that must not be triggered now, not even for the sake of its children. */
+/* Adds an action that only shows information, for a job that must not be triggered now. It also keeps advice_merge from
+ * adding the triggers that the job's children advise. */
 static void add_look(struct advice *advice, struct advised_action action)
 {
     advice_add(advice, action);
@@ -80,14 +87,15 @@ static void add_look_at_late_retry(struct advice *advice, struct advised_action 
     advice_set_alternative(advice, "If no host still waits to retry it, at the risk of a second run", trigger);
 }
 
-/* ---- running the job again ---- */
+/* ---- reruns ---- */
 
 static bool round_is_under_way(const struct job_status *job)
 {
     return job->round->counts[ROUND_RUNNING] + job->round->counts[ROUND_WAITING] > 0;
 }
 
-/* Whether the job's problem is a turn that was missed in the newest round for all hosts, which a retry may have followed. */
+/* Whether the job's problem is a missed turn in the newest round that included all hosts. That round is
+ * `job->whole_round`, and not `job->round`, which may be a later retry on only some hosts. */
 static bool problem_is_missed_turn(const struct job_status *job)
 {
     const struct firing_image *record = &job->history.problem.view.record;
@@ -101,20 +109,25 @@ static bool problem_is_missed_turn(const struct job_status *job)
 static bool round_is_unfinished(const struct job_status *job)
 {
     const size_t *counts = job->round->counts;
-    /* Its host may have succeeded in the round, and is then not among the remaining. */
+    /* If the problem is a trigger for a single host, that host may have succeeded in the round itself, and
+     * `--remaining` would then leave it out. */
     bool is_of_one_host = job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.is_solo;
     return job_has_participants(job) && !is_of_one_host &&
            (counts[ROUND_FAILED] > 1 || counts[ROUND_MISSED] > 0 || problem_is_missed_turn(job));
 }
 
-/* The turn is still open, so `trigger --remaining` would leave its host out. But that host may never ask for it again. */
+/* Whether the problem is a turn that was refused as `cooling_down` and is still open. `trigger --remaining` leaves out
+ * a host with an open turn, although this host may never request the turn again. */
 static bool turn_may_be_dropped(const struct job_status *job)
 {
     return job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open;
 }
 
-/* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a
- * host's turn in a rolling job, unless the turn was itself a rerun. */
+/* Advises running the job again. An unfinished round gets `trigger --remaining`. A failed or missed firing is rerun
+ * under its own planned time, with `trigger --firing`.
+ *
+ * A firing that is still open cannot be rerun, so a plain trigger makes up for it. A host's turn in a rolling job and a
+ * failed trigger also get a plain trigger, unless they were themselves reruns. */
 static void advise_rerun(struct advice *advice, const struct job_status *job)
 {
     if (round_is_unfinished(job) && !turn_may_be_dropped(job)) {
@@ -138,7 +151,9 @@ static bool is_halted(const struct job_status *job)
     return slice_is_present(job->halt.host) && job->state != JOB_NO_HOST;
 }
 
-/* Of several failed hosts, the operator repairs the one that the cause names. */
+/* Whether the job's cause is a failed host, and the job is halted by one of its own hosts. If several hosts have
+ * failed, `job->cause` and `job->halt` may name different ones. The advice then follows the cause, since the operator
+ * repairs the host that is named there. */
 static bool cause_is_halt(const struct job_status *job)
 {
     return job->cause.kind == CAUSE_HALT && slice_equal(job->halt.job, job->id) && !job->is_caused_by_plain;
@@ -154,7 +169,8 @@ static enum firing_reason halting_reason(const struct job_status *job)
     return cause_is_halt(job) ? job->history.problem.view.record.reason : job->halt.reason;
 }
 
-/* Lets the other hosts go on without a success of the failed host. The failures of other hosts stay. */
+/* The action that waives a failure: `resume --halt` lets the other hosts go on although the failed host has not
+ * succeeded. If other hosts have failed too, it names this host, so that their failures still count. */
 static struct advised_action waiver_of(struct slice job_id, const struct retry_facts *failed)
 {
     struct advised_action waiver = {ADVISE_RESUME, .job = job_id, .halt = true};
@@ -164,15 +180,17 @@ static struct advised_action waiver_of(struct slice job_id, const struct retry_f
     return waiver;
 }
 
-/* An exit code shows that the host has survived its turn. A host with a stage may be a canary, whose failure must not be passed.
- * A job that no host has any more cannot do harm. */
+/* Whether waiving the failure is safe enough to advise. It is if the turn failed with an exit code, which shows that
+ * the host survived the turn, and the host has no stage. A host with a stage may be a canary, whose failure must stop
+ * the round. It is also safe if no host has the job any more, since the job can then do no harm. */
 static bool waiver_is_safe(const struct job_status *job, const struct retry_facts *failed, enum firing_reason reason)
 {
     bool has_no_hosts = !job->has_timetable && !job->is_participant && slice_equal(failed->job, job->id);
     return has_no_hosts || (reason == FIRING_REASON_EXIT_CODE && !failed->has_stage);
 }
 
-/* If the halt of another job in the group has cost this job a firing, this job runs again afterwards. */
+/* If this job missed a firing because another job in its group was halted, adds a rerun of this job after the actions
+ * that end the halt. */
 static void add_rerun_after_halt(struct advice *advice, const struct job_status *job)
 {
     if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent &&
@@ -184,7 +202,8 @@ static void add_rerun_after_halt(struct advice *advice, const struct job_status 
 
 /* ---- missing hosts ---- */
 
-/* Whether the cause names a host that is away, and still counts. A drain does not excuse a failure that halts. */
+/* Whether the job's cause names a host that is away, and that absence is what needs repair. A drained host doesn't
+ * count, unless it has failed with `on_error: stop`: a drain doesn't clear such a failure. */
 static bool cause_is_missing_host(const struct job_status *job)
 {
     const struct job_cause *cause = &job->cause;
@@ -204,7 +223,8 @@ static const struct retry_facts *missing_host(const struct job_status *job)
     if (!halting->is_away || job->state == JOB_STUCK) {
         return NULL;
     }
-    /* Without any host, the cause does not say that the last one died in its turn. */
+    /* A job in the state `no_host` may have lost its last host during that host's turn. Only `job->halt` shows this,
+     * and is_halted() returns false in that state, so it is checked separately. */
     bool died_in_turn = slice_equal(job->halt.job, job->id) && halting->is_unfinished;
     return is_halted(job) || died_in_turn ? halting : NULL;
 }
@@ -232,7 +252,8 @@ static void advise_awaiting_dead_host(struct advice *advice, const struct job_st
     advice_set_alternative(advice, PURPOSE_OF_GOING_ON, going_on_without(missing));
 }
 
-/* The trigger waits for that host, and the other hosts wait for its success. */
+/* Advises a trigger for the host that died in its turn. The trigger waits until that host returns, and the other hosts
+ * wait until it has succeeded. */
 static void advise_retry_of_dead_host(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *missing = missing_host(job);
@@ -246,7 +267,9 @@ static bool host_is_missing(const struct job_status *job)
     return missing_host(job) != NULL;
 }
 
-/* Nothing shows whether a job has taken the host down, even after a turn that succeeded. So the host always comes back first. */
+/* Advises looking at the missing host, which the operator should start. Going on without the host is only the
+ * alternative, because a job may have taken the host down, even in a turn that succeeded, and the status can't show
+ * that. */
 static void advise_start_of_host(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *missing = missing_host(job);
@@ -274,7 +297,8 @@ static bool canary_is_missing(const struct job_status *job)
     return retry != NULL && slice_is_present(retry->missing_canary);
 }
 
-/* A trigger of one host ignores the stages. */
+/* Advises looking at the canary, an absent host of an earlier stage. Triggering the host that has to run again is not
+ * safe, because a trigger for a single host ignores the stages. */
 static void advise_start_of_canary(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *retry = host_to_retry(job);
@@ -307,7 +331,7 @@ static void advise_look_at_hosts(struct advice *advice, const struct job_status 
 
 /* ---- stuck runs ---- */
 
-/* The fencing token keeps the action from revoking a later run. */
+/* The action that revokes the stuck run's lock. It includes the fencing token, so that it can't revoke a later run. */
 static struct advised_action revocation_of(const struct job_status *job)
 {
     struct advised_action revoke = action_on_culprit(ADVISE_REVOKE, job);
@@ -354,7 +378,8 @@ static void advise_for_overrun(struct advice *advice, const struct job_status *j
 
 /* ---- halts ---- */
 
-/* The API token does not cover the job in which that host is absent. */
+/* Whether the job is halted by an absent host of another job that the client's API token doesn't cover. Earlier rules
+ * have handled the absent hosts that the client may see. */
 static bool is_halted_by_hidden_host(const struct job_status *job)
 {
     return is_halted(job) && halting_reason(job) == FIRING_REASON_NONE;
@@ -404,7 +429,8 @@ static void advise_for_late_retry_of_halt(struct advice *advice, const struct jo
     add_look_at_late_retry(advice, action_on_retry(ADVISE_TRIGGER, halting_host(job)));
 }
 
-/* If the window has closed, one trigger serves the failed host and those that it has held back. They still wait for its success. */
+/* Advises a trigger for the failed host. If the round's window has closed, `trigger --remaining` covers both that host
+ * and the hosts that the halt made miss their turns. Those hosts still wait until the failed one has succeeded. */
 static void advise_retry_of_halt(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *failed = halting_host(job);
@@ -439,7 +465,7 @@ static void advise_look_at_halt(struct advice *advice, const struct job_status *
     advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver_of(job->halt.job, halting_host(job)));
 }
 
-/* ---- parents ---- */
+/* ---- jobs that wait for their parents ---- */
 
 static bool ancestor_needs_trigger(const struct ancestor *ancestor)
 {
@@ -463,7 +489,7 @@ static bool firing_awaits_ancestors(const struct job_status *job)
     return job->cause.retry.awaits_parent && job->cause.retry.pending.is_waiting && job->cause.ancestors.count > 0;
 }
 
-/* The open firing starts by itself once the ancestors have succeeded. */
+/* Advises triggers only for the ancestors. The job's own open firing starts by itself once they have succeeded. */
 static void advise_for_waiting_child(struct advice *advice, const struct job_status *job)
 {
     size_t n_before = advice_size(advice);
@@ -500,7 +526,9 @@ static bool missed_child_awaits_ancestor(const struct job_status *job)
     return child_was_missed(job) && awaited_ancestor(job) != NULL;
 }
 
-/* No command waits for that ancestor, so the window of a trigger could close before the ancestor succeeds. */
+/* Advises looking at an ancestor that can't be triggered, because it is already pending or lacks a host. Triggering the
+ * child is only the alternative: no `trigger --wait` for the ancestor comes first, so the window of the child's trigger
+ * could close before the ancestor succeeds. */
 static void advise_awaiting_ancestor(struct advice *advice, const struct job_status *job)
 {
     add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited_ancestor(job)->id});
@@ -508,8 +536,9 @@ static void advise_awaiting_ancestor(struct advice *advice, const struct job_sta
                            trigger_of_child(job));
 }
 
-/* The child's trigger comes last, since its window may be shorter than the ancestors' runs. A rerun would wait for the parents'
- * firings of that time. */
+/* Triggers the ancestors and then the child. The child comes last, because its window may be shorter than the
+ * ancestors' runs. It gets a plain trigger, because a rerun would wait for the parents' firings at the original
+ * time. */
 static void advise_for_missed_child(struct advice *advice, const struct job_status *job)
 {
     add_ancestors(advice, job);
@@ -528,13 +557,16 @@ static void advise_for_skipped_retry(struct advice *advice, const struct job_sta
     add_look_at_skip(advice, action_on_culprit(ADVISE_TRIGGER, job));
 }
 
-/* A script gets the open firing before any trigger, which would then be missed. It would not ask for a rerun either. */
+/* Advises a trigger for the job's script to take, unless a firing is already open: the script would get that firing
+ * first, and the trigger would be missed. The trigger is not a rerun, because a script normally doesn't request
+ * reruns. */
 static void advise_for_script(struct advice *advice, const struct job_status *job)
 {
     advice_add(advice, action_on_job(job->cause.retry.has_open_firing ? ADVISE_FIRINGS : ADVISE_TRIGGER, job));
 }
 
-/* The failure is within max_failures, or no host has the job any more. */
+/* Whether a failed host has no agent that would run a trigger. Earlier rules have handled halts, so either the failure
+ * is within `max_failures`, or no host has the job any more. */
 static bool failed_host_cannot_retry(const struct job_status *job)
 {
     return job->cause.kind == CAUSE_HALT && !job->cause.retry.has_agent && (job->has_agent || !job->has_timetable);
@@ -552,7 +584,8 @@ static void advise_waiver_of_failure(struct advice *advice, const struct job_sta
     }
 }
 
-/* No agent of that host would run a trigger. It has the job under `baton run`, or has lost it without a withdrawal. */
+/* Whether the problem's host has agents, but none of them lists the job, so none would run a trigger. The host either
+ * runs the job with `baton run`, or no longer has the job and never withdrew it. */
 static bool host_does_not_list_job(const struct job_status *job)
 {
     return job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_unlisted && job->has_agent &&
@@ -567,7 +600,8 @@ static void advise_for_unlisted(struct advice *advice, const struct job_status *
     advice_set_alternative(advice, "If that host no longer has the job, so that rounds go on without it", removal);
 }
 
-/* The host tries its stage command again, and a trigger would ignore the stages. */
+/* Whether a host's `stage` command has failed in a turn that is still open. No trigger is advised, because the host
+ * retries the command by itself, and a trigger would ignore the stages. */
 static bool stage_command_fails(const struct job_status *job)
 {
     return job_missed_for(job, FIRING_REASON_DECLINED) && job->history.problem.view.record.state == FIRING_OPEN;
@@ -620,8 +654,9 @@ static bool is_overdue(const struct job_status *job)
     return job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent;
 }
 
-/* The trigger would wait in vain for an ancestor that has not succeeded. In a round that is under way, a trigger for
- * all hosts would run the waiting hosts twice. */
+/* Triggers the overdue job, on all hosts if several are overdue. While a round is under way it triggers only the host
+ * that the cause names, because a trigger for all hosts would run the job twice on those that are still waiting.
+ * Ancestors that have not succeeded are dealt with first, since the job's trigger would wait for them in vain. */
 static void advise_for_overdue(struct advice *advice, const struct job_status *job)
 {
     if (awaited_ancestor(job) != NULL) {
@@ -643,7 +678,8 @@ static bool is_failing(const struct job_status *job)
     return job->state == JOB_FAILING;
 }
 
-/* Nothing would take a trigger, so this shows what was in the way, or else the failure. */
+/* Advises a command that shows what blocked the firing (a full group or a held lock), or else the job's history. It
+ * advises no trigger, because the job has no agent that would run one. */
 static void advise_without_agent(struct advice *advice, const struct job_status *job)
 {
     if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {
@@ -659,7 +695,7 @@ static void advise_without_agent(struct advice *advice, const struct job_status 
 
 enum scope {
     ANY_STATE,
-    FAILING, /* only in that state */
+    FAILING, /* the rule applies only in the state `failing` */
 };
 
 static const struct rule {
@@ -668,18 +704,18 @@ static const struct rule {
     bool (*applies)(const struct job_status *job);
     void (*advise)(struct advice *advice, const struct job_status *job);
 } rules[] = {
-    /* A round never goes on past a missing host. */
+    /* Missing hosts. The advice never continues a round past a missing host. */
     {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
     {"retry waits for a dead host", ANY_STATE, retry_awaits_dead_host, advise_awaiting_dead_host},
     {"host died in its turn", ANY_STATE, host_died_in_turn, advise_retry_of_dead_host},
     {"host is missing", ANY_STATE, host_is_missing, advise_start_of_host},
 
-    /* A run that may be alive is never killed. */
+    /* Stuck runs. The advice never kills a run that may be alive. */
     {"lock is revoked", ANY_STATE, lock_is_revoked, advise_for_revoked_lock},
     {"holder is down", ANY_STATE, holder_is_down, advise_for_down_holder},
     {"overrun", ANY_STATE, run_overruns, advise_for_overrun},
 
-    /* A halt ends by a success of the failed host, if that host can run a trigger. */
+    /* Halts. If the failed host can run a trigger, the advice ends the halt through a success of that host. */
     {"halt by a hidden host", ANY_STATE, is_halted_by_hidden_host, advise_for_hidden_host},
     {"halt with a skipped retry", ANY_STATE, retry_of_halt_was_skipped, advise_for_skipped_retry_of_halt},
     {"halt with a pending retry", ANY_STATE, retry_of_halt_is_pending, advise_awaiting_retry_of_halt},
@@ -691,20 +727,20 @@ static const struct rule {
     {"no host can start", ANY_STATE, no_host_can_start, advise_look_at_hosts},
     {"drained host is missing", ANY_STATE, drained_host_is_missing, advise_start_of_drained_host},
 
-    /* A trigger alone would have no effect. */
+    /* Problems that a trigger alone would not end. */
     {"retry was skipped", FAILING, retry_was_skipped, advise_for_skipped_retry},
     {"script has to run", FAILING, job_awaits_script, advise_for_script},
     {"failed host cannot retry", FAILING, failed_host_cannot_retry, advise_waiver_of_failure},
     {"host does not list the job", FAILING, host_does_not_list_job, advise_for_unlisted},
 
-    /* A job that is waiting to run is never triggered. */
+    /* Jobs that are already running or waiting to run. The advice never triggers them. */
     {"stage command fails", FAILING, stage_command_fails, advise_look_at_turns},
     {"start is retried", FAILING, start_is_retried, advise_awaiting_start},
     {"firing waits for a parent", FAILING, firing_awaits_ancestors, advise_for_waiting_child},
     {"run is pending", FAILING, job_has_pending_run, advise_awaiting_run},
     {"retry is late", FAILING, retry_is_late, advise_for_late_retry},
 
-    /* Otherwise the job runs again. */
+    /* The remaining failures. The advice runs the job again if it can. */
     {"overdue", FAILING, is_overdue, advise_for_overdue},
     {"missed for a parent that cannot be triggered", FAILING, missed_child_awaits_ancestor, advise_awaiting_ancestor},
     {"missed for a parent", FAILING, child_was_missed, advise_for_missed_child},

@@ -37,7 +37,7 @@ static const char *const reason_phrases[FIRING_REASONS] = {
     [FIRING_REASON_REBOOTING] = "was missed because its host was rebooting",
 };
 
-/* Where a host of a rolling job needs other words. */
+/* The phrases that replace those of `reason_phrases` for a host of a rolling job. */
 static const char *const participant_phrases[FIRING_REASONS] = {
     [FIRING_REASON_NOBODY_ASKED] = "was missed because that host did not ask for it",
     [FIRING_REASON_GROUP_FULL] = "was missed because the window closed before its turn",
@@ -45,8 +45,8 @@ static const char *const participant_phrases[FIRING_REASONS] = {
     [FIRING_REASON_REBOOTING] = "was missed because that host was rebooting",
 };
 
-/* The host whose halt made the job miss its last firing; absent: none, or unknown. Once the halt has ended, only the
- * recorded refusal names it. */
+/* The host whose halt made the job miss its last firing; absent: none, or unknown. The host recorded with the miss is
+ * preferred, because `job->halt` no longer names it once the halt has ended. */
 static struct slice halting_host(const struct job_status *job)
 {
     if (!job_missed_for(job, FIRING_REASON_HALTED)) {
@@ -56,7 +56,8 @@ static struct slice halting_host(const struct job_status *job)
     return recorded.len > 0 ? recorded : job->halt.host;
 }
 
-/* For a client that relies on the TTL alone. A late release still records the outcome. */
+/* Explains how to release a lock, for a client that just lets its lock expire. Even a release after the expiry records
+ * the outcome. */
 static void describe_release(const struct job_status *job, struct buffer *text)
 {
     const struct firing_image *record = &job->history.problem.view.record;
@@ -73,14 +74,16 @@ static void describe_release(const struct job_status *job, struct buffer *text)
     }
 }
 
-/* A host that gives its grant back says why, and is then named. */
+/* Whether a node released the grant unused because the job's script never received it. Such a miss names no holder. A
+ * host that gives its grant back by itself reports why, and the miss then names that host. */
 static bool grant_was_given_back(const struct job_status *job)
 {
     return job->is_scripted && job_missed_for(job, FIRING_REASON_COULD_NOT_START) &&
            !slice_is_present(job->history.problem.view.record.holder);
 }
 
-/* Appends the cause of a miss that only a script can have. False: the usual words for its reason apply. */
+/* Appends the cause of a miss that only a job run by a script can have. For any other miss it returns false, and the
+ * caller uses the usual phrase for the reason. */
 static bool describe_miss_of_script(const struct job_status *job, struct buffer *text)
 {
     const struct job_firing *problem = &job->history.problem;
@@ -152,7 +155,9 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     }
 }
 
-/* The placeholder of an invalid crontab has the same in its description. */
+/* Appends the host's message about why it can't start the job, unless the message ends with the job's description,
+ * which is shown anyway. That is the case for the placeholder job with which an agent reports an invalid crontab if the
+ * agent or the node is of an older release. */
 static void describe_obstacle(const struct job_status *job, struct buffer *text)
 {
     const struct slice message = job->cause.message;
@@ -265,7 +270,8 @@ static bool cause_is_firing(const struct job_status *job)
     return job->cause.kind == CAUSE_HALT || job->cause.kind == CAUSE_LAST_PROBLEM;
 }
 
-/* A stopped agent does not explain an overrun, since its jobs go on. */
+/* Appends a sentence that tells the operator to start or repair an absent host first. An overrun gets none: the jobs of
+ * a stopped agent keep running, so the agent's absence doesn't explain the overrun. */
 static void describe_missing_host(const struct job_status *job, struct buffer *text)
 {
     const struct retry_facts *retry = &job->cause.retry;
@@ -281,7 +287,8 @@ static void describe_missing_host(const struct job_status *job, struct buffer *t
     }
 }
 
-/* The retry does not repeat the reboot if the update is already installed, so its success says nothing about the update. */
+/* After a failed reboot, appends a warning about the retry. If the update is already installed, the retry doesn't
+ * reboot again, so its success doesn't show that the update is good. */
 static void describe_failed_reboot(const struct job_status *job, struct buffer *text)
 {
     const struct job_firing *problem = &job->history.problem;

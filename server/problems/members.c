@@ -43,7 +43,8 @@ static bool node_is_rebooting(struct node_hosts hosts, struct slice node)
     return hosts.table != NULL && lock_table_node_is_rebooting(hosts.table, node);
 }
 
-/* `node` is the one with the fault. */
+/* Gives the problem a host and an advised action if it has none. `node` is the node with the fault, whose host is
+ * used. */
 static void problem_set_defaults(struct problem *problem, struct node_hosts hosts, struct slice node)
 {
     if (problem->host.len == 0 && hosts.table != NULL && hosts.are_visible) {
@@ -118,14 +119,16 @@ void members_add_own_health(const struct health_facts *facts, struct node_hosts 
     problem_list_close(&own);
 }
 
-/* This node's comes first. */
+/* The health reports whose *reasons* (the problems and notes in a report) have been added to the list so far. This
+ * node's own report is the first. */
 struct listed_reports {
-    const struct frame_health *reports[LIMIT_MEMBERS + 1]; /* this node may not be a member yet */
+    const struct frame_health *reports[LIMIT_MEMBERS + 1]; /* one more, since this node may not be a member yet */
     size_t n;
 };
 
-/* Nodes describe one fault of a member each with their own measurement. Without a member, other words mean another fault, such as
- * another CA. */
+/* Whether `report` has the same fault as `reason`. If the reason names a member, the texts are not compared, because
+ * each node quotes its own measurement. If it names none, a different text means a different fault, such as the expiry
+ * of another CA. */
 static bool report_has_reason(const struct frame_health *report, const struct frame_health_reason *reason)
 {
     for (size_t i = 0; i < report->n_reasons; i++) {
@@ -138,7 +141,9 @@ static bool report_has_reason(const struct frame_health *report, const struct fr
     return false;
 }
 
-/* A fault of the cluster that this node does not see is one of each node that does. */
+/* Whether the reason is already in the list. A reason about one member is listed once, whichever nodes report it. A
+ * reason about the whole cluster is compared only with this node's report: if this node doesn't see the fault, it is
+ * listed for each member that does. */
 static bool reason_is_listed(const struct listed_reports *listed, const struct frame_health_reason *reason)
 {
     size_t n_compared = slice_is_present(reason->node) ? listed->n : 1;
@@ -150,7 +155,8 @@ static bool reason_is_listed(const struct listed_reports *listed, const struct f
     return false;
 }
 
-/* The reasons get the name of the member that reports them, which their texts call "this node". */
+/* Adds the reasons in a member's report that are not yet listed. Each is listed under that member's name, because its
+ * text calls the member "this node". */
 static void list_member_report(struct problem_list *list, struct node_hosts hosts,
                                const struct replica_member_status *member, struct listed_reports *listed)
 {
@@ -164,7 +170,9 @@ static void list_member_report(struct problem_list *list, struct node_hosts host
     listed->reports[listed->n++] = member->health;
 }
 
-/* A read that has waited for an election is answered before the members can report its end. */
+/* Whether a member's report can be used. One with `no_leader` or `catching_up` is ignored for one reporting interval
+ * after the leader has changed: a read that waited for the election is served before the members can report that the
+ * election is over. */
 static bool report_is_current(const struct frame_health *report, const struct replica_status *status)
 {
     for (size_t i = 0; i < report->n_reasons; i++) {

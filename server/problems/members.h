@@ -26,8 +26,8 @@ struct node_hosts {
 /* Adds the problems that this node finds, except those about a node whose host a job is rebooting. `facts->status` may
  * be NULL. */
 void members_add_own_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list);
-/* Also adds the problems that the other members have reported, each under the name of its sender. `facts->status` must
- * not be NULL. */
+/* Like members_add_own_health, but also adds the problems that the other members have reported, each under the name of
+ * its sender. `facts->status` must not be NULL. */
 void members_add_all_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list);
 
 #endif

@@ -1,9 +1,10 @@
-/* One cause is shown once: a host that is down has one entry, which names the jobs that it has stopped. */
+/* Merges each problem into its root cause, so that the cause is shown once. For example, a host that is down has one
+ * entry, which names the jobs that it has stopped. */
 #include "core/model/fleet.h"
 #include "core/status.h"
 #include "problems/problem.h"
 
-#define ROOTS_MAX 8 /* in a chain; parents may form a cycle */
+#define ROOTS_MAX 8 /* the longest chain of causes to follow, since jobs with `after` may form a cycle */
 
 static bool is_root_of(const struct problem *cause, const struct problem *effect)
 {
@@ -11,7 +12,8 @@ static bool is_root_of(const struct problem *cause, const struct problem *effect
            slice_equal(buffer_slice(&cause->name), buffer_slice(&effect->root_name));
 }
 
-/* NULL: the list has none. An acknowledgement covers only what was shown, so it ends a chain. */
+/* Returns the problem that directly caused `effect`, or NULL if the list has none. An acknowledged problem counts as
+ * neither cause nor effect, because an acknowledgement covers only the problem that was shown. */
 static struct problem *find_cause(const struct problem_list *list, const struct problem *effect)
 {
     for (size_t i = 0; effect->root_name.len > 0 && !effect->is_acknowledged && i < problem_list_size(list); i++) {
@@ -36,13 +38,14 @@ static void problem_merge(struct problem *root, struct problem *effect)
         if (!slice_is_present(root->advice.alternative.without)) {
             buffer_printf(&root->text, " Start that host and its agent first.");
         }
-        /* A drain alone would leave a halt. */
+        /* Replace the host's alternative, a drain, by the job's, because a drain alone would not end the halt. */
         advice_set_alternative(&root->advice, effect->advice.purpose, effect->advice.alternative);
     }
 }
 
-/* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. A job has one
- * root, but its acknowledgement may cover more hosts. */
+/* Whether the problem of an absent host counts as acknowledged. It is shown as the cause of its jobs' problems, so it
+ * is acknowledged once all of those are. A job's problem has only one root, but its acknowledgement may cover other
+ * absent hosts too, and then also counts for those. */
 static bool host_is_acknowledged(const struct problem_list *list, const struct problem *host)
 {
     bool has_effect = false;
@@ -61,7 +64,7 @@ static bool host_is_acknowledged(const struct problem_list *list, const struct p
     return has_effect;
 }
 
-/* A note that predicts a problem says nothing new once the problem is there, acknowledged or not. */
+/* Whether the problem that a note predicts is already in the list, acknowledged or not. The note is then redundant. */
 static bool note_has_come_true(const struct problem_list *list, const struct problem *note)
 {
     for (size_t i = 0; note->root_name.len > 0 && i < problem_list_size(list); i++) {

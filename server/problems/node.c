@@ -9,10 +9,11 @@
 #include "base/limits.h"
 #include "core/model/instant.h"
 
-/* A node remembers a slow moment for a while, so only a repeated one is worth an alert. */
+/* A node keeps reporting a slow write or a stall for a while after it happened. Alerts wait this long, so that only
+ * repeated slowness causes one. */
 #define SLOW_ALERT_AFTER_MS 300000u
 
-/* `node` is the one that it is about; NULL: the whole cluster. */
+/* Adds a problem with a printf-style text. `node` is the node that the problem is about; NULL: the whole cluster. */
 static struct problem *reason_add(struct problem_list *list, const char *node, const char *code, const char *format,
                                   ...) PRINTF_LIKE(4, 5);
 
@@ -30,7 +31,7 @@ static struct problem *reason_add(struct problem_list *list, const char *node, c
     return problem;
 }
 
-/* Why this node can't serve. */
+/* Adds the problems that keep this node from serving requests. */
 static void reasons_collect_blocking(const struct health_facts *facts, struct problem_list *list)
 {
     const struct replica_status *status = facts->status;
@@ -57,7 +58,7 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct pr
     }
 }
 
-/* What doesn't keep it from serving, but should be looked at. */
+/* Adds the problems that need attention, but don't keep this node from serving requests. */
 static void reasons_collect_degrading(const struct health_facts *facts, struct problem_list *list)
 {
     const struct replica_status *status = facts->status;
@@ -125,7 +126,9 @@ static void reasons_collect_files(const struct health_facts *facts, struct probl
     }
 }
 
-/* With a quarter of its lifetime left, a short-lived certificate is probably renewed in time. */
+/* Adds an entry for each certificate that has expired or expires within CERTIFICATE_WARNING_S. While at least a quarter
+ * of the certificate's lifetime is left, the entry is only a note, because a short-lived certificate will probably be
+ * renewed in time. */
 static void reasons_collect_certificates(const struct health_facts *facts, struct problem_list *list)
 {
     static const char *const names[CERTIFICATE_ROLES] = {

@@ -27,14 +27,14 @@ enum certificate_role { CERTIFICATE_OF_NODE, CERTIFICATE_OF_ISSUER, CERTIFICATE_
 struct health_facts {
     const char *node;
     uint64_t uptime_ms;
-    int64_t certificate_expiry_s; /* 0: there is none */
+    int64_t certificate_expiry_s; /* when the HTTP server's certificate expires, in Unix time; 0: there is none */
     struct certificate_period certificates[CERTIFICATE_ROLES];
     int64_t wall_s; /* this node's wall clock */
     bool stopping;
     const struct replica_status *status; /* NULL: the replica isn't open */
     uint64_t stall_ms;                   /* the length of the event loop's last stall; 0: none recently */
     uint64_t stall_ago_ms;
-    const char *tokens_refusal; /* why the last reload failed; "": it didn't */
+    const char *tokens_refusal; /* why the last reload of the tokens failed; "": it didn't */
     const char *tls_refusal;
 };
 

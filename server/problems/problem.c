@@ -2,7 +2,9 @@
 
 #include "core/model/fleet.h"
 
-#define CLUSTER_ALERT_AFTER_MS 30000u /* longer than an election or a node's restart */
+/* The default `alert_after_ms` of a cluster problem. It is longer than an election or a node's restart takes, so that
+ * these cause no alert. */
+#define CLUSTER_ALERT_AFTER_MS 30000u
 
 const char *const problem_kind_names[PROBLEM_KINDS] = {"job", "host", "cluster"};
 

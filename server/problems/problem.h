@@ -24,25 +24,27 @@ extern const char *const problem_kind_names[PROBLEM_KINDS]; /* "job", … */
 struct problem {
     char code[LIMIT_PROBLEM_CODE_BYTES + 1];
     enum problem_kind kind;
-    struct buffer name;    /* of the job, host, node or notifier; empty: the whole cluster */
-    struct buffer host;    /* where the fault is; empty: on no particular host */
+    struct buffer name;    /* the job, host, node or notifier concerned; empty: the whole cluster */
+    struct buffer host;    /* the host with the fault; empty: no particular host */
     struct buffer text;    /* the cause, in sentences */
-    int64_t since_wall_ms; /* 0: unknown */
+    int64_t since_wall_ms; /* when the problem began; 0: unknown */
     struct buffer jobs;    /* the affected jobs, and in `hosts` the affected hosts, one on each line */
     struct buffer hosts;
     struct advice advice;
-    uint32_t alert_after_ms; /* a notifier reports it once it has lasted so long */
+    uint32_t alert_after_ms; /* a notifier reports the problem only after it has lasted this long */
     bool is_note;
     bool is_acknowledged;
-    bool is_local; /* it compares this node with another, so it is left out of this node's health reports */
+    /* Whether the problem is this node's view of another node, such as `member_unreachable`. Such a problem is left out
+     * of the health report that this node sends to the others. */
+    bool is_local;
 
-    /* For problem_list_merge. */
+    /* The remaining fields are for problem_list_merge. */
     bool is_absence;          /* a host, or one of its agents, is down */
     struct buffer ack_causes; /* hashes of the causes that the job's acknowledgement covers */
     enum problem_kind root_kind;
     /* The job or host whose problem causes this one, or which this note predicts; may be empty. */
     struct buffer root_name;
-    bool is_merged; /* the root's problem now stands for this entry */
+    bool is_merged; /* the entry was merged into its root cause, and is not shown by itself */
 };
 
 struct problem_list { /* a zeroed struct is an empty list */
@@ -52,8 +54,8 @@ struct problem_list { /* a zeroed struct is an empty list */
     struct buffer missing_members; /* the other nodes, one on each line */
 };
 
-/* Both return the new entry, which is valid until the next one is added. A job or host that is its subject is also
- * listed as affected. */
+/* These append a problem or a note about `name`, and return the new entry, which is valid until the next one is added.
+ * If `name` is a job or a host, it is also added to the entry's `jobs` or `hosts`. */
 struct problem *problem_list_add(struct problem_list *list, enum problem_kind kind, struct slice name,
                                  const char *code);
 struct problem *problem_list_add_note(struct problem_list *list, enum problem_kind kind, struct slice name,
@@ -66,7 +68,8 @@ void problem_list_close(struct problem_list *list);
 
 struct slice problem_name(const struct problem *problem); /* absent: the whole cluster */
 
-/* Both ignore an absent host. The host with the fault is also affected. */
+/* problem_add_affected_host adds a host to `hosts`. problem_set_host sets the host with the fault, and also adds it to
+ * `hosts`. Both ignore an absent host. */
 void problem_set_host(struct problem *problem, struct slice host);
 void problem_add_affected_host(struct problem *problem, struct slice host);
 

@@ -1,12 +1,13 @@
 #include "problems/removal.h"
 
-#define ALERT_AFTER_MS 20000u /* for a job that moves to appear on its new host */
+#define ALERT_AFTER_MS 20000u /* gives a job that is being moved time to appear on its new host */
 
-/* More than BATCH_NOTES removals in one interval share a note. The interval is over before a notifier reports any of them. */
+/* If more than BATCH_NOTES jobs are removed within one interval of BATCH_MS, they share one note. The interval is short
+ * enough to be over before a notifier reports any of its removals. */
 #define BATCH_MS    (ALERT_AFTER_MS / 2)
 #define BATCH_NOTES 50u
 
-/* The last of the removals is the subject. */
+/* Adds one note for `n` removals. The note is named after the last removed job, and lists the others as affected. */
 static void add_note(const struct removal_image *removals, size_t n, struct problem_list *list)
 {
     const struct removal_image *last = &removals[n - 1];
@@ -26,7 +27,7 @@ static void add_note(const struct removal_image *removals, size_t n, struct prob
                            (struct advised_action){ADVISE_SCHEDULE_RM, .job = last->job});
 }
 
-/* How many at the end lie in the same interval. */
+/* Counts the removals at the end of the array that fall into the same interval of BATCH_MS as the last one. */
 static size_t count_last_batch(const struct removal_image *removals, size_t n)
 {
     size_t first = n - 1;

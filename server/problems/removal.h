@@ -5,7 +5,7 @@
 #include "core/model/fleet.h"
 #include "problems/problem.h"
 
-/* `removals` are oldest first. Adds the newest LIMIT_LIST notes. */
+/* Adds the notes `job_removed`, newest first and at most LIMIT_LIST. `removals` must be sorted oldest first. */
 void removals_add_notes(const struct removal_image *removals, size_t n, struct problem_list *list);
 
 #endif

@@ -5,10 +5,12 @@
 #include "base/slice.h"
 #include "core/model/outcome.h"
 
-void append_duration(struct buffer *text, uint64_t ms);                /* in its two largest units, as in "1h30m" */
-void append_certificate_lapse(struct buffer *text, int64_t expired_s); /* a further sentence; nothing for 0 */
+/* Appends a duration in at most two units, as in "1h30m". */
+void append_duration(struct buffer *text, uint64_t ms);
+/* Appends a sentence that says that an expired certificate kept hosts from connecting, unless `expired_s` is 0. */
+void append_certificate_lapse(struct buffer *text, int64_t expired_s);
 
-/* Of a pause or drain: "by ann: change freeze", or "by ann." if no reason was given. */
+/* Appends who set a pause or drain, and why: "by ann: change freeze", or "by ann." if no reason was given. */
 void append_actor_and_reason(struct buffer *text, const struct freeze_view *freeze);
 
 #endif
