@@ -12,7 +12,7 @@ enum api_access api_route_access(enum api_route route)
     case API_DOCS:
     case API_ASSET:
     case API_OPENAPI:
-    case API_FLEETLOCK_LOCK: /* the protocol has no API tokens */
+    case API_FLEETLOCK_LOCK: /* the FleetLock protocol has no API tokens */
     case API_FLEETLOCK_UNLOCK:
         return API_ACCESS_OPEN;
     case API_LOCK_STATUS:

@@ -1,5 +1,6 @@
-/* acquisitions: the items of POST /acquisitions. Each becomes the request that the single route would have parsed, or its
- * problem. */
+/* acquisitions: parses the items of POST /acquisitions, a batch of acquires, and renders its response. A valid item
+ * becomes the same request as a single acquire would. An invalid item gets its own error, and doesn't fail the
+ * batch. */
 #include "api/field.h"
 #include "api/json.h"
 
@@ -18,7 +19,8 @@ static bool parse_item(const struct given *given, json_t *object, struct api_req
     return complete_command(request, problem);
 }
 
-/* An invalid item keeps its problem as its result. Returns false only if the arena is full. */
+/* Parses one item of the batch. If the item is invalid, its error body is stored in `item->problem`, to be returned as
+ * the item's result. Returns false only if the arena is full. */
 static bool take_item(const struct given *given, json_t *object, struct api_acquisition *item)
 {
     *item = (struct api_acquisition){.request = {.route = API_ACQUIRE, .command.kind = COMMAND_ACQUIRE}};

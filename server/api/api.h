@@ -1,12 +1,14 @@
 /* api: translates between HTTP messages and the state machine's types, as openapi/baton.yaml specifies.
  *
- * The service calls api_parse for each request. It matches the route, validates the path, query, headers and body (JSON
- * or a form), and fills a struct api_request, which for a write contains the command. Once the result is known, the
- * service calls an api_render_* function, which fills a struct api_answer with the status and the body.
+ * The service calls api_parse for each request. That function matches the route, validates the path, query, headers and
+ * body (JSON or a form), and fills a struct api_request, which for a write contains the command. Once the result is
+ * known, the service calls an api_render_* function, which fills a struct api_answer with the status and the body.
  *
  * The module keeps no state between calls and does no I/O: the caller owns the input, the arena and the response. It
- * defines the tables of routes, body fields and error codes, which a test compares with the OpenAPI file. In this
- * header, a "problem" is an error response in the format of RFC 9457. */
+ * defines the tables of routes, body fields and error codes, which a test compares with the OpenAPI file.
+ *
+ * In this header, a "problem" is an error response in the format of RFC 9457. A slice is "absent" if its base is
+ * NULL. */
 #ifndef BATON_API_API_H
 #define BATON_API_API_H
 
@@ -30,18 +32,18 @@ struct api_pair {
 struct api_input {
     struct slice method;
     struct slice path;            /* percent-encoded */
-    const struct api_pair *query; /* decoded */
+    const struct api_pair *query; /* the query parameters, already decoded */
     size_t n_query;
     struct slice body;
-    struct slice content_type; /* the headers Content-Type and Accept; absent: none */
+    struct slice content_type; /* Content-Type and Accept headers; absent if not sent */
     struct slice accept;
-    struct slice idempotency_key; /* header; absent: none */
-    size_t n_idempotency_keys;    /* how many such headers */
-    struct slice last_event_id;   /* header; absent: none */
-    struct slice actor;           /* the headers Baton-Actor and Baton-Reason, percent-encoded; absent: none */
+    struct slice idempotency_key; /* the Idempotency-Key header; absent if not sent */
+    size_t n_idempotency_keys;    /* the number of Idempotency-Key headers */
+    struct slice last_event_id;   /* the Last-Event-ID header; absent if not sent */
+    struct slice actor;           /* Baton-Actor and Baton-Reason headers, percent-encoded; absent if not sent */
     struct slice reason;
     bool has_fleetlock;               /* whether this node serves the FleetLock protocol */
-    struct slice fleet_lock_protocol; /* header; absent: none */
+    struct slice fleet_lock_protocol; /* the fleet-lock-protocol header; absent if not sent */
 };
 
 /* The prefix of the schedule ids that FleetLock clients lock before they reboot (fleetlock.c). */
@@ -110,7 +112,7 @@ enum api_route {
     API_ACTION_LIST,
     API_ACK_PUT,
     API_ACK_DELETE,
-    API_ROUTES, /* one past the last */
+    API_ROUTES, /* one past the last route */
 };
 
 /* Tells the service how to dispatch a route. */
@@ -121,7 +123,7 @@ enum api_kind {
     API_KIND_STREAM, /* an open-ended stream of events */
     API_KIND_FILE,   /* a file that is embedded in the program: the dashboard, /docs or the OpenAPI file */
 };
-enum api_kind api_route_kind(enum api_route route); /* API_ROUTE_NONE: local */
+enum api_kind api_route_kind(enum api_route route); /* API_KIND_LOCAL for API_ROUTE_NONE */
 
 /* The role that a route requires if API tokens are enabled. Each role includes those before it. */
 enum api_access {
@@ -134,8 +136,8 @@ enum api_access api_route_access(enum api_route route);
 /* Whether the route requires the feature version RULES_VERSION_FLEET. */
 bool api_route_is_of_fleet(enum api_route route);
 
-/* Event types, for filtering: the values of enum event_kind, and the following, which are local to a node and come from
- * no log entry. */
+/* A client can filter a stream by event type. The types are the values of enum event_kind, and the values below. The
+ * events below are local to a node, and come from no log entry. */
 enum api_event_type {
     API_EVENT_REFUSED = 28,
     API_EVENT_ADMIN,
@@ -146,23 +148,26 @@ enum api_event_type {
 const char *api_event_type_name(unsigned type); /* NULL: there is no such type */
 const char *api_mismatch_name(enum mismatch_kind kind);
 
-/* An event's id, GENERATION-INDEX-N: a number derived from the cluster id, the log index, and the event's position
- * among those of that log entry. */
+/* An event's id, which is written as GENERATION-INDEX-N. The three parts are a number derived from the cluster id, the
+ * index of the log entry that caused the event, and the event's position among the events of that entry. */
 struct api_event_id {
     uint64_t generation;
     uint64_t index;
     uint32_t number;
 };
-/* The events that a client of GET /events asks for. */
+/* The events that a client of GET /events asks for. Some events, such as `member` and `leader`, are sent regardless of
+ * the filters `schedule` and `prefix`. */
 struct api_events {
     struct slice schedule; /* only this schedule's events; absent: any */
     struct slice prefix;   /* only events whose schedule, group or freeze scope has this prefix; absent: any */
     bool renewals;
-    uint32_t types;           /* a set of API_EVENT_BIT; 0: any */
-    bool is_background;       /* the client can poll instead, so it is refused first when streams are scarce */
-    uint64_t recent;          /* without a last id: the number of past events to send first */
+    uint32_t types; /* a set of API_EVENT_BIT; 0: all types, but `renewed` only if `renewals` is set */
+    /* Set by a client that can poll instead of reading a stream. Such a client is refused first when the node runs
+     * short of streams. */
+    bool is_background;
+    uint64_t recent;          /* without Last-Event-ID, the stream starts this many events in the past */
     bool has_last_id;         /* the header Last-Event-ID was sent */
-    bool last_id_is_readable; /* it has the form GENERATION-INDEX-N; if not, the client gets `reset` */
+    bool last_id_is_readable; /* the header has the form GENERATION-INDEX-N; if not, the client gets a `reset` event */
     struct api_event_id last_id;
 };
 
@@ -172,21 +177,25 @@ struct api_inline_timetable {
     bool is_given;
     bool has_replace;
     bool replace;
-    bool calendar;      /* refuse the request, rather than drop the timetable, if the cluster is too old for it */
-    bool must_be_valid; /* refuse the request if the timetable is invalid; a form's response can't report `problem` */
+    /* The request's field `calendar`. If the cluster's feature version is too old for timetables, the service normally
+     * drops the timetable and goes on with the acquire. With this flag, it refuses the request. */
+    bool calendar;
+    /* If this is set, an invalid timetable fails the request instead of being dropped. It is set for forms, because
+     * their one-line response has no place for `problem`. */
+    bool must_be_valid;
     struct declaration declaration;
-    struct slice problem; /* why the service left the timetable out of the command; absent: it didn't */
+    struct slice problem; /* why the service dropped the timetable as invalid; absent if it didn't */
 };
 
 /* The filters of a list request, other than its prefix. */
 struct api_filter {
-    uint32_t states; /* a bit for each of the route's states; 0: any */
+    uint32_t states; /* a bit for each job or host state to list; 0: any */
     bool has_changed_since;
     int64_t changed_since_wall_ms;
-    struct slice search; /* this field and the next two: only for jobs */
+    struct slice search; /* this field and the next two apply only to the list of jobs */
     bool wants_detail;
     bool only_timetabled;
-    struct slice occurrence; /* this field and the next two: only for rounds */
+    struct slice occurrence; /* this field and the next two apply only to the list of rounds */
     struct slice before;
     bool wants_retries;
 };
@@ -194,46 +203,52 @@ struct api_filter {
 /* A parsed request. The route determines which fields are set. */
 struct api_request {
     enum api_route route;
-    bool stale;               /* ?consistency=stale */
+    bool stale;               /* the query has consistency=stale */
     struct slice schedule_id; /* absent on routes without one */
     struct slice name;        /* the group, node, file or freeze scope in the path; otherwise absent */
-    struct slice host;        /* in the path; else absent */
-    struct command command;   /* API_KIND_WRITE; an acquire's key is absent when the client sent none */
+    struct slice host;        /* the host in the path; otherwise absent */
+    struct command command;   /* for API_KIND_WRITE; its idempotency key is absent if the client sent none */
     uint64_t wait_ms;         /* how long an acquire may wait for the lock; 0: not at all */
     struct origin origin;     /* who sent an admin request, and why; see api_complete_origin */
-    struct list_query list;   /* the page of a list; the list of runs uses only `limit` */
+    struct list_query list;   /* which page of a list to return; the list of runs uses only `limit` */
     struct api_filter filter;
-    uint64_t n_ignored_jobs;      /* the jobs of a heartbeat that its API token doesn't cover */
-    struct slice rejected_prefix; /* of a heartbeat; the service turns it into the report's prefixes */
-    bool only_overdue;            /* API_SCHEDULE_LIST */
-    bool only_triggered;          /* API_TIMETABLE_LIST */
-    bool only_planned;            /* API_FREEZE_LIST */
-    bool purges;                  /* API_SCHEDULE_DELETE */
-    bool has_enforced;            /* API_TIMETABLE_PUT: the body names the field */
-    bool wants_text;              /* the body is a form, and the client doesn't ask for JSON */
-    bool has_release;             /* the body of an acquire has the field `release` */
+    /* The number of jobs that were removed from a heartbeat because the client's API token doesn't cover them. */
+    uint64_t n_ignored_jobs;
+    /* A heartbeat's field `rejected_prefix`: the prefix of the job ids that the agent's rejected configuration file is
+     * about. The service derives the report's `rejection_prefixes` from it. */
+    struct slice rejected_prefix;
+    bool only_overdue;   /* API_SCHEDULE_LIST: the query has overdue=true */
+    bool only_triggered; /* API_TIMETABLE_LIST: the query has triggered=true */
+    bool only_planned;   /* API_FREEZE_LIST: the query has planned=true */
+    bool purges;         /* API_SCHEDULE_DELETE: the query has purge=true */
+    bool has_enforced;   /* API_TIMETABLE_PUT: the body has the field `enforced` */
+    bool wants_text;     /* the body is a form, and the client doesn't ask for JSON */
+    bool has_release;    /* the body of an acquire has the field `release` */
     bool release;
-    bool wants_notes; /* set by `timetable`, `constraints`, `provisional` or `standby`: report more on the firing */
+    /* Whether the response to an acquire also gets the optional fields about the firing, such as `attempts_left` (see
+     * render_acquire_notes). This is set if the request has a timetable, or the field `constraints`, `provisional` or
+     * `standby`. */
+    bool wants_notes;
     struct api_inline_timetable timetable;
-    struct api_events events;                   /* API_EVENTS */
-    const struct api_acquisition *acquisitions; /* API_ACQUIRE_BATCH, which has no command of its own */
+    struct api_events events;                   /* for API_EVENTS */
+    const struct api_acquisition *acquisitions; /* the items of API_ACQUIRE_BATCH, which has no command of its own */
     size_t n_acquisitions;
 };
 
 /* One item of a batch of acquires. */
 struct api_acquisition {
-    struct api_request request; /* as API_ACQUIRE would have it */
-    struct slice problem;       /* the result of an invalid item, as JSON; absent: it is valid */
+    struct api_request request; /* the item, parsed like a request to API_ACQUIRE */
+    struct slice problem;       /* the JSON error body if the item is invalid; absent if it is valid */
 };
 
 /* Returns the command's field for the Idempotency-Key, or NULL if the route takes no key. */
 struct slice *api_request_key(struct api_request *request);
 
-/* Fills in the actor and the reason of an admin request. The body takes precedence over the headers, and the actor
- * defaults to `token_name`, which may be absent. */
+/* Fills in the actor and the reason of an admin request. The body takes precedence over the headers. The actor defaults
+ * to `token_name`, or to "anonymous" if that is absent too. */
 void api_complete_origin(struct api_request *request, struct slice token_name);
 
-/* Error codes that arise outside the state machine. Its own refusals are in enum outcome_code. */
+/* Error codes that arise outside the state machine. The state machine's refusals are in enum outcome_code. */
 enum api_code {
     API_MALFORMED_JSON,
     API_INVALID_FIELD,
@@ -252,16 +267,16 @@ enum api_code {
     API_INTERNAL, /* 500: indicates a bug */
 };
 
-/* A rendered response, which owns `body`. The last six fields are inputs that are set before rendering. */
 #define API_ALLOW_BYTES 32u
+/* A rendered response, which owns `body`. The fields after `body` are inputs, which are set before rendering. */
 struct api_answer {
     unsigned status;
     const char *content_type;
     char allow[API_ALLOW_BYTES];  /* the Allow header of a 405; otherwise "" */
-    unsigned retry_after_s;       /* 0: no header */
-    struct slice idempotency_key; /* header; absent: none */
+    unsigned retry_after_s;       /* the Retry-After header; 0: omitted */
+    struct slice idempotency_key; /* the Idempotency-Key header; absent: omitted */
     struct buffer body;
-    /* For a client whose API token covers only part of a list: the number of items in the whole list. */
+    /* For a client whose API token covers only part of a list, `total` is the number of items in the whole list. */
     bool has_total;
     uint64_t total;
     uint64_t now_ms;    /* cluster time, for rendering a timetable */
@@ -284,7 +299,8 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
  * absent or conflicts with the request's constraints. */
 bool api_set_holder(struct api_request *request, struct slice holder, struct api_answer *answer) MUST_CHECK;
 
-/* The maximum body size in bytes. Routes that take batches or reports allow more than the others. */
+/* Returns the maximum size of a request's body in bytes. Batches, heartbeats and a notifier's state may be larger than
+ * other bodies. */
 size_t api_body_limit(struct slice method, struct slice path);
 
 /* Renders the outcome of a command, whether it succeeded or was refused. `request` comes from api_parse, and has its
@@ -293,13 +309,19 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
 /* Joins two response bodies of POST /renew: appends the results in `more` to `results`, which may be empty, and frees
  * `more`. */
 void api_join_results(struct buffer *results, struct buffer *more);
-/* POST /acquisitions. Each result is the body of a response of the single route. */
+/* Renders the response of POST /acquisitions. Each result is the JSON body that a single acquire would have
+ * returned. */
 void api_render_acquisitions(const struct slice *results, size_t n, struct api_answer *answer);
 void api_render_status(struct slice schedule_id, const struct schedule_view *view, uint64_t waiting,
                        struct api_answer *answer);
-/* GET /locks. `rest` says what follows the last of them, and so whether `next` is null, ID or ID!TOKEN. */
+/* Renders a page of GET /locks. `rest` describes what follows the page's last lock, and so determines the cursor in the
+ * field `next`:
+ * - null, if the list ends there;
+ * - that lock's schedule id, if another schedule follows;
+ * - ID!TOKEN, its schedule id and fencing token, if the same schedule has more locks. */
 void api_render_locks(const struct grant_view *locks, size_t n, enum list_rest rest, struct api_answer *answer);
-/* GET /schedules/{id} of a schedule that has a policy; `last_run` and `timetable` may be NULL. */
+/* Renders the response of GET /schedules/{id} for a schedule that has a policy. `last_run` and `timetable` may be
+ * NULL. */
 void api_render_schedule(const struct policy_view *policy, const struct run_view *last_run,
                          const struct schedule_statistics *statistics, const struct timetable_view *timetable,
                          struct api_answer *answer);
@@ -311,13 +333,15 @@ void api_render_groups(const struct group_view *groups, size_t n, bool more, str
 void api_render_freeze(const struct freeze_view *freeze, struct api_answer *answer);
 void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, struct api_answer *answer);
 void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool more, struct api_answer *answer);
-/* 404 for a GET or DELETE of a policy, timetable, group or freeze that doesn't exist. */
+/* Renders 404 for a request whose subject, such as a policy, timetable, group, freeze or host, doesn't exist. The text
+ * depends on the route. */
 void api_render_missing(const struct api_request *request, struct api_answer *answer);
 
 /* Appends one event to `text` in the text/event-stream format. Its id is GENERATION-INDEX-N in decimal. */
 void api_render_event(uint64_t generation, const struct event *event, struct buffer *text);
-/* The following events are local to this node and have no id. These two report a refused acquire and a change of
- * leader; `leader` is NULL if none is known. */
+/* api_render_event_refused, api_render_event_leader and api_render_event_admin append events that are local to this
+ * node and have no id. The first two report a refused acquire and a change of leader. `leader` is NULL if no leader is
+ * known. */
 void api_render_event_refused(const struct api_request *request, const struct outcome *outcome, int64_t wall_ms,
                               struct buffer *text);
 void api_render_event_leader(const char *leader, uint64_t term, int64_t wall_ms, struct buffer *text);
@@ -325,34 +349,38 @@ void api_render_event_leader(const char *leader, uint64_t term, int64_t wall_ms,
 struct api_admin_call {
     struct slice token_name;
     struct slice method;
-    struct slice path; /* as sent */
+    struct slice path; /* as the client sent it */
     unsigned status;
 };
 void api_render_event_admin(const struct api_admin_call *call, int64_t wall_ms, struct buffer *text);
-/* Tells a client that it has missed events up to the log index `index`, and must read the current state again. */
+/* Appends a `reset` event, which tells a client that it has missed events up to the log index `index` and must read the
+ * current state again. */
 void api_render_event_reset(uint64_t generation, uint64_t index, struct buffer *text);
 struct api_schedules {
     const struct policy_view *policies;
     size_t n_policies;
-    const struct timetable_view *timetables; /* for those schedules that have one, in the same order */
+    /* The timetables of the schedules that have one, in the order of `policies`. */
+    const struct timetable_view *timetables;
     size_t n_timetables;
     struct slice next; /* the cursor for the next page; absent: this is the last page */
 };
 void api_render_schedules(const struct api_schedules *page, struct api_answer *answer);
 void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *answer);
 
-/* Renders an error response. `field` (may be NULL) names the offending input, and `detail` says what to do. */
+/* Renders an error response. `field` (may be NULL) names the offending input, and `detail` tells the client what to
+ * do. */
 void api_render_problem(enum api_code code, const char *field, const char *detail, struct api_answer *answer);
-/* 503 for a request that needs the cluster feature version `needed`. `awaited` says which member lacks it. */
+/* Renders 503 for a request that needs the cluster feature version `needed`. `awaited` is a message that names the
+ * member that doesn't support this version yet. */
 void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer *answer);
-/* Renders 504 for a command whose outcome is unknown. The response has the key that makes a retry safe or, if
- * `idempotency_key` is absent, other advice. */
+/* Renders 504 for a command whose outcome is unknown. The response includes `idempotency_key`, which makes a retry
+ * safe. If the key is absent, the response explains whether the request can safely be repeated. */
 void api_render_unknown(const struct api_request *request, struct slice idempotency_key, struct api_answer *answer);
-/* Renders 504 for an acquire whose grant, if there is one, this node will release. `new_key` is for a retry, and must
- * not be the key of that acquire. */
+/* Renders 504 for an acquire whose outcome is unknown, and whose lock this node will release if it was granted. The
+ * response offers `new_key` for a retry, which must differ from the idempotency key of that acquire. */
 void api_render_given_back(const struct api_request *request, struct slice new_key, struct api_answer *answer);
 
-/* A reason why a node is unavailable or degraded, or a note, in GET /health. */
+/* An item of GET /health: either a reason why a node is unavailable or degraded, or a note. */
 struct api_reason {
     const char *code;  /* "no_leader", "catching_up", … */
     struct slice text; /* a sentence for the operator, with advice if there is any */
@@ -360,19 +388,19 @@ struct api_reason {
 };
 
 struct api_health {
-    bool serving;       /* 200, else 503 */
+    bool serving;       /* true: status 200; false: status 503 */
     const char *status; /* "ok", "degraded", "unavailable" */
     const char *node;
     const char *role;
-    const char *leader; /* NULL: null */
+    const char *leader; /* NULL if no leader is known */
     uint64_t term;
     uint64_t commit_index;
     uint64_t applied_index;
-    const char *const *members; /* names */
+    const char *const *members; /* the members' names */
     size_t n_members;
     const char *version;
     uint64_t uptime_ms;
-    int64_t certificate_expiry_s; /* 0: null */
+    int64_t certificate_expiry_s; /* Unix time; 0 is rendered as null */
     const struct api_reason *reasons;
     size_t n_reasons;
     const struct api_reason *notes;
@@ -389,17 +417,17 @@ struct api_node {
     const char *raft;
     bool reachable;
     bool rolled_back;
-    bool has_match_index; /* only the leader knows */
+    bool has_match_index; /* only the leader knows the match index */
     uint64_t match_index;
-    const char *version; /* NULL: null */
-    struct slice host;   /* absent: unknown, or hidden from the client */
+    const char *version; /* NULL is rendered as null */
+    struct slice host;   /* the host that the node runs on; absent: unknown, or hidden from the client */
     bool is_rebooting;
 };
 struct api_cluster {
-    const char *leader; /* NULL: null */
+    const char *leader; /* NULL if no leader is known */
     uint64_t term;
     uint64_t commit_index;
-    uint8_t id[16]; /* the cluster id, which only a joining node is sent */
+    uint8_t id[16]; /* the cluster id, which is sent only to a joining node */
     const struct api_node *nodes;
     size_t n_nodes;
     const struct member_view *change; /* the membership change in progress; NULL: none */
@@ -427,7 +455,7 @@ bool api_parse_joined(unsigned status, struct slice body, struct api_joined *joi
  * "schedule ID skipped — lock held by peer HOLDER". */
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence);
 
-/* The `render` function of struct log for JSON logs: one object for each line. */
+/* Appends a log record as one JSON object. This is the `render` function of struct log if the log format is JSON. */
 void api_render_log_json(const struct log_record *record, struct buffer *line);
 
 /* The tables of error codes, routes and fields. Tests compare them with the OpenAPI file, and the metrics take their
@@ -439,7 +467,7 @@ struct api_code_row {
 };
 const struct api_code_row *api_code_rows(size_t *n);
 struct api_route_row {
-    const char *method; /* "GET" takes HEAD as well */
+    const char *method; /* a "GET" row also matches HEAD */
     const char *path;   /* with {placeholders} */
     enum api_route route;
     enum api_kind kind;
@@ -452,11 +480,12 @@ struct api_field {
     const char *type; /* "string", "integer", "boolean", "object" or "array"; or two of them, separated by a space */
     bool required;
     bool nullable;
-    uint64_t min; /* bytes of a string, value of an integer, items of an array */
+    uint64_t min; /* bounds on a string's bytes, an integer's value or an array's items */
     uint64_t max;
     uint64_t otherwise; /* the default of an integer */
 };
-bool api_field(enum api_route route, size_t i, struct api_field *field); /* the i-th; false past the last */
+/* Describes the i-th field of the route's body in `field`. Returns false if there is no such field. */
+bool api_field(enum api_route route, size_t i, struct api_field *field);
 /* Like api_field, for the route's nested object or for the items of its array. */
 bool api_item_field(enum api_route route, size_t i, struct api_field *field);
 /* Returns the route pattern, such as "/locks/{schedule_id}", that the percent-encoded `path` matches with any method;

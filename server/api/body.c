@@ -77,7 +77,8 @@ bool take_object_fields(const struct field_list *fields, json_t *object, struct 
     return fill_gaps(fields, object, &given);
 }
 
-/* Each field of the policy is already within its own bounds. Together they must also allow some TTL. */
+/* Rejects a policy under which no TTL could be granted, because the estimate plus the safety margin exceeds max_ttl_ms.
+ * Each field has already been checked against its own bounds. */
 static bool check_policy(const struct policy *policy, struct api_answer *answer)
 {
     uint64_t least_ms = policy->estimate_ms + policy->margin_ms;
@@ -108,7 +109,8 @@ bool api_set_holder(struct api_request *request, struct slice holder, struct api
 }
 
 /* Rejects release=no together with options that need the holder to release its lock. The state machine checks the cases
- * that depend on stored state: the attempts in force, and whether the job is rolling. */
+ * that depend on stored state: whether the job's policy or timetable allows several attempts, and whether the job is
+ * rolling. */
 static bool check_planned_expiry(const struct api_request *request, struct api_answer *answer)
 {
     const struct acquire_command *acquire = &request->command.acquire;

@@ -8,8 +8,8 @@
 #include "api/json.h"
 #include "core/model/feature_version.h"
 
-#define FIELD_SHOWN_BYTES 64u   /* the most that a problem echoes of a field's name */
-#define DETAIL_BYTES      1024u /* room for the longest name, twice */
+#define FIELD_SHOWN_BYTES 64u   /* an error response echoes at most this much of a field's name */
+#define DETAIL_BYTES      1024u /* enough for a message that contains the longest name twice */
 
 /* The codes of enum api_code come first, in its order, followed by the refusals of the state machine. */
 static const struct api_code_row rows[] = {

@@ -5,7 +5,8 @@
 #include "api/field.h"
 #include "api/render.h"
 
-/* The fields of a `constraints` object are parsed into a temporary acquire command. */
+/* Returns the constraints that are being filled. parse_constraints parses the fields of a `constraints` object into a
+ * temporary acquire command, whatever the route, and then copies the result. */
 static struct constraints *constraints_of(const struct given *given)
 {
     return &given->request->command.acquire.constraints;

@@ -1,7 +1,9 @@
-/* event: what happens, as text/event-stream has it, and the id with which a reader says what it has seen.
+/* event: renders events in the text/event-stream format (server-sent events), and parses the Last-Event-ID header, with
+ * which a client resumes a stream.
  *
- * An event is a few lines: its id, if it has one, its kind, and one line of JSON, for JSON escapes the ends of lines. Fields
- * that don't apply are left out of no event of a kind: what there is not is null, as in every answer. */
+ * An event consists of an `id` line if it has an id, an `event` line with its type, and a `data` line with a JSON
+ * object. The object always fits on one line, because JSON escapes line breaks. As in other responses, a regular field
+ * without a value is written as null. Only optional fields, such as `job`, are left out. */
 #include <inttypes.h>
 
 #include "api/render.h"
@@ -10,7 +12,8 @@
 
 /* ---- ids ---- */
 
-/* Takes a decimal number, without sign or leading zeros, and then `end` (0: the end of the text) off `text`. */
+/* Parses a decimal number of at most `max`, without sign or leading zeros, at the start of `text`. The number must be
+ * followed by the byte `end` or, if `end` is 0, by the end of the text. Advances `text` past both. */
 static bool take_number(struct slice *text, uint8_t end, uint64_t max, uint64_t *number)
 {
     size_t n = 0;
@@ -115,7 +118,9 @@ static void put_halt_event(struct json_writer *json, const struct event *event)
     json_put_text_or_null(json, "group", halt->image.group);
     json_put_word(json, "reason", firing_reason_name(halt->image.reason));
     json_put_flag(json, "ended", event->is_gone);
-    if (!slice_is_present(event->job)) { /* a host that runs a rolling job under its plain id */
+    /* If a host runs a rolling job under the job's plain id instead of JOB@HOST, `event->job` is absent. The schedule
+     * id is then the job's name. */
+    if (!slice_is_present(event->job)) {
         json_put_text(json, "job", halt->schedule_id);
     }
 }

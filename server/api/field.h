@@ -7,39 +7,39 @@
 
 enum field_kind {
     FIELD_VISIBLE,    /* string of printable ASCII without spaces */
-    FIELD_OCCURRENCE, /* the same, or an instant with spaces */
-    FIELD_NAME,       /* string formed like a schedule id */
-    FIELD_TEXT,       /* string of UTF-8; when it may be empty, "" means none */
-    FIELD_KEPT_TEXT,  /* the same, but "" differs from none */
+    FIELD_OCCURRENCE, /* like FIELD_VISIBLE, but a timestamp may contain spaces */
+    FIELD_NAME,       /* string with the syntax of a schedule id */
+    FIELD_TEXT,       /* string of UTF-8; if `min` is 0, "" counts as omitted */
+    FIELD_KEPT_TEXT,  /* like FIELD_TEXT, but "" is stored, and so differs from an omitted field */
     FIELD_NUMBER,
     FIELD_COUNT, /* a number, stored as uint32_t */
     FIELD_FLAG,
     FIELD_OBJECT,
-    FIELD_ADDRESS,      /* string: HOST:PORT, an IPv6 address in brackets */
-    FIELD_INCARNATION,  /* string of 32 hexadecimal digits, 16 bytes in its command */
-    FIELD_RENEWALS,     /* array of objects, whose own fields are a table beside the others */
-    FIELD_ACQUISITIONS, /* likewise */
-    FIELD_TIMETABLE,    /* object, likewise */
-    FIELD_CANNOT_START, /* array of objects, likewise; lines in its command */
-    FIELD_JOBS,         /* array of schedule ids; lines in its command */
-    FIELD_REVISION,     /* string of 16 hexadecimal digits, a number in its command */
-    FIELD_CONSTRAINTS,  /* object with a table of its own */
+    FIELD_ADDRESS,      /* string HOST:PORT, with an IPv6 address in brackets */
+    FIELD_INCARNATION,  /* string of 32 hexadecimal digits, stored as 16 bytes */
+    FIELD_RENEWALS,     /* array of objects with the fields of renewal_fields() */
+    FIELD_ACQUISITIONS, /* array of objects with the fields of acquisition_fields() */
+    FIELD_TIMETABLE,    /* object with the fields of inline_timetable_fields() */
+    FIELD_CANNOT_START, /* array of objects with the fields of cannot_start_fields(), stored one per line */
+    FIELD_JOBS,         /* array of schedule ids, stored one per line */
+    FIELD_REVISION,     /* string of 16 hexadecimal digits, stored as a number */
+    FIELD_CONSTRAINTS,  /* object with the fields of constraint_fields() */
     FIELD_PARALLEL,     /* a count, a percentage, or "all" */
     FIELD_MAX_FAILURES, /* a count or a percentage */
     FIELD_STAGE,        /* a number, or "reported" */
-    FIELD_PHASE,        /* string; an enum grant_phase in its command */
-    FIELD_ON_ERROR,     /* "stop" or "continue"; a flag in its command */
-    FIELD_PARENTS,      /* array of distinct job ids; lines in its command */
-    FIELD_DECLINE,      /* string; an enum firing_reason in its command */
-    FIELD_REJECTION,    /* string; an enum rejection_kind in its command */
-    FIELD_INSTANT,      /* string; Unix seconds in its command */
+    FIELD_PHASE,        /* string, stored as an enum grant_phase */
+    FIELD_ON_ERROR,     /* "stop" or "continue", stored as a bool that is true for "stop" */
+    FIELD_PARENTS,      /* array of distinct job ids, stored one per line */
+    FIELD_DECLINE,      /* string, stored as an enum firing_reason */
+    FIELD_REJECTION,    /* string, stored as an enum rejection_kind */
+    FIELD_INSTANT,      /* timestamp string, stored as Unix time in seconds */
 };
 
 struct field_row {
     const char *name;
     enum field_kind kind;
     bool required; /* if false, null counts as omitted */
-    uint64_t min;  /* bytes of a string, value of a number, items of an array */
+    uint64_t min;  /* bounds on a string's bytes, a number's value or an array's items */
     uint64_t max;
     uint64_t otherwise; /* the default of a number */
     size_t at;          /* the offset of the value in struct api_request; 0: not stored */
@@ -56,7 +56,7 @@ struct body_row {
     enum api_route route;
     enum command_kind kind;
     size_t subject_at;        /* the offset in struct api_request that receives the name in the path; 0: none */
-    struct field_list fields; /* no rows: there must be no body */
+    struct field_list fields; /* if this is empty, the request must have no body */
 };
 
 /* The position of an object in the body, for error messages: the body itself, a field, or an item of an array. */
@@ -79,24 +79,29 @@ struct given {
 
 /* ---- fields.c ---- */
 
-const struct body_row *body_row(enum api_route route); /* NULL: a route without a command */
+/* Returns the row that describes the route's body and command. Returns NULL for a route that is not a write, and for
+ * the FleetLock routes, which have their own parser. */
+const struct body_row *body_row(enum api_route route);
 /* The fields of one item in a batch of renewals, which are stored in command.renew. */
 const struct field_list *renewal_fields(void);
 const struct field_list *acquisition_fields(void);
 const struct field_list *inline_timetable_fields(void);
-const struct field_list *constraint_fields(void);   /* they go into command.acquire */
-const struct field_list *cannot_start_fields(void); /* the id goes into schedule_id, the message into name */
+const struct field_list *constraint_fields(void);   /* stored in command.acquire.constraints */
+const struct field_list *cannot_start_fields(void); /* `id` is stored in schedule_id, and `message` in name */
 
 /* ---- body.c ---- */
 
-const struct field_row *field_find(const struct field_list *fields, const char *name); /* NULL: there is none */
+/* Returns the row of the field `name`, or NULL if there is no such field. */
+const struct field_row *field_find(const struct field_list *fields, const char *name);
 /* Validates and stores each field of `object`, and fills in the defaults. The caller sets all of `given` except `row`
  * and `value`. */
 bool take_object_fields(const struct field_list *fields, json_t *object, struct given given) MUST_CHECK;
-/* Parses item `i` of an array into `one`. If the item is not an object, the error message lists `field_names`. */
+/* Parses item `i` of the array `given->value` into `one`, a temporary request. If the item is not an object, the error
+ * message lists `field_names`. */
 bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *field_names,
                       struct api_request *one);
-/* Derives the values and checks the rules that depend on several fields. */
+/* Finishes the command once all fields are parsed: derives the values and checks the rules that depend on several
+ * fields. */
 bool complete_command(struct api_request *request, struct api_answer *answer) MUST_CHECK;
 
 /* ---- constraints.c ---- */
@@ -119,7 +124,7 @@ struct slice string_of(const json_t *value); /* absent unless the value is a str
 void request_set(struct api_request *request, size_t at, const void *value, size_t size);
 void request_set_number(struct api_request *request, const struct field_row *row, uint64_t number);
 
-/* Each of these validates and stores one value, or renders a problem that names the field and returns false. */
+/* Each of these validates and stores one value, or renders an error response that names the field and returns false. */
 bool take_value(const struct given *given) MUST_CHECK;
 bool take_metadata(const struct given *given) MUST_CHECK;
 bool take_occurrence(const struct given *given, struct slice text) MUST_CHECK;
@@ -128,14 +133,18 @@ bool take_acquisitions(const struct given *given) MUST_CHECK;
 bool take_jobs(const struct given *given) MUST_CHECK;
 bool take_cannot_start(const struct given *given) MUST_CHECK;
 bool take_revision(const struct given *given) MUST_CHECK;
-/* Checks that the fields are of one form, and gives a full report its defaults. */
+/* A heartbeat has either a full report, or only the `revision` that stands for the agent's previous report. Checks that
+ * it has exactly one of the two. For a full report, also fills in the defaults and checks that the other fields are
+ * consistent with the list of jobs. */
 bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *answer) MUST_CHECK;
 bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* copies and stores a validated string */
 
-/* Renders the problem "The field NAME must …", which `must` completes, and returns false. */
+/* Renders the error response "The field NAME must …", and returns false. The format string `must` supplies the rest of
+ * that sentence. */
 bool refuse_value(const struct given *given, const char *must, ...) PRINTF_LIKE(2, 3);
-/* Like refuse_value, but with any code and a whole sentence. `name` is a field of the object at given->place; NULL
- * means that object itself, which must then be an item of an array. */
+/* Like refuse_value, but the caller chooses the error code and supplies the whole sentence. The error names the field
+ * `name` of the object at given->place. If `name` is NULL, it names that object itself, which must then be an item of
+ * an array. */
 bool refuse_named_field(const struct given *given, enum api_code code, const char *name, const char *detail, ...)
     PRINTF_LIKE(4, 5);
 

@@ -6,7 +6,7 @@
 /* The offset of a field in the request. Offset 0 is the route, which no body field sets, so 0 means "not stored". */
 #define AT(field) offsetof(struct api_request, field)
 
-/* The fields of a struct declaration that lies at `base` in the request. */
+/* The offset of `field`, a member of struct declaration, in the request. `base` is the offset of that struct. */
 #define IN_DECLARATION(base, field) ((base) + offsetof(struct declaration, field))
 #define IN_DEFINITION(base, field)  IN_DECLARATION(base, definition.field)
 /* clang-format off */
@@ -74,7 +74,7 @@ static const struct field_row stop_fields[] = {
     {"reason", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.revoke.reason)},
 };
 
-/* The fields that the single route and the items of a batch share. */
+/* The fields that a single acquire (POST /locks/{schedule_id}) shares with an item of POST /acquisitions. */
 /* clang-format off */
 #define ACQUIRE_FIELDS                                                                                                 \
     {"holder", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.acquire.holder)},                    \
@@ -308,7 +308,7 @@ const struct field_list *cannot_start_fields(void)
     return &fields;
 }
 
-/* ---- for tests of the contract ---- */
+/* ---- field descriptions for the tests against the OpenAPI file ---- */
 
 static const char *json_type_name(enum field_kind kind)
 {

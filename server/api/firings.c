@@ -2,7 +2,7 @@
 #include "api/fleetlock.h"
 #include "api/render.h"
 
-/* ---- the ledger ---- */
+/* ---- firings ---- */
 
 static void put_run_of_firing(struct json_writer *json, const struct firing_view *firing)
 {
@@ -145,7 +145,8 @@ static void put_info(struct json_writer *json, const struct job_info *info)
 void render_timetable_fields(struct json_writer *json, const struct timetable_view *view,
                              const struct api_answer *answer)
 {
-    int64_t age_ms = (int64_t)answer->now_ms - view->changed_ms; /* a follower's estimate of now may lag */
+    /* The age can be negative, because a follower's estimate of cluster time may lag. */
+    int64_t age_ms = (int64_t)answer->now_ms - view->changed_ms;
     render_definition_fields(json, &view->plan);
     json_put_number_or_null(json, "changed_age_ms", view->has_changed, age_ms > 0 ? (uint64_t)age_ms : 0);
     put_declarers(json, "declarers", view, false);

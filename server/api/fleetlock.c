@@ -1,9 +1,12 @@
-/* fleetlock: the two requests of the FleetLock protocol, by which machines ask whether they may reboot, and tell that they are
- * back. (Described in Zincati's documentation, "FleetLock protocol".)
+/* fleetlock: parses the two requests of the FleetLock protocol. With the first, a machine asks for permission to
+ * reboot, and with the second it reports that it is back. Zincati's documentation describes them under "FleetLock
+ * protocol".
  *
- * A group of machines is the schedule reboot.GROUP, whose slots say how many may reboot at once; a machine holds its lock as its
- * id. It never says for how long, so the lock has no end. The protocol is others': what it doesn't name in a body is left
- * alone, and its errors are a kind and a value. */
+ * A FleetLock group maps to the schedule reboot.GROUP, whose slots limit how many machines may reboot at once. The
+ * machine's id becomes the lock's holder. The protocol has no TTL, so the lock never expires.
+ *
+ * The protocol is defined by another project, so it differs from the rest of the API: unknown fields in a body are
+ * ignored, and an error response has only the fields `kind` and `value`. */
 #include "api/fleetlock.h"
 
 #include <string.h>
@@ -38,8 +41,9 @@ bool fleetlock_is_group(struct slice schedule_id)
            group_is_valid((struct slice){.base = schedule_id.base + prefix.len, .len = schedule_id.len - prefix.len});
 }
 
-/* An id is any text; a holder has no spaces, controls or other alphabets. Those bytes, and the '%' itself, so that no two
- * ids become one, are written as %XX. */
+/* Converts a FleetLock id, which may be any text, to a holder, which must be printable ASCII without spaces. All other
+ * bytes are written as %XX. So is '%' itself, so that different ids never map to the same holder. Returns false if the
+ * result is empty or too long, or if the arena is full. */
 static bool escape_id(struct slice id, struct arena *arena, struct slice *holder)
 {
     static const char digits[] = "0123456789ABCDEF";

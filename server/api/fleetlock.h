@@ -1,4 +1,4 @@
-/* fleetlock: the FleetLock protocol, beside the contract of our own. */
+/* fleetlock: the FleetLock protocol for coordinating reboots, which batond can serve in addition to its own API. */
 #ifndef BATON_API_FLEETLOCK_H
 #define BATON_API_FLEETLOCK_H
 
@@ -9,10 +9,11 @@
 
 bool fleetlock_is_path(struct slice path);
 
-/* Whether the schedule is reboot.GROUP, with a name that the protocol allows for a group. */
+/* Whether the schedule id has the form reboot.GROUP, where GROUP is a valid group name in the FleetLock protocol. */
 bool fleetlock_is_group(struct slice schedule_id);
 
-/* Fills a request whose route is set from the body, or refuses it. */
+/* Parses a FleetLock request into an acquire or release command. `request->route` must already be set. On failure,
+ * renders the error response and returns false. */
 bool fleetlock_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                      struct api_answer *answer) MUST_CHECK;
 

@@ -19,7 +19,8 @@
 
 enum { ADVICE_BYTES = 160, WHY_BYTES = 300 };
 
-/* Converts `text` to the JSON value of `given`, and then validates and stores it. Returns false if it was rejected. */
+/* Converts a form value `text` to the JSON value that `given.row` expects, and then validates and stores it. Returns
+ * false if the value was rejected. */
 typedef bool take_function(struct given given, const char *text);
 
 struct form_field {
@@ -38,7 +39,7 @@ struct form_route {
 
 /* ---- values ---- */
 
-/* Frees `value`. */
+/* Validates and stores the JSON `value`, and then frees it. */
 static bool take_json(struct given given, json_t *value)
 {
     CHECK(value != NULL);
@@ -85,7 +86,8 @@ static bool take_yes_or_no(struct given given, const char *text)
     return take_json(given, json_boolean(is_yes));
 }
 
-/* Rejects an unknown word such as @daily. JSON treats it as a fixed name, under which the job runs only once. */
+/* Stores an occurrence, but rejects an unknown @word such as @daily. In a JSON body, such a word is accepted as a fixed
+ * occurrence name, under which the job would run only once. */
 static bool take_occurrence_word(struct given given, const char *text)
 {
     if (text[0] == '@' && strcmp(text, "@firing") != 0 && occurrence_period_s(slice_of(text)) == 0) {
@@ -94,7 +96,8 @@ static bool take_occurrence_word(struct given given, const char *text)
     return take_string(given, text);
 }
 
-/* Checks only the syntax. The service checks the time zone, and that the timetable ever fires. */
+/* Stores a cron expression after checking only its syntax. The service later checks the time zone, and that the
+ * timetable fires at all. */
 static bool take_cron(struct given given, const char *text)
 {
     struct timetable timetable;
@@ -171,7 +174,8 @@ static bool form_has(const struct form *form, const char *name)
     return i < form->route->n_fields && form->is_given[i];
 }
 
-/* The row of the JSON field under the form's name, so that a refusal names the field that the client sent. */
+/* Returns a copy of the JSON field's row, renamed to the form field, so that an error names the field that the client
+ * sent. */
 static struct field_row row_of(const struct form *form, const struct form_field *field)
 {
     const struct field_list *fields =
@@ -259,7 +263,8 @@ static bool check_without_timetable(const struct form *form)
     return true;
 }
 
-/* `cron` or `every` declares the timetable, and asks for the current firing unless `occurrence` names another. */
+/* Checks the form's timetable fields. A form with `cron` or `every` declares a timetable, and requests the lock for the
+ * current firing unless `occurrence` names another one. */
 static bool complete_timetable(const struct form *form)
 {
     struct acquire_command *acquire = &form->request->command.acquire;

@@ -1,4 +1,5 @@
-/* heartbeat: the body of POST /heartbeats and its response. The arrays of the body become the lines of a struct agent_report. */
+/* heartbeat: parses the body of POST /heartbeats, and renders its response. Each array in the body is stored in struct
+ * agent_report as text, with one line for each item. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +19,8 @@ static int compare_ids(const void *a, const void *b)
     return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
 }
 
-/* Appends the valid ids of the array to `lines`, sorted and each once. Returns the position of the first invalid item, or `n`. */
+/* Appends the ids in the JSON array to `lines`, sorted and without duplicates. Only the ids before the first invalid
+ * item are used. Returns the index of that item, or `n` if all are valid. */
 static size_t write_job_lines(const json_t *array, size_t n, struct buffer *lines)
 {
     struct slice *ids = calloc(n + 1, sizeof *ids);

@@ -7,15 +7,16 @@
 
 /* ---- heartbeat.c ---- */
 
-/* Removes the jobs that `permit` doesn't cover from a heartbeat's report, and counts them in `request`. Returns false
- * if the arena is full. */
+/* `permit` describes what the client's API token allows. Removes the jobs that it doesn't cover from a heartbeat's
+ * report, and counts them in `request->n_ignored_jobs`. Returns false if the arena is full. */
 bool api_heartbeat_narrow(struct api_request *request, const struct permit *permit, struct arena *arena) MUST_CHECK;
 
-/* The id with which a line of a report begins. */
+/* Returns the schedule id at the start of a line of an agent's report: the text up to the first space, or the whole
+ * line. */
 struct slice api_line_id(struct slice line);
 
 struct api_triggers {
-    const struct timetable_view *timetables; /* each with an open or running trigger */
+    const struct timetable_view *timetables; /* the timetables that have an open or running trigger */
     size_t n;
     bool has_more;
 };
@@ -23,7 +24,7 @@ struct api_cluster_facts {
     bool takes_details;
     bool takes_host_facts;
     bool takes_rejected_prefix;
-    int64_t agreed_wall_ms; /* 0: there is no agreed time */
+    int64_t agreed_wall_ms; /* the wall-clock time that a majority of voters agrees on; 0: there is none */
 };
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
                           const struct api_triggers *triggers, struct api_cluster_facts cluster,
@@ -31,12 +32,13 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
 
 /* ---- status/hosts.c ---- */
 
-/* The values of `state` in GET /hosts. A host has exactly one of the first four, and any of the others. */
+/* The values of the filter `state` in GET /hosts. A host is in exactly one of the first four states, and can also be in
+ * either or both of the last two. */
 enum api_host_state {
     API_HOST_UP = AGENT_UP,
     API_HOST_STOPPED = AGENT_STOPPED,
     API_HOST_DOWN = AGENT_DOWN,
-    API_HOST_UNKNOWN, /* a drained holder without an agent */
+    API_HOST_UNKNOWN, /* the host has no agent, and is listed only because it is drained */
     API_HOST_DRAINED,
     API_HOST_AGENT_DOWN,
     API_HOST_STATES,
@@ -47,7 +49,7 @@ struct api_agent {
     const struct agent_image *image;
     int64_t seen_wall_ms;
     size_t n_jobs;
-    struct slice rejection; /* why the agent rejected its file, as far as the client may see it */
+    struct slice rejection; /* why the agent rejected its configuration, as far as the client may see it */
 };
 
 struct api_cannot_start {
@@ -55,11 +57,11 @@ struct api_cannot_start {
     struct slice message;
 };
 
-/* The part of a host that one client sees. */
+/* A host, reduced to the agents and jobs that one client may see. */
 struct api_host {
     struct slice name;
-    const struct agent_image *decisive; /* the agent whose state is the host's; NULL: it has none */
-    const struct freeze_view *drain;    /* NULL: none */
+    const struct agent_image *decisive; /* the agent that determines the host's state; NULL if there is no agent */
+    const struct freeze_view *drain;    /* NULL if the host is not drained */
     enum grant_phase phase;             /* the phase of the host's reboot */
     int64_t phase_wall_ms;
     struct api_agent agents[LIMIT_HOST_AGENTS];
@@ -74,9 +76,9 @@ struct api_host {
 };
 
 void api_render_host(const struct api_host *host, struct api_answer *answer);
-/* Appends one item to `items`, which becomes the content of the page's array. */
+/* Appends one host to `items`, which api_render_hosts later uses as the content of the `hosts` array. */
 void api_render_host_item(const struct api_host *host, struct buffer *items);
-/* `next` absent: this is the last page. */
+/* Renders a page of GET /hosts. `next` is the cursor for the next page, and is absent on the last page. */
 void api_render_hosts(const uint64_t counts[API_HOST_STATES], struct slice items, struct slice next,
                       struct api_answer *answer);
 void api_render_notifier(struct slice schedule_id, struct slice state, struct api_answer *answer);

@@ -10,7 +10,8 @@ static bool is_between(uint8_t c, uint8_t low, uint8_t high)
     return c >= low && c <= high;
 }
 
-/* Bytes of the UTF-8 sequence (RFC 3629) that begins at `i`; 0 when none does. */
+/* Returns the length in bytes of the UTF-8 sequence (RFC 3629) that begins at index `i`, or 0 if the sequence is
+ * invalid. */
 static size_t sequence_length(struct slice text, size_t i)
 {
     const uint8_t *c = text.base + i;
@@ -42,7 +43,7 @@ bool json_text_is_valid(struct slice text)
     return true;
 }
 
-/* `c` is a quote, a backslash or below a space. */
+/* Appends the JSON escape for `c`, which must be a double quote, a backslash or a control character below 0x20. */
 static void append_escape(struct buffer *text, uint8_t c)
 {
     static const char names[] = {
@@ -56,9 +57,9 @@ static void append_escape(struct buffer *text, uint8_t c)
     }
 }
 
-/* Skips bytes that need no escaping, eight at a time: ASCII without controls, quotes and backslashes. Almost all
- * strings are like that, and a response may have thousands. The test may stop too early, but never skips another kind
- * of byte. */
+/* Advances `i`, eight bytes at a time, over bytes that need no escaping: ASCII without control characters, quotes and
+ * backslashes. Almost all strings consist of such bytes, and a response may have thousands of strings. The returned
+ * index may be short of the first byte that needs attention, but is never past it. */
 static size_t skip_plain(struct slice string, size_t i)
 {
     const uint64_t ones = 0x0101010101010101;

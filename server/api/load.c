@@ -24,8 +24,8 @@ static size_t string_end(struct slice body, size_t i, size_t end)
 /* The state of a simple scan of the body, which counts values and tracks the current field for error messages. In an
  * array of objects, it also tracks the item and the item's field. Names are not unescaped. */
 struct reading {
-    const char *array;  /* the field that is such an array; NULL: none is */
-    struct slice field; /* absent: none has begun */
+    const char *array;  /* the name of the field that is an array of objects; NULL if there is none */
+    struct slice field; /* the current top-level field; absent before the first one */
     struct slice item_field;
     size_t depth;
     size_t n_values;
@@ -84,7 +84,7 @@ static void read_string(struct reading *reading, struct slice string)
     reading->is_key = false;
 }
 
-/* Reads up to `end`, or until there are more values than a body may have. */
+/* Scans the body up to the index `end`, or until the number of values exceeds `max_values`. */
 static void read_until(struct reading *reading, struct slice body, size_t end)
 {
     for (size_t i = 0; i < end && reading->n_values <= reading->max_values; i++) {
@@ -127,7 +127,7 @@ static bool refuse_too_deep(struct slice field, struct api_answer *answer)
                   "The body is nested too deeply: use at most %u levels of arrays and objects.", LIMIT_JSON_DEPTH);
 }
 
-/* A cheap upper bound on the number of nested values: each follows a comma or an opening bracket. */
+/* Returns a cheap upper bound on the number of nested values, each of which follows a comma or an opening bracket. */
 static size_t count_values_at_most(struct slice body)
 {
     static const bool precedes_value[UINT8_MAX + 1] = {[','] = true, ['['] = true, ['{'] = true};
@@ -138,7 +138,8 @@ static size_t count_values_at_most(struct slice body)
     return n;
 }
 
-/* A value takes many times its size in jansson's tree, so the values are counted before jansson parses them. */
+/* Rejects a body with more than `max_values` values. They are counted before jansson parses them, because a value takes
+ * many times more memory in jansson's tree than in the text. */
 static bool check_values(struct slice body, const char *array, unsigned max_values, struct api_answer *answer)
 {
     struct reading reading = {.array = array, .max_values = max_values};
@@ -156,8 +157,9 @@ static bool check_values(struct slice body, const char *array, unsigned max_valu
                   "The body holds more than %u values, which is more than any request needs: send fewer.", max_values);
 }
 
-/* jansson reports the position of an error but not the field, so the body is scanned up to that position. The named
- * cases are valid JSON that no field accepts; everything else is malformed JSON. */
+/* Renders the error response for a body that jansson has rejected. jansson reports the position of the error but not
+ * the field, so the body is scanned up to that position. The cases of the switch are valid JSON that no field accepts;
+ * any other error is malformed JSON. */
 static bool refuse_unparsed(struct slice body, const char *array, const json_error_t *error, struct api_answer *answer)
 {
     char place[PLACE_BYTES];
@@ -173,7 +175,7 @@ static bool refuse_unparsed(struct slice body, const char *array, const json_err
     case json_error_null_character:
     case json_error_null_byte_in_key:
         return refuse(answer, API_INVALID_FIELD, field, "A string contains the character U+0000: remove it.");
-    case json_error_stack_overflow: /* jansson's own bound, far above ours */
+    case json_error_stack_overflow: /* jansson's own depth limit, far above LIMIT_JSON_DEPTH */
         return refuse_too_deep(field, answer);
     default:
         return refuse(answer, API_MALFORMED_JSON, slice_of("body"),
@@ -182,8 +184,9 @@ static bool refuse_unparsed(struct slice body, const char *array, const json_err
     }
 }
 
-/* jansson allocates three or four times for each field, so an arena is cheaper than malloc. Its allocator is global,
- * and tree_load replaces it for the duration of one call. */
+/* The arena that jansson allocates from while tree_load runs. jansson allocates three or four times for each field, so
+ * an arena is cheaper than malloc. jansson's allocator is global, so tree_load replaces it only for the duration of one
+ * call. */
 static struct arena *growing;
 
 static void *tree_alloc(size_t size)
@@ -217,7 +220,8 @@ json_t *body_load(struct slice body, const char *array, unsigned max_values, str
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send the body as UTF-8: it is UTF-16.");
         return NULL;
     }
-    if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) { /* jansson ignores a zero byte after a number */
+    /* NUL bytes are rejected here, because jansson would silently ignore one that follows a number. */
+    if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) {
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object: the body %s.",
                      body.len == 0 ? "is empty" : "contains a NUL byte");
         return NULL;

@@ -1,4 +1,4 @@
-/* log_json: a log record as one JSON object. The keys are those of the text form. */
+/* log_json: renders a log record as one JSON object, with the same keys as the text log format. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -14,7 +14,7 @@ static void write_field(struct json_writer *json, const struct log_field *field)
     case LOG_KIND_UNSIGNED:
         if (field->number <= INT64_MAX) {
             json_put_number(json, field->key, field->number);
-        } else { /* more than readers of JSON hold: the digits as a string */
+        } else { /* too large for JSON readers, so write the digits as a string */
             (void)snprintf(digits, sizeof digits, "%" PRIu64, field->number);
             json_put_word(json, field->key, digits);
         }

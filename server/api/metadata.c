@@ -28,7 +28,7 @@ static bool holds_for_children(const json_t *value, bool (*test)(const json_t *c
     return true;
 }
 
-/* True when nothing in `value` is deeper than `depth`. */
+/* Whether `value` has at most `depth` levels of nested arrays and objects. */
 static bool is_shallow(const json_t *value, int depth)
 {
     return (!json_is_object(value) && !json_is_array(value)) ||
@@ -52,8 +52,8 @@ static int append_piece(const char *piece, size_t len, void *text)
     return 0;
 }
 
-/* Serializes compactly with sorted keys. All floats get the same precision: the lowest, from DBL_DIG up, that preserves
- * their values. An allocation failure in jansson aborts. */
+/* Serializes `value` compactly with sorted keys. All floats get the same precision: the lowest, from DBL_DIG up, that
+ * preserves their values. The process aborts if jansson fails to allocate memory. */
 static void render_metadata(const json_t *value, struct buffer *text)
 {
     int digits = DBL_DIG;

@@ -1,5 +1,6 @@
-/* occurrence: parses the `occurrence` of an acquire, which names the run of the job that the lock is for. It removes
- * the spaces from a timestamp, and expands @minute, @hour and @day, so that the log entry has a fixed value. */
+/* occurrence: parses the `occurrence` of an acquire, which names the firing that the lock is for. It removes the spaces
+ * from a timestamp. It also expands @minute, @hour and @day to a timestamp, so that the log entry holds a fixed
+ * value. */
 #include "api/occurrence.h"
 
 #include <string.h>
@@ -8,8 +9,9 @@
 #include "base/limits.h"
 #include "core/model/instant.h"
 
-/* "2026-12-25 04:00:00 +0100" becomes "2026-12-25T04:00:00+0100", because stored occurrences have no spaces. Returns
- * `text` itself unless the result is an instant. */
+/* Rewrites a timestamp without its spaces, because stored occurrences have none: "2026-12-25 04:00:00 +0100" becomes
+ * "2026-12-25T04:00:00+0100". The result is stored in `out`. Returns `text` unchanged if it has no spaces, or if the
+ * result is not a valid timestamp. */
 static struct slice instant_without_spaces(struct slice text, uint8_t out[LIMIT_OCCURRENCE_BYTES])
 {
     if (text.len == 0 || text.len > LIMIT_OCCURRENCE_BYTES || memchr(text.base, ' ', text.len) == NULL) {

@@ -1,4 +1,4 @@
-/* occurrence: expands @minute, @hour and @day. */
+/* occurrence: expands @minute, @hour and @day in the `occurrence` of an acquire. */
 #ifndef BATON_API_OCCURRENCE_H
 #define BATON_API_OCCURRENCE_H
 
@@ -8,9 +8,9 @@
 
 #define API_OCCURRENCE_TEXT_BYTES 25u
 
-/* If `*occurrence` is one of these words, replaces it with the start of the current minute, hour or day in UTC, and
- * returns that period in seconds. The new value is stored in `text`, in the format that `baton run` uses. For any other
- * occurrence, changes nothing and returns 0. */
+/* If `*occurrence` is @minute, @hour or @day, replaces it with the start of the current minute, hour or day in UTC, and
+ * returns the length of that period in seconds. The new value is stored in `text`, in the format that `baton run` uses.
+ * For any other occurrence, changes nothing and returns 0. */
 uint32_t api_expand_occurrence(struct slice *occurrence, int64_t wall_ms, char text[API_OCCURRENCE_TEXT_BYTES]);
 
 #endif

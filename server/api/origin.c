@@ -1,9 +1,10 @@
-/* origin: parses who sent an admin request and why, from the headers Baton-Actor and Baton-Reason. They are headers
- * because older nodes ignore unknown headers, but reject unknown body fields. */
+/* origin: parses who sent an admin request and why, from the headers Baton-Actor and Baton-Reason. These values are
+ * sent as headers because older nodes ignore unknown headers, but reject unknown body fields. */
 #include "api/json.h"
 #include "api/request.h"
 
-/* Makes a copy, because the headers are invalid while the request waits for its outcome. */
+/* Percent-decodes a header's value into `arena`. The value is always copied, because the memory of the headers doesn't
+ * stay valid while the request waits for its outcome. */
 static bool header_decode(struct slice value, struct arena *arena, struct slice *decoded)
 {
     const struct slice copy = arena_copy(arena, value);
@@ -25,7 +26,8 @@ bool parse_origin(const struct api_input *input, struct arena *arena, struct ori
                   "The reason must be at most %u bytes of UTF-8 without NUL, percent-encoded.", LIMIT_REASON_BYTES);
 }
 
-/* Some commands have their own actor and reason, apart from the origin. Both pointers are NULL for other commands. */
+/* Points to a command's own `actor` and `reason`, which some commands have in addition to the request's origin. Both
+ * pointers are NULL for other commands. */
 struct own_fields {
     struct slice *actor;
     struct slice *reason;
@@ -63,7 +65,7 @@ void api_complete_origin(struct api_request *request, struct slice token_name)
         origin->reason = *own.reason = either(*own.reason, origin->reason);
     }
     origin->actor = either(origin->actor, slice_of("anonymous"));
-    if (own.actor != NULL && request->route != API_TRIGGER) { /* only a trigger may omit them */
+    if (own.actor != NULL && request->route != API_TRIGGER) { /* only a trigger may lack an actor and a reason */
         *own.actor = origin->actor;
         *own.reason = either(origin->reason, slice_of("no reason given"));
     }

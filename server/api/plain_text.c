@@ -1,7 +1,9 @@
-/* plain_text: the response to a form, one line for a shell script to read or for a person to find in cron's mail.
+/* plain_text: renders the response to a request that was sent as a form. It is one line of text, for a shell script to
+ * read or for a person to find in cron's mail.
  *
- * The sentences of refusal.c refer to JSON fields and to other members of the problem, such as minimum_ms. Where they do,
- * this file words the refusal again with the form's field names and with the numbers in place. */
+ * Some error messages in refusal.c refer to fields of the JSON request or of the JSON error response, such as
+ * minimum_ms. This file has its own versions of those messages, which use the form's field names and include the
+ * numbers. */
 #include "api/render.h"
 #include "base/limits.h"
 #include "core/model/instant.h"
@@ -10,10 +12,10 @@
 
 enum { STATUS_CONFLICT = 409 };
 
-/* Rounded up to whole seconds, so that the value is never too short. */
+/* Formats a duration, rounded up to whole seconds so that the value shown is never too short. */
 #define SECONDS_TEXT(ms) DURATION_TEXT(((ms) + 999) / 1000 * 1000)
 
-/* Writes why the acquire was refused and, if that is known, when it can succeed. */
+/* Writes why the acquire was refused and, if known, when a retry can succeed. */
 static void write_skip(const struct api_request *request, const struct outcome *outcome, struct buffer *line)
 {
     int64_t next_s = outcome->notes.next_s;

@@ -12,11 +12,11 @@
 
 struct parameter {
     const char *name;
-    bool required; /* on every route that accepts the parameter */
+    bool required; /* if set, every route that accepts the parameter requires it */
     bool (*parse)(const struct api_pair *pair, struct api_request *request, struct api_answer *answer);
 };
 
-/* ---- of a release ---- */
+/* ---- parameters of a release ---- */
 
 static bool parse_outcome(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
@@ -29,7 +29,7 @@ static bool parse_outcome(const struct api_pair *pair, struct api_request *reque
                   "The query parameter outcome must be succeeded, failed, abandoned or ended.");
 }
 
-/* It may be negative: Python, for one, reports death by a signal that way. */
+/* The exit code may be negative. Python, for example, reports death by a signal that way. */
 static bool parse_exit_code(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     struct run_report *report = &request->command.release.report;
@@ -82,7 +82,7 @@ static bool check_report(const struct release_command *release, struct api_answe
                   run_outcome_name(needed));
 }
 
-/* Without `outcome`, an exit code says how the job ended. */
+/* If a release has an exit code but no `outcome`, derives the outcome: 0 means success, and any other code failure. */
 static void derive_outcome(struct release_command *release)
 {
     if (!release->has_outcome && release->report.has_exit_code) {
@@ -98,7 +98,7 @@ static bool parse_token(const struct api_pair *pair, struct api_request *request
                   LIMIT_NUMBER_MAX);
 }
 
-/* ---- of the other routes ---- */
+/* ---- parameters of the other routes ---- */
 
 static bool parse_consistency(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
@@ -142,7 +142,8 @@ static bool parse_renewals(const struct api_pair *pair, struct api_request *requ
     return parse_flag(pair, &request->events.renewals, answer);
 }
 
-/* The values that a comma-separated list may have, by the number of their bit. A name may be NULL. */
+/* The names that may appear in a comma-separated parameter. `names[i]` stands for bit i, and is NULL if that bit is
+ * unused. */
 struct name_set {
     const char *const *names;
     unsigned n;
@@ -335,7 +336,9 @@ static bool refuse_after(struct api_answer *answer)
                   "The query parameter after must be the previous page's next value; omit it for the first page.");
 }
 
-/* Most lists continue after a name. Locks can share an id and planned pauses a scope, so they continue after NAME!NUMBER. */
+/* Parses the paging cursor `after`. For most lists, the cursor is the last name of the previous page, and for actions
+ * it is a number. Several locks can share a schedule id, and several planned pauses a scope, so their cursors can have
+ * the form NAME!NUMBER. */
 static bool parse_after(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     struct list_query *list = &request->list;

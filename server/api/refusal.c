@@ -6,7 +6,8 @@
 #include "base/limits.h"
 #include "core/model/released_outcome.h"
 
-/* `reason` is a short phrase for the log. `detail` tells the client what to do. */
+/* The default texts for one refusal code. `reason` is a short phrase for the log, and `detail` tells the client what to
+ * do. */
 struct refusal_row {
     enum outcome_code code;
     const char *reason;
@@ -80,7 +81,8 @@ static const struct refusal_row refusals[] = {
      "Every host has succeeded since the newest round began, or is still going to run in it. Nothing was changed."},
 };
 
-/* A reason names no job or host: the `refused` event shows it to readers who may not see the other jobs of a group. */
+/* The reason and the advice for each obstacle that can block an acquire. A reason must not name a job or a host,
+ * because the `refused` event shows it to clients that may not be allowed to see the other jobs of a group. */
 static const struct {
     const char *reason;
     const char *advice;
@@ -176,8 +178,8 @@ static bool field_is(const char *field, const char *name)
     return field != NULL && strcmp(field, name) == 0;
 }
 
-/* Returns the detail for an invalid_field that the state machine reports. The parser has already caught the errors that
- * don't depend on the state. */
+/* Returns the `detail` text for an invalid_field error that the state machine reports. The parser has already caught
+ * the errors that don't depend on the state. */
 static const char *field_detail(enum api_route route, const char *field)
 {
     if (field_is(field, "ttl_ms") && route == API_FLEETLOCK_LOCK) {
@@ -232,7 +234,7 @@ static void write_no_ttl_will_do(const struct outcome *outcome, struct buffer *d
         (unsigned long long)outcome->minimum_ms, (unsigned long long)outcome->maximum_ms, LIMIT_TTL_MS);
 }
 
-/* Names the group, and the policies and locks that prevent its deletion. */
+/* Appends a `detail` text that names the group, and counts the policies and locks that prevent its deletion. */
 static void write_group_in_use(const struct group_view *group, struct buffer *detail)
 {
     buffer_printf(detail, "Group %.*s is in use: ", SLICE_PRINT(group->name));
@@ -246,7 +248,8 @@ static void write_group_in_use(const struct group_view *group, struct buffer *de
     }
 }
 
-/* Returns false if `field` names no limit on agents or their job lists. */
+/* Appends the `detail` text for a heartbeat that has hit a limit on agents or their job lists. Returns false if `field`
+ * names no such limit. */
 static bool write_agent_capacity(const struct heartbeat_command *heartbeat, const char *field, struct buffer *detail)
 {
     static const char advice[] =
@@ -370,7 +373,8 @@ static void write_capacity(const struct api_request *request, const char *field,
     }
 }
 
-/* Returns a specific detail if the refusal has another cause than its row in `refusals` describes; otherwise NULL. */
+/* Some refusals about timetables, firings and purges have a different cause than their code's row in `refusals`
+ * describes. Returns the `detail` text for such a refusal, or NULL for any other. */
 static const char *firing_detail(const struct api_request *request, const struct outcome *outcome)
 {
     bool is_timetable = request->route == API_TIMETABLE_PUT || request->route == API_TIMETABLE_DELETE;
@@ -454,7 +458,7 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
             detail,
             "Host %.*s was drained by %.*s, and is granted no lock. To end the drain, run `baton undrain %.*s`.",
             SLICE_PRINT(host), SLICE_PRINT(outcome->freeze.actor), SLICE_PRINT(host));
-    } else if (outcome->code == OUTCOME_LOCK_HELD) { /* the API specifies this sentence */
+    } else if (outcome->code == OUTCOME_LOCK_HELD) { /* the API specifies the wording of this detail */
         api_render_skipped(request->schedule_id, outcome, detail);
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && slice_is_present(request->timetable.problem)) {
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
@@ -534,7 +538,7 @@ static void put_freeze(struct json_writer *json, const struct outcome *outcome)
     json_put_flag_if_set(json, "drained", freeze.is_drain);
 }
 
-/* Writes the additional fields that the API specifies for this code. */
+/* Writes the additional fields that the API specifies for the outcome's error code. */
 static void put_fields(struct json_writer *json, const struct outcome *outcome)
 {
     const struct run_view *run = outcome->has_run ? &outcome->run : NULL;
@@ -552,7 +556,8 @@ static void put_fields(struct json_writer *json, const struct outcome *outcome)
         json_put_text_or_null(json, "holder", outcome->n_holders > 0 ? outcome->holders[0].holder : (struct slice){0});
         break;
     case OUTCOME_TTL_TOO_SHORT:
-        /* The margin can push the minimum beyond the largest exact JSON number. No TTL is that long anyway. */
+        /* The safety margin can push the minimum above the largest integer that JSON readers hold exactly, so it is
+         * capped. No TTL can be that long anyway. */
         json_put_number(json, "minimum_ms",
                         outcome->minimum_ms < LIMIT_NUMBER_MAX ? outcome->minimum_ms : LIMIT_NUMBER_MAX);
         json_put_number(json, "estimated_duration_ms", outcome->estimate_ms);
@@ -585,7 +590,7 @@ static void put_fields(struct json_writer *json, const struct outcome *outcome)
 
 static unsigned seconds_rounded_up(uint64_t ms)
 {
-    const uint64_t most_s = LIMIT_FREEZE_MS / 1000; /* the maximum of Retry-After */
+    const uint64_t most_s = LIMIT_FREEZE_MS / 1000; /* the largest Retry-After value */
     uint64_t seconds = ms / 1000 + (ms % 1000 != 0);
     return (unsigned)(seconds == 0 ? 1 : seconds < most_s ? seconds : most_s);
 }
@@ -608,7 +613,8 @@ static void render_refusal_alone(const struct api_request *request, const struct
     buffer_init(&detail);
     enum outcome_code code = released_code(outcome->code);
     if (code == OUTCOME_FROZEN || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL) {
-        api_render_skipped(request->schedule_id, outcome, &detail); /* the usual details refer to JSON fields */
+        /* The usual `detail` texts refer to JSON fields that FleetLock lacks. */
+        api_render_skipped(request->schedule_id, outcome, &detail);
         buffer_append(&detail, "", 1);
     } else {
         refusal_write_detail(request, outcome, &detail);
@@ -656,7 +662,7 @@ void render_refusal(const struct api_request *request, const struct outcome *out
     }
 }
 
-/* ---- not found ---- */
+/* ---- 404 responses ---- */
 
 void api_render_missing(const struct api_request *request, struct api_answer *answer)
 {

@@ -10,7 +10,8 @@
 
 #define USUAL_RESULT_BYTES 256u
 
-/* Writes a result for each renewal, in order: a problem, or the lock without its metadata, which is unchanged. */
+/* Writes the results of a batch of renewals, in order. Each is an error, or the renewed lock. The lock's metadata is
+ * left out, because a renewal doesn't change it. */
 static void render_results(const struct api_request *request, const struct outcome *outcome, struct json_writer *json)
 {
     buffer_reserve(json->text, outcome->n_results * USUAL_RESULT_BYTES);
@@ -140,9 +141,9 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_NOOP:
     case COMMAND_LEADER:
     case COMMAND_RULES:
-    case COMMAND_ADD_MEMBER: /* api_render_joining */
+    case COMMAND_ADD_MEMBER: /* rendered by api_render_joining */
     case COMMAND_END_CHANGE:
-    case COMMAND_HEARTBEAT: /* api_render_heartbeat */
+    case COMMAND_HEARTBEAT: /* rendered by api_render_heartbeat */
     case COMMAND_AGENT_TIMEOUT:
     case COMMAND_PUT_NODE:
     case COMMAND_TICK:

@@ -14,16 +14,18 @@ void render_locks(struct json_writer *json, const char *key, const struct grant_
 void render_run(struct json_writer *json, const char *key, const struct run_view *run);
 void render_runs(struct json_writer *json, const char *key, const struct run_view *runs, size_t n);
 
-/* These write an object's fields without its braces, so that the object can be the whole response. */
+/* The functions named render_*_fields write an object's fields without its braces, so that the object can be the whole
+ * response. */
 void render_lock_fields(struct json_writer *json, const struct grant_view *grant, enum lock_form form);
 void render_run_fields(struct json_writer *json, const struct run_view *run);
 void render_schedule_fields(struct json_writer *json, const struct policy_view *view);
 void render_group_fields(struct json_writer *json, const struct group_view *group);
-/* Writes the field blocked_by, if the code has one. */
+/* Writes the field `blocked_by`, if the API defines a value of it for this outcome code. */
 void render_blocked_by(struct json_writer *json, enum outcome_code code);
 void render_freeze_fields(struct json_writer *json, const struct freeze_view *freeze);
 void render_drain_fields(struct json_writer *json, const struct freeze_view *drain);
-void render_drain(struct json_writer *json, const struct freeze_view *drain); /* writes "drain"; null for NULL */
+/* Writes the field `drain`, which is null if `drain` is NULL. */
+void render_drain(struct json_writer *json, const struct freeze_view *drain);
 /* Ends the response of a list, with `total` if it is set. Call this after writing `next`. */
 void render_list_end(struct json_writer *json, const struct api_answer *answer);
 
@@ -31,18 +33,24 @@ void render_list_end(struct json_writer *json, const struct api_answer *answer);
 
 void render_firing_fields(struct json_writer *json, const struct firing_view *firing);
 void render_definition_fields(struct json_writer *json, const struct timetable_plan *plan);
-/* These two read answer->now_ms and answer->has_fleetlock. */
+/* These two write a timetable, without and with its braces. From `answer`, they read only `now_ms` and
+ * `has_fleetlock`. */
 void render_timetable_fields(struct json_writer *json, const struct timetable_view *view,
                              const struct api_answer *answer);
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view,
                       const struct api_answer *answer);
-const char *declaration_detail(enum declaration_status status); /* why the timetable was not stored; NULL otherwise */
-void declaration_write_detail(const struct outcome *outcome,
-                              struct buffer *detail); /* also names a limit that was reached */
+/* Returns a message that explains why the timetable in an acquire was not stored. Returns NULL if `status` doesn't
+ * indicate a failure. */
+const char *declaration_detail(enum declaration_status status);
+/* Appends the message of declaration_detail. If a cluster-wide limit was the cause, appends a message that names the
+ * limit instead. */
+void declaration_write_detail(const struct outcome *outcome, struct buffer *detail);
 /* Writes the fields about the firing into the response to an acquire, whether it was granted or refused. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
-void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* none for PHASE_NONE */
-void describe_reboot_obstacle(struct reboot_obstacle obstacle, struct buffer *text); /* "job X is still running" */
+/* Writes the fields `phase` and `phase_since`, or nothing for PHASE_NONE. */
+void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms);
+/* Appends a phrase that says what a reboot is waiting for, such as "job X is still running". */
+void describe_reboot_obstacle(struct reboot_obstacle obstacle, struct buffer *text);
 void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obstacle);
 
 /* ---- constraints.c ---- */
@@ -51,18 +59,19 @@ void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obs
 void render_host_count(struct json_writer *json, const char *key, uint32_t amount, bool is_percent);
 /* Writes max_failures, stage and reboots, unless they have their defaults. */
 void render_round_keys(struct json_writer *json, const struct constraints *constraints);
-void render_constraints(struct json_writer *json, const struct constraints *constraints); /* nothing for empty ones */
+/* Writes the field `constraints`, or nothing if the constraints are empty. */
+void render_constraints(struct json_writer *json, const struct constraints *constraints);
 
 /* ---- refusal.c ---- */
 
 /* render_refusal renders the error response for a refusal by the state machine. render_refusal_fields writes only the
- * problem's fields, for one result of a batch. */
+ * fields of that error, for one result of a batch. */
 void render_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
 void render_refusal_fields(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
-/* Appends the problem's `detail`, which tells the client what to do, and a zero byte. */
+/* Appends the `detail` text of a refusal, which tells the client what to do, followed by a zero byte. */
 void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail);
-/* Appends the detail for the cluster-wide limit that `field` of a CAPACITY outcome names. Returns false if it names no
- * such limit. */
+/* Appends the `detail` text for a cluster-wide limit that was reached. `field` comes from the outcome, and names the
+ * limit. Returns false, and appends nothing, if it names no cluster-wide limit. */
 bool refusal_write_cluster_limit(const char *field, struct buffer *detail);
 
 /* ---- plain_text.c ---- */

@@ -4,7 +4,7 @@
 #include "api/field.h"
 #include "base/limits.h"
 
-/* ---- from jansson's tree ---- */
+/* ---- the general path, from jansson's tree ---- */
 
 static bool take_renewal(const struct given *given, size_t i, struct renew_command *renewal)
 {
@@ -16,7 +16,8 @@ static bool take_renewal(const struct given *given, size_t i, struct renew_comma
     return true;
 }
 
-/* The same grant twice would get two results that contradict each other. */
+/* Rejects a batch that lists the same grant twice, because the two results would contradict each other. Returns true if
+ * there is no duplicate. */
 static bool refuse_twice(const struct given *given, const struct renew_batch_command *batch)
 {
     size_t first;
@@ -33,7 +34,7 @@ static bool refuse_twice(const struct given *given, const struct renew_batch_com
 
 bool take_renewals(const struct given *given)
 {
-    size_t n = json_array_size(given->value); /* 0 for what is no array */
+    size_t n = json_array_size(given->value); /* 0 unless the value is an array */
     if (n < given->row->min || n > given->row->max) {
         return refuse_value(given, "be an array of %llu to %llu renewals", (unsigned long long)given->row->min,
                             (unsigned long long)given->row->max);
@@ -54,8 +55,9 @@ bool take_renewals(const struct given *given)
 }
 
 /* ---- the fast path ----
- * jansson needs longer to parse 1,000 renewals than the lock table needs to apply them. This recognizes only valid batches without
- * escapes, nulls, fractions or exponents. Anything else goes to jansson, which also reports every error. */
+ * jansson takes longer to parse 1,000 renewals than the lock table takes to apply them, so the scanner below parses
+ * the usual bodies directly. It accepts only valid batches without escapes, nulls, fractions or exponents. Any other
+ * body goes to jansson, so all errors are reported by the general path. */
 
 struct scanner {
     const uint8_t *at;
@@ -69,7 +71,7 @@ static void skip_spaces(struct scanner *in)
     }
 }
 
-/* Consumes spaces, and `text` if it follows. */
+/* Skips whitespace, and then `text` if it comes next. Returns whether `text` was found. */
 static inline bool consume(struct scanner *in, const char *text)
 {
     size_t len = strlen(text);
@@ -81,7 +83,8 @@ static inline bool consume(struct scanner *in, const char *text)
     return true;
 }
 
-/* The alphabet of an id has no backslash, so a string with an escape fails here. */
+/* Scans the colon and the string after the key "schedule_id". Fails if `id` is already set, which means a duplicate
+ * key. An id can't contain a backslash, so a string with an escape also fails. */
 static bool scan_id(struct scanner *in, struct slice *id)
 {
     if (slice_is_present(*id) || !consume(in, ":") || !consume(in, "\"")) {
@@ -96,7 +99,8 @@ static bool scan_id(struct scanner *in, struct slice *id)
     return schedule_id_is_valid(*id);
 }
 
-/* `number` is 0 unless the field came before. */
+/* Scans the colon and the positive integer after a key. Fails if `*number` is already nonzero, which means a duplicate
+ * key. */
 static bool scan_number(struct scanner *in, uint64_t *number)
 {
     if (*number != 0 || !consume(in, ":")) {
@@ -136,7 +140,8 @@ static bool scan_renewal(struct scanner *in, struct renew_command *renewal)
     return consume(in, "}") && slice_is_present(renewal->schedule_id) && renewal->token != 0;
 }
 
-/* Returns the number of renewals, whose ids point into the body, or 0. */
+/* Scans the whole body into `renewals`, whose ids then point into the body. Returns their number, or 0 if the fast path
+ * can't handle this body. */
 static size_t scan_body(struct scanner *in, struct renew_command renewals[LIMIT_RENEWALS])
 {
     size_t n = 0;

@@ -10,9 +10,10 @@
 
 /* ---- event.c ---- */
 
-/* Parses the header Last-Event-ID, which may be absent. A malformed id is no error: the client gets a `reset` event. */
+/* Parses the Last-Event-ID header, which may be absent. A malformed id doesn't fail the request: the client gets a
+ * `reset` event instead. */
 void parse_last_event_id(struct slice header, struct api_events *events);
-extern const char *const event_type_names[API_EVENT_TYPES]; /* NULL: there is no such type */
+extern const char *const event_type_names[API_EVENT_TYPES]; /* NULL for a number that is no event type */
 
 /* ---- query.c ---- */
 
@@ -27,25 +28,31 @@ bool parse_origin(const struct api_input *input, struct arena *arena, struct ori
 
 /* ---- load.c ---- */
 
-/* Parses the body as a JSON object, or renders a problem and returns NULL. The result is allocated in `tree`, an arena
- * without a limit, in which `max_values` bounds it to a few megabytes. It is read-only: never pass it to json_decref.
- * `array` (may be NULL) names the field that has nested fields; if it is an array, a problem names the item. No other
- * thread may use jansson meanwhile. */
+/* Parses the body as a JSON object, or renders an error response and returns NULL.
+ *
+ * The result is allocated in `tree`, which must be an arena without a limit. A body with more than `max_values` values
+ * is rejected, which bounds the result to a few megabytes. The result is read-only: never pass it to json_decref.
+ *
+ * `array` (may be NULL) names the field that has nested fields. If that field is an array, an error inside it is
+ * reported with the item's index. No other thread may use jansson during the call. */
 json_t *body_load(struct slice body, const char *array, unsigned max_values, struct arena *tree,
                   struct api_answer *answer) MUST_CHECK;
 
 /* ---- renewals.c ---- */
 
-/* A fast path for a valid body in the usual form. If it returns false, parse the body with body_load. */
+/* Parses the body of POST /renew without jansson, as a fast path for a valid body in the usual format. If this returns
+ * false, the caller must parse the body with body_load. */
 bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_command *batch) MUST_CHECK;
 
 /* ---- form.c ---- */
 
-/* Whether the body is a multipart form, as curl -F sends it. No route accepts one. */
+/* Whether a route that accepts URL-encoded forms was sent a multipart form instead, as curl -F does. No route accepts
+ * multipart forms. */
 bool form_is_multipart(const struct api_input *input, enum api_route route);
-/* Whether the body is a form. The Content-Type alone doesn't tell, because curl -d also labels JSON as a form. */
+/* Whether the route accepts URL-encoded forms and the body is one. The Content-Type alone isn't enough to decide this,
+ * because curl -d also labels JSON as a form. */
 bool form_is_sent(const struct api_input *input, enum api_route route);
-/* Fills request->command from such a body. */
+/* Fills request->command from a URL-encoded form. */
 bool form_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
     MUST_CHECK;
 
@@ -55,7 +62,8 @@ bool form_parse(struct slice body, struct arena *arena, struct api_request *requ
 bool body_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                 struct api_answer *answer) MUST_CHECK;
 
-/* Converts an instant to Unix time. It must be after the epoch, have a UTC offset, and be a whole second. */
+/* Converts a timestamp to Unix time. Returns false unless the timestamp is after the epoch, has a UTC offset, and is a
+ * whole second. */
 bool whole_instant_parse(struct slice text, int64_t *at_s);
 
 #endif

@@ -105,7 +105,7 @@ enum api_kind api_route_kind(enum api_route route)
     return API_KIND_LOCAL;
 }
 
-/* ---- matching ---- */
+/* ---- route matching ---- */
 
 /* Whether `path` matches `pattern`. `*name` receives the segment that fills the placeholder, still percent-encoded. */
 static bool path_matches(struct slice path, const char *pattern, struct slice *name)
@@ -163,7 +163,7 @@ static bool takes_method(const struct api_route_row *row, struct slice method)
 /* Returns the row that matches the method and the path, or NULL. */
 static const struct api_route_row *find_row(const struct api_input *input, struct slice *name)
 {
-    /* The service redirects "/docs/" to "/docs". */
+    /* "/docs/" matches the route of "/docs", so that the service can redirect it there. */
     struct slice path = slice_equal(input->path, slice_of("/docs/")) ? slice_of("/docs") : input->path;
     for (size_t i = 0; i < N_ROWS; i++) {
         if (takes_method(&rows[i], input->method) && path_matches(path, rows[i].path, name)) {
@@ -198,7 +198,7 @@ static bool refuse_route(struct slice path, struct api_answer *answer)
                   "Use one of the methods that this path allows: %s.", answer->allow);
 }
 
-/* ---- the request ---- */
+/* ---- request parsing ---- */
 
 /* A placeholder in a route's path: where its value is stored, and how the value is validated. */
 struct subject {

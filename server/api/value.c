@@ -9,10 +9,13 @@
 #include "base/limits.h"
 #include "core/model/instant.h"
 
-#define PLACE_BYTES 128u /* more than FIELD_SHOWN_BYTES (code.c), at which a problem cuts the name */
-#define MUST_BYTES  256u
+/* The buffer size for a field's path, such as "locks[3].token". It exceeds FIELD_SHOWN_BYTES (code.c), the length to
+ * which an error response truncates the path. */
+#define PLACE_BYTES 128u
 
-/* ---- refusing ---- */
+#define MUST_BYTES 256u
+
+/* ---- error responses ---- */
 
 static struct slice render_place(struct field_place place, const char *name, char text[PLACE_BYTES])
 {
@@ -55,7 +58,7 @@ bool refuse_value(const struct given *given, const char *must, ...)
     return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s.", place, rest);
 }
 
-/* ---- setting ---- */
+/* ---- storage of values ---- */
 
 void request_set(struct api_request *request, size_t at, const void *value, size_t size)
 {
@@ -82,7 +85,7 @@ bool take_copy(const struct given *given, struct slice text)
                                                         "The body has too much content: send a smaller request.");
 }
 
-/* ---- by kind ---- */
+/* ---- parsers for each kind of field ---- */
 
 struct slice string_of(const json_t *value)
 {
@@ -110,7 +113,8 @@ static bool take_name(const struct given *given)
     return take_copy(given, name);
 }
 
-/* jansson has already checked that a string is UTF-8 and has no NUL. */
+/* Checks only the type and the length of a text field. jansson has already checked that a string is UTF-8 and has no
+ * NUL. */
 static bool take_text(const struct given *given)
 {
     const struct field_row *row = given->row;
