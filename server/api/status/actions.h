@@ -1,4 +1,4 @@
-/* actions: the response of GET /actions, and an acknowledgement as GET /status shows it. */
+/* actions: renders the response of GET /actions, and a job's acknowledgement for GET /status. */
 #ifndef BATON_API_STATUS_ACTIONS_H
 #define BATON_API_STATUS_ACTIONS_H
 
@@ -9,6 +9,7 @@ void api_render_actions(const struct lock_table *table, const struct api_request
                         struct api_answer *answer);
 
 struct json_writer;
-void render_ack(struct json_writer *json, const char *key, const struct action_image *ack); /* nothing for NULL */
+/* Writes the acknowledgement as the field `key`, or nothing if `ack` is NULL. */
+void render_ack(struct json_writer *json, const char *key, const struct action_image *ack);
 
 #endif

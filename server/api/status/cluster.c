@@ -1,4 +1,5 @@
-/* cluster: who the members are, and the question of a node that wants to be one, which is asked and answered here. */
+/* cluster: renders the response of GET /cluster, and both sides of a request to join the cluster: the member's
+ * response, and the joining node's request and its parsing of that response. */
 #include <stdio.h>
 #include <string.h>
 
@@ -82,7 +83,7 @@ void api_render_joining(const struct outcome *outcome, const struct api_cluster 
     answer_end(&json);
 }
 
-/* ---- the other side ---- */
+/* ---- the joining node's side ---- */
 
 void api_render_join(const struct api_join *join, struct buffer *body)
 {
@@ -103,7 +104,7 @@ static struct slice field_text(const json_t *root, const char *key)
     return (struct slice){.base = (const uint8_t *)json_string_value(value), .len = json_string_length(value)};
 }
 
-/* What answered may be anything: a proxy, or another service. */
+/* The response may come from a proxy or from another service instead of batond, so its body can be anything. */
 bool api_parse_joined(unsigned status, struct slice body, struct api_joined *joined, struct error_text *why)
 {
     json_error_t error;

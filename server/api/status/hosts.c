@@ -1,10 +1,10 @@
-/* hosts: hosts and notifiers as JSON. */
+/* hosts: renders hosts and notifiers as JSON. */
 #include "api/hosts.h"
 
 #include "api/render.h"
 #include "core/model/legacy_text.h"
 
-/* The fields that a host and an agent share. */
+/* The values for the JSON fields that both a host and an agent have, such as `state` and `last_seen_at`. */
 struct presence {
     const struct agent_image *image; /* NULL: there is no agent */
     int64_t seen_wall_ms;

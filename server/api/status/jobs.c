@@ -189,7 +189,8 @@ static void put_halt(struct json_writer *json, const struct halt_status *halt)
     json_end(json, '}');
 }
 
-/* As render_firing_fields, but a run has no planned instant, and any occurrence or none. */
+/* Writes a run that belongs to no firing of a timetable, in the format of render_firing_fields. Such a run has no
+ * planned time, so `planned_at` is its start. Its occurrence can be any string, or null. */
 static void put_run_as_firing(struct json_writer *json, const struct job_firing *run)
 {
     const struct firing_image *record = &run->view.record;
@@ -300,7 +301,7 @@ void api_render_job(const struct job_status *job, const struct api_job_detail *d
     answer_end(&json);
 }
 
-/* ---- a page ---- */
+/* ---- a page of jobs ---- */
 
 void api_render_jobs_begin(struct api_answer *answer)
 {

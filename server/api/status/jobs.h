@@ -17,19 +17,21 @@ struct api_job_detail {
 
 void api_render_job(const struct job_status *job, const struct api_job_detail *detail, struct api_answer *answer);
 
-/* A page is rendered job by job, over several iterations of the loop. */
+/* A page of GET /status is rendered job by job, over several iterations of the event loop. Call api_render_jobs_begin,
+ * then api_render_jobs_item for each job, and then api_render_jobs_end. */
 void api_render_jobs_begin(struct api_answer *answer);
-/* `detail` may be NULL. */
+/* Appends one job to the page. `detail` may be NULL. */
 void api_render_jobs_item(const struct job_status *job, const struct api_job_detail *detail, struct api_answer *answer);
 struct api_jobs_summary {
-    const uint64_t *counts; /* by enum job_state */
-    struct slice next;      /* absent: there are no more */
+    const uint64_t *counts; /* the number of jobs in each state, indexed by enum job_state */
+    struct slice next;      /* the cursor for the next page; absent: this is the last page */
     int64_t wall_ms;
-    int64_t jobs_quiet_wall_ms; /* no job has had a new problem since this time; 0: none ever had */
+    /* No job has had a new problem since `jobs_quiet_wall_ms`. It is 0 if no job has a problem on record. */
+    int64_t jobs_quiet_wall_ms;
     int64_t hosts_quiet_wall_ms;
     bool lists_removals;
     bool is_restored;
-    bool is_first; /* the first page; only that page has the problems of hosts and of the cluster */
+    bool is_first; /* whether this is the first page, which alone has the problems of hosts and of the cluster */
     struct problem_list *problems;
 };
 void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answer *answer);

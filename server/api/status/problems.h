@@ -1,17 +1,20 @@
-/* problems: problems, notes and advice as JSON. */
+/* problems: renders the problems, notes and advice of GET /status as JSON. */
 #ifndef BATON_API_STATUS_PROBLEMS_H
 #define BATON_API_STATUS_PROBLEMS_H
 
 #include "api/json.h"
 #include "problems/problem.h"
 
-/* The fields `problems` and `notes`. Merges the list first. */
+/* Writes the fields `problems` and `notes`. First merges each problem into the one that caused it, which modifies
+ * `list`. */
 void render_problem_list(struct json_writer *json, struct problem_list *list);
 
-/* The field `member_health`. */
+/* Writes the field `member_health`, which names the nodes whose health is included in `list`, and those whose health is
+ * missing. */
 void render_member_health(struct json_writer *json, const struct problem_list *list);
 
-/* The command lines as the array `key`, and the field `alternative`. */
+/* Writes the advised command lines as the array `key`. If the advice has an alternative, also writes the field
+ * `alternative`. */
 void render_advice(struct json_writer *json, const char *key, const struct advice *advice);
 
 #endif

@@ -1,4 +1,4 @@
-/* report: the response of GET /report, which is rendered over several iterations of the loop. */
+/* report: renders the response of GET /report row by row, over several iterations of the event loop. */
 #ifndef BATON_API_STATUS_REPORT_H
 #define BATON_API_STATUS_REPORT_H
 

@@ -10,7 +10,7 @@ static struct reboot_obstacle obstacle_of(const struct round_note *note)
     return (struct reboot_obstacle){note->obstacle, name_copy_get(&note->awaited)};
 }
 
-/* "waiting to reboot since 01:12 UTC: job backup is still running". */
+/* Appends a text such as "waiting to reboot since 01:12 UTC: job backup is still running". */
 static void describe_phase(const struct round_note *note, const char *phase, struct buffer *text)
 {
     int minute = (int)(note->step_wall_ms % 86400000 / 60000);
@@ -72,7 +72,7 @@ static const char *const reason_words[FIRING_REASONS] = {[FIRING_REASON_GROUP_FU
                                                          [FIRING_REASON_UNVERIFIED] = "not verified",
                                                          [FIRING_REASON_STAGE] = "earlier stage unfinished"};
 
-/* "db-3 missed: window closed". */
+/* Appends a text about one host's turn, such as "db-3 missed: window closed". */
 static void describe_note(const struct round_note *note, struct buffer *text)
 {
     const struct slice host = name_copy_get(&note->host);
@@ -96,7 +96,8 @@ static void describe_note(const struct round_note *note, struct buffer *text)
     }
 }
 
-/* A retry is not meant for all hosts. */
+/* Returns the number of hosts that joined the job after the round began, and have no part in it. Returns 0 for a retry,
+ * which is a trigger for one host or for the remaining hosts, and so is not meant to run on all hosts. */
 static size_t count_latecomers(const struct round *round)
 {
     return round->is_whole ? round->n_late : 0;
@@ -186,7 +187,7 @@ void render_round(struct json_writer *json, const char *key, const struct round 
     json_end(json, '}');
 }
 
-/* ---- the list ---- */
+/* ---- the list of rounds ---- */
 
 void api_render_rounds_begin(struct api_answer *answer)
 {
