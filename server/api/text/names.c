@@ -31,7 +31,7 @@ bool host_is_valid(struct slice name)
 
 bool number_parse(struct slice text, uint64_t max, uint64_t *number)
 {
-    const size_t most_digits = 16; /* as in LIMIT_NUMBER_MAX; 16 digits can't overflow */
+    const size_t most_digits = 16; /* LIMIT_NUMBER_MAX has 16 digits, and 16 digits can't overflow */
     if (text.len == 0 || text.len > most_digits || text.base[0] == '0') {
         return false;
     }

@@ -17,11 +17,12 @@ bool scope_is_valid(struct slice scope);
 bool prefix_is_valid(struct slice prefix);
 /* A host's name, like a holder, is 1 to LIMIT_NAME_BYTES bytes of printable ASCII without spaces. */
 bool host_is_valid(struct slice name);
-/* Decimal digits without a sign or leading zeros, 1 to `max`. */
+/* Parses a decimal integer from 1 to `max`, written without a sign or leading zeros. */
 bool number_parse(struct slice text, uint64_t max, uint64_t *number) MUST_CHECK;
-/* Exactly 2 · size digits 0-9 a-f. */
+/* Decodes exactly 2 * `size` lower-case hexadecimal digits into `bytes`. */
 bool hexadecimal_parse(struct slice text, uint8_t *bytes, size_t size) MUST_CHECK;
-/* False for a bad escape, or when the arena is full. The result may hold any bytes. */
+/* Decodes %XX escapes. The result may contain any bytes. It is allocated in `arena`, or is `encoded` itself if that has
+ * no escapes. Returns false for an invalid escape, or if the arena is full. */
 bool percent_decode(struct slice encoded, struct arena *arena, struct slice *decoded) MUST_CHECK;
 
 #endif

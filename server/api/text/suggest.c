@@ -8,7 +8,8 @@
 
 enum { FOLDED_BYTES = 40, MIN_PART_BYTES = 3, COST_OF_PART = 2, COST_MAX = 4 };
 
-/* Lower-case letters and digits only, and no final "ms", so that ttl_ms, ttlMs and TTL are equal. */
+/* Normalizes a name for comparison: keeps only letters and digits, converts to lower case, and drops a final "ms". This
+ * makes ttl_ms, ttlMs and TTL equal. */
 static void fold(struct slice name, char folded[FOLDED_BYTES])
 {
     size_t len = 0;
@@ -27,13 +28,15 @@ static bool is_in_milliseconds(const char *name)
     return unit != NULL && strcmp(unit, "_ms") == 0;
 }
 
-/* True when one is a part of the other, as "margin" is of safety_margin_ms and "ttl" of ttl_seconds. */
+/* Whether one of two folded names contains the other, as safety_margin_ms contains "margin" and ttl_seconds contains
+ * "ttl". Both must have at least MIN_PART_BYTES bytes. */
 static bool is_part(const char *a, const char *b)
 {
     return strlen(a) >= MIN_PART_BYTES && strlen(b) >= MIN_PART_BYTES && (strstr(a, b) != NULL || strstr(b, a) != NULL);
 }
 
-/* SIZE_MAX when they aren't near. `typed` is folded. */
+/* Returns how far `typed`, which must already be folded, is from the known `name`. Returns SIZE_MAX if the two are too
+ * different for `name` to be suggested. */
 static size_t distance(const char *typed, const char *name)
 {
     char folded[FOLDED_BYTES];

@@ -1,4 +1,4 @@
-/* suggest: what to tell a client that sent an unknown field or query parameter. */
+/* suggest: builds the "Did you mean …?" hint for a client that sent an unknown field or query parameter. */
 #ifndef BATON_API_TEXT_SUGGEST_H
 #define BATON_API_TEXT_SUGGEST_H
 
@@ -6,7 +6,8 @@
 
 #define SUGGEST_BYTES 512u
 
-/* Writes a sentence that names the nearest of the `n` known names, or lists them when none is near. */
+/* Writes a sentence that suggests the known name that is most similar to `unknown`. If none of the `n` known names is
+ * similar, the sentence lists all of them. */
 void suggest_name(struct slice unknown, const char *const *known, size_t n, char sentence[SUGGEST_BYTES]);
 
 #endif

@@ -8,7 +8,8 @@
 #include "api/text/names.h"
 #include "base/text.h"
 
-/* Takes the text up to the next `separator`, or all of it, off `rest`. The separator is dropped. */
+/* Returns the text before the next `separator`, or all of `rest` if there is no separator. Advances `rest` past that
+ * text and the separator. */
 static struct slice take_until(struct slice *rest, char separator)
 {
     const uint8_t *end = rest->len == 0 ? NULL : memchr(rest->base, separator, rest->len);

@@ -1,23 +1,24 @@
-/* urlencoded: the syntax of application/x-www-form-urlencoded, "ttl=1h&cron=0+3+*+*+*", and of the headers that announce it. */
+/* urlencoded: parses application/x-www-form-urlencoded bodies, such as "ttl=1h&cron=0+3+*+*+*", and matches media types
+ * in the Content-Type and Accept headers. */
 #ifndef BATON_API_TEXT_URLENCODED_H
 #define BATON_API_TEXT_URLENCODED_H
 
 #include "base/slice.h"
 
-/* Both are still encoded. A pair without "=" has an empty value. */
+/* One name=value pair of a form. Both parts are still encoded. A pair without "=" has an empty value. */
 struct urlencoded_pair {
     struct slice name;
     struct slice value;
 };
 
-/* Whether `body` begins with a name and "=". No JSON text does. */
+/* Whether `body` begins like a form, with a name and "=". JSON never begins that way. */
 bool urlencoded_begins(struct slice body);
 
-/* Takes the next pair off `rest`, and skips empty ones. False: there is none left. */
+/* Reads the next pair from `rest` and advances `rest`, skipping empty pairs. Returns false if no pair is left. */
 bool urlencoded_next(struct slice *rest, struct urlencoded_pair *pair) MUST_CHECK;
 
-/* Decodes "+" and "%XX" into a string in `arena`. NULL for a bad escape, for a result with any byte but printable ASCII and
- * tabs, and when the arena is full. */
+/* Decodes "+" and "%XX" into a string in `arena`. Returns NULL if an escape is invalid, if the result contains anything
+ * other than printable ASCII and tabs, or if the arena is full. */
 const char *urlencoded_decode(struct slice encoded, struct arena *arena) MUST_CHECK;
 
 /* Whether a Content-Type or Accept header lists `type`, which is in lower case. Parameters are ignored, and wildcards

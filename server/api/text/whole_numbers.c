@@ -1,7 +1,10 @@
-/* whole_numbers: turns 600000.0 and 6e5 into integers.
+/* whole_numbers: turns numbers such as 600000.0 and 6e5 into integers. jansson calls a number with a fraction or an
+ * exponent a "real".
  *
- * jansson rounds them to doubles, in which 1.00000000000000000001 and 1e-400 look whole too, so the literal decides.
- * jansson keeps the order of keys and duplicates are refused: the n-th real of the tree is the n-th of the text. */
+ * jansson rounds reals to doubles, in which 1.00000000000000000001 and 1e-400 look whole too. Whether a number is whole
+ * is therefore decided from its literal in the body's text. To find that literal, the tree and the text are walked in
+ * step. jansson preserves the order of keys and duplicate keys are rejected, so the n-th real in the tree is the n-th
+ * real in the text. */
 #include "api/text/whole_numbers.h"
 
 #include <string.h>
@@ -9,15 +12,17 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-#define EXPONENT_MAX 1000000000 /* more than a body has digits */
+/* exponent_of ignores an exponent's further digits once it reaches this value, to avoid an overflow. That can't change
+ * the result, because the value exceeds the number of digits in any body. */
+#define EXPONENT_MAX 1000000000
 
 static bool is_one_of(uint8_t byte, const char *set)
 {
     return strchr(set, byte) != NULL;
 }
 
-/* Returns the next number with a fraction or an exponent, without its sign, and moves `rest` behind it. `rest` is the
- * rest of valid JSON and has such a number. */
+/* Returns the next literal in `rest` that has a fraction or an exponent, without its sign, and advances `rest` past it.
+ * `rest` must be the remainder of a valid JSON text, and must contain such a literal. */
 static struct slice next_real(struct slice *rest)
 {
     const uint8_t *at = rest->base;
@@ -29,7 +34,9 @@ static struct slice next_real(struct slice *rest)
         } else if (*at >= '0' && *at <= '9') {
             struct slice literal = {.base = at, .len = strspn((const char *)at, "0123456789+-.eE")};
             bool is_real = strspn((const char *)at, "0123456789") < literal.len;
-            at += literal.len; /* a bracket follows at the latest, so the spans end within the body */
+            /* The body may lack a final NUL, but the strspn calls above stay within it, because a closing bracket
+             * follows every number at some point. */
+            at += literal.len;
             if (is_real) {
                 *rest = (struct slice){.base = at, .len = rest->len - (size_t)(at - rest->base)};
                 return literal;
@@ -51,7 +58,8 @@ static int64_t exponent_of(struct slice text)
     return is_negative ? -exponent : exponent;
 }
 
-/* True when the exponent moves the last nonzero digit in front of the decimal point. */
+/* Whether the literal is exactly a whole number: it is zero, or its last nonzero digit is left of the decimal point
+ * once the exponent is applied. */
 static bool literal_is_whole(struct slice literal)
 {
     const char *text = (const char *)literal.base;
@@ -65,7 +73,7 @@ static bool literal_is_whole(struct slice literal)
     return end == 0 || decimals <= exponent;
 }
 
-/* A double holds every whole number up to LIMIT_NUMBER_MAX exactly. */
+/* Whether the real is a whole number from 0 to LIMIT_NUMBER_MAX. A double represents every such number exactly. */
 static bool is_whole(const json_t *real, struct slice literal)
 {
     double value = json_real_value(real);
@@ -73,11 +81,13 @@ static bool is_whole(const json_t *real, struct slice literal)
 }
 
 struct walk {
-    struct slice rest; /* of the body */
+    struct slice rest; /* the part of the body that has not been scanned yet */
     const json_t *array;
 };
 
-/* `has_fields`: the keys of this object, or of the items of this array, are fields of the request. */
+/* Walks `value` in document order, and advances `walk->rest` past each real. `has_fields` is true if `value` is an
+ * object whose keys are fields of the request, or an array of such objects. Only the values of those fields are
+ * converted, so other reals, such as those in a lock's metadata, stay as they are. */
 static void visit(struct walk *walk, json_t *value, bool has_fields)
 {
     if (json_is_real(value)) {

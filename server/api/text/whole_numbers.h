@@ -6,8 +6,11 @@
 
 #include "base/slice.h"
 
-/* Replaces each real that is written as an exactly whole number by an integer, in the fields of the object `root` and of
- * its field `array` or that one's items (NULL: none). `root` was loaded from `body`. */
+/* Replaces jansson's reals (numbers with a fraction or an exponent) with integers in the request's fields, if they are
+ * exactly whole numbers from 0 to LIMIT_NUMBER_MAX. `root` is the object that was parsed from `body`.
+ *
+ * This covers the fields of `root`, and those of the object or array of objects in its field `array` (may be NULL). It
+ * also covers the fields of any `timetable` or `constraints` object among them. */
 void whole_numbers_to_integers(json_t *root, struct slice body, const char *array);
 
 #endif
