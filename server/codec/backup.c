@@ -16,7 +16,7 @@ struct backup_encoder {
     struct snapshot_encoder *chunks;
     struct buffer chunk;
     uint64_t number;
-    uint64_t checksum; /* of what was written last */
+    uint64_t checksum; /* the checksum of the last header written, which the next record's checksum covers */
     enum { AT_HEAD, AT_CHUNKS, AT_END } at;
 };
 
@@ -103,7 +103,8 @@ static enum error refuse(const struct reading *r, enum error error, const char *
     return error_set(r->text, error, "offset %" PRIu64 ": %.400s", r->info->bytes, what);
 }
 
-/* Reads and checks the next part. `info->bytes` stays where that begins, for error messages. */
+/* Reads and checks the next part of the file. `info->bytes` keeps the offset at which that part begins, for error
+ * messages. Only for a truncated file does it advance, to the file's end. */
 static enum error read_part(struct reading *r)
 {
     size_t len = backup_checker_part_bytes(&r->checker);

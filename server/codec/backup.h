@@ -1,8 +1,8 @@
 /* backup: encodes and reads a backup file, which holds the chunks of a snapshot between a header and an end marker.
- * service encodes one for a download, and the tools of batond read it.
+ * server/service encodes a backup for a download, and the subcommands of batond (server/tools) read it.
  *
- * Each checksum also covers the preceding ones, so the reader detects and locates truncation, damage, and parts of
- * different files. client/shared/backup/framing.h has the layout. The caller does all I/O. */
+ * Each checksum also covers the preceding ones, so the reader detects and locates truncation, damage, and a mix of
+ * parts from different files. client/shared/backup/framing.h has the layout. The caller does all I/O. */
 #ifndef BATON_CODEC_BACKUP_H
 #define BATON_CODEC_BACKUP_H
 
@@ -13,22 +13,22 @@
 struct backup_head {
     uint8_t cluster_id[16];
     int64_t taken_wall_ms;
-    uint64_t index; /* of the last entry that the state holds */
+    uint64_t index; /* the Raft index of the last entry that the backup includes */
 };
 
 /* ---- writing ---- */
 
 struct backup_encoder;
 struct backup_encoder *backup_encoder_open(struct lock_table_snapshot *snapshot, const struct backup_head *head);
-/* Replaces `bytes` with the next part of the file, at most one chunk. False: the file is complete. Runs on a worker
- * thread. */
+/* Replaces the content of `bytes` with the next part of the file, which holds at most one chunk. Returns false if the
+ * file is complete. It is called on a worker thread. */
 bool backup_encoder_next(struct backup_encoder *encoder, struct buffer *bytes);
 void backup_encoder_close(struct backup_encoder *encoder); /* NULL is allowed */
 
 /* ---- reading ---- */
 
 struct backup_source {
-    /* Up to `len` bytes; `*got` is less only at the end. */
+    /* Reads up to `len` bytes into `base`. `*got` is less than `len` only at the end of the file. */
     enum error (*read)(void *arg, void *base, size_t len, size_t *got, struct error_text *text);
     void *arg;
 };
@@ -36,7 +36,7 @@ struct backup_source {
 struct backup_info {
     struct backup_head head;
     uint64_t chunks;
-    uint64_t bytes; /* of the file */
+    uint64_t bytes; /* the size of the file */
 };
 
 /* Loads the whole backup into the empty `table`. Returns ERROR_CORRUPT with the offset in `text`, ERROR_VERSION if a

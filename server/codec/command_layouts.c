@@ -15,7 +15,7 @@ static const struct rule estimate_rule = {.most = LIMIT_NUMBER_MAX};
 static const struct rule address_rule = {1, ADDRESS_MAX_BYTES, text_is_printable};
 static const struct rule objection_rule = {.most = OBJECTION_QUORUM};
 
-/* ---- what the leader resolved ---- */
+/* ---- facts that the leader adds to a command ---- */
 
 static bool firing_facts_are_empty(const void *record)
 {
@@ -40,7 +40,9 @@ static const struct layout firing_facts_layout = {&wire__firing_facts__descripto
                                                   FIELDS(firing_facts_fields), .is_empty = firing_facts_are_empty,
                                                   .is_valid = firing_facts_are_valid};
 
-/* The facts about a declaration are in the declaration's message. */
+/* For a timetable that a command declares, the leader computes a hash and the next firing. In the struct, these two are
+ * in the command's `facts`, but on the wire they belong to the `Declaration` message. `wire` is NULL if the command
+ * declares no timetable. */
 static void declared_facts_to_wire(const struct firing_facts *facts, Wire__Declaration *wire)
 {
     if (wire != NULL) {
@@ -77,7 +79,7 @@ static void parent_facts_to_wire(const void *record, void *message)
 {
     const struct parent_facts *facts = record;
     Wire__ParentFacts *wire = message;
-    wire->instants_s = (int64_t *)facts->instants_s; /* only read */
+    wire->instants_s = (int64_t *)facts->instants_s; /* protobuf-c only reads the array */
     wire->n_instants_s = LIMIT_PARENTS;
     while (wire->n_instants_s > 0 && facts->instants_s[wire->n_instants_s - 1] == 0) {
         wire->n_instants_s--;
@@ -140,7 +142,8 @@ static void acquire_to_wire(const void *record, void *message)
 {
     const struct acquire_command *acquire = record;
     Wire__Acquire *wire = message;
-    wire->has_max_schedules = wire->has_quota_prefixes; /* also when it is 0 */
+    /* `max_schedules` is written whenever `quota_prefixes` is, even if it is 0. */
+    wire->has_max_schedules = wire->has_quota_prefixes;
     wire->max_schedules = acquire->max_schedules;
     declared_facts_to_wire(&acquire->facts, wire->declaration);
 }
@@ -452,7 +455,7 @@ static const struct field delete_timetable_fields[] = {
 static const struct layout delete_timetable_layout = {
     &wire__delete_timetable__descriptor, sizeof(struct delete_timetable_command), FIELDS(delete_timetable_fields)};
 
-/* Both lists of a tick share one count. */
+/* `instants_s` and `locals_s` share the count `n_instants`, so `locals_s` must be empty or as long as `instants_s`. */
 static void tick_from_wire(struct wire_reader *reader, const void *message, void *record)
 {
     (void)record;
@@ -609,7 +612,7 @@ static const struct field put_ack_fields[] = {
 static const struct layout put_ack_layout = {&wire__put_ack__descriptor, sizeof(struct put_ack_command),
                                              FIELDS(put_ack_fields)};
 
-/* ---- any command ---- */
+/* ---- conversion of a command of any kind ---- */
 
 static const struct field origin_fields[] = {
     {"actor", .value = AT(origin, actor), .rule = &holder_rule},
@@ -665,7 +668,8 @@ const struct layout *command_layout(enum command_kind kind)
     return kinds[kind].layout;
 }
 
-/* The pointers to the kinds' messages share one place in Wire__Command, so `acquire` stands for all of them. */
+/* The messages of all kinds of command share a union in `Wire__Command`, so this code uses the member `acquire` for any
+ * kind. */
 void command_to_wire(const struct command *command, struct wire_writer *writer, Wire__Command *wire)
 {
     CHECK(writer->validates);
@@ -675,7 +679,9 @@ void command_to_wire(const struct command *command, struct wire_writer *writer, 
     if (slice_is_present(command->origin.actor)) {
         wire->origin = layout_encode(&origin_layout, &command->origin, writer);
     } else {
-        wire_writer_narrow(writer, &wire->base, wire->kind_case - 1, 1); /* the numbers have no gap */
+        /* Without an origin, the message has only one field: the one for the command's kind. These fields are numbered
+         * from 1 without a gap, so the field's index in the descriptor is its number minus 1. */
+        wire_writer_narrow(writer, &wire->base, wire->kind_case - 1, 1);
     }
     if (command->kind == COMMAND_NOOP) {
         wire->noop = true;
@@ -687,7 +693,7 @@ void command_to_wire(const struct command *command, struct wire_writer *writer, 
 enum error command_from_wire(const Wire__Command *wire, struct arena *arena, struct command *command)
 {
     if (!wire_is_known(&wire->base)) {
-        return ERROR_VERSION; /* an unknown kind is an unknown field, too */
+        return ERROR_VERSION; /* an unknown kind of command also appears as an unknown field */
     }
     size_t kind = COMMAND_NOOP;
     while (kind < KINDS && kinds[kind].number != wire->kind_case) {

@@ -2,10 +2,12 @@
 
 #include "codec/layouts.h"
 
-/* Where the copies go. With an arena, pointers are followed. Without one only texts are copied, one after the other. */
+/* The destination of a deep copy. With an arena, everything is copied into it, including the lists and structs that
+ * pointers refer to. Without an arena, such pointers are not followed, and the texts are copied back to back into
+ * `texts`. */
 struct copier {
     struct arena *arena;
-    char *texts; /* NULL: they are only measured */
+    char *texts; /* NULL: the texts are only measured, not copied */
     size_t text_bytes;
 };
 
@@ -25,7 +27,7 @@ static bool copy_text(struct copier *copier, struct slice *text)
     return slice_is_present(*text);
 }
 
-/* A list or a nested message. */
+/* Deep-copies a list or a nested message. Returns false if the arena is full. */
 static bool copy_items(struct copier *copier, const struct field *field, const ProtobufCFieldDescriptor *proto,
                        uint8_t *record, const uint8_t *originals, size_t n)
 {
@@ -54,7 +56,7 @@ static bool copy_items(struct copier *copier, const struct field *field, const P
     return fits;
 }
 
-/* Turns a shallow copy into a deep one. */
+/* Turns `record`, a shallow copy, into a deep one. Returns false if the arena is full. */
 static bool copy_fields(struct copier *copier, const struct layout *layout, void *record)
 {
     const ProtobufCFieldDescriptor *proto = layout->descriptor->fields;
@@ -91,7 +93,8 @@ void copy_outcome(struct arena *arena, const struct outcome *from, const struct 
     }
     struct copier copier = {.arena = arena};
     CHECK(copy_fields(&copier, &outcome_layout, to));
-    /* These travel as a freeze, so the layout has no rows for them. */
+    /* The layout has no rows for `blocker` and `ack`, because on the wire both take the place of `freeze`
+     * (`released_freeze`). So their texts are copied here. */
     struct slice *texts[] = {&to->blocker.job, &to->blocker.host, &to->blocker.message,
                              &to->ack.job,     &to->ack.actor,    &to->ack.reason};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {

@@ -75,7 +75,8 @@ bool entry_commands_add(struct entry_commands *commands, const struct command *c
 
 size_t entry_overhead(void)
 {
-    const size_t header = 2 + (2 + 16) + 3 * (1 + 8) + 2 * 2; /* all but the flags have a fixed length */
+    /* The largest encoded `EntryHeader`: its two flags are optional, and the other fields have fixed lengths. */
+    const size_t header = 2 + (2 + 16) + 3 * (1 + 8) + 2 * 2;
     return ENTRY_PREFIX_BYTES + header + ENTRY_ALIGNMENT - 1;
 }
 
@@ -110,7 +111,7 @@ void entry_encode(const struct entry *entry, struct buffer *bytes)
 
 /* ---- decoding ---- */
 
-/* Checks the prefix and the padding, and gives the message between them. */
+/* Checks an entry's prefix and padding. Sets `body` to the protobuf message between them. */
 static enum error entry_open(struct slice bytes, uint32_t *rules_version, struct slice *body, struct error_text *text)
 {
     if (bytes.len < ENTRY_PREFIX_BYTES || bytes.len > LIMIT_ENTRY_BYTES || bytes.len % ENTRY_ALIGNMENT != 0) {

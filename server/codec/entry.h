@@ -6,7 +6,7 @@
  *
  * The leader (replica/requests/batches.c) adds commands with entry_commands_add, and finishes the entry with
  * entry_encode_with. Every node calls entry_decode when it applies the committed entry (replica/requests/apply.c). A
- * node that cannot decode an entry stops (law 9), so errors say why.
+ * node that cannot decode an entry stops (law 9 in ARCHITECTURE.md), so each error comes with a message that says why.
  *
  * Later releases must read these bytes, so the meaning of a field never changes. tests/unit/server/codec/golden holds
  * samples. */
@@ -21,11 +21,15 @@
 
 struct entry {
     uint8_t run_id[16]; /* identifies the leader's process that proposed the entry */
-    uint64_t batch;     /* numbers that process's entries, so that it can find the waiting requests */
-    uint64_t now_ms;    /* the leader's cluster time */
+    /* The entry's number among those that this process has proposed. When the entry is applied, the process uses the
+     * number to find the requests that wait for its outcomes. */
+    uint64_t batch;
+    uint64_t now_ms; /* the leader's cluster time */
     int64_t wall_ms;
     bool no_growth;
-    bool wall_is_agreed;    /* as in apply_context; it needs rules 4, and encoding raises rules_version to that */
+    /* Whether a majority of the voters agrees on `wall_ms` (see `struct apply_context`). This flag needs feature
+     * version 4, so an entry that has it is encoded with a `rules_version` of at least 4. */
+    bool wall_is_agreed;
     uint32_t rules_version; /* at least the highest feature version that any command needs */
     const struct command *commands;
     size_t n_commands;
@@ -37,8 +41,9 @@ struct entry_commands {
     uint32_t rules_version; /* the highest feature version that a command needs; 0 if empty */
     size_t limit_bytes;     /* a size limit for the entry below LIMIT_ENTRY_BYTES; 0: none */
 };
-/* Adds a command. Returns false and adds nothing if the entry could exceed its limit; the first command always fits. An
- * invalid name, length or range fails a CHECK here, because in the log it would stop every node. */
+/* Adds a command. Returns false and adds nothing if the entry could exceed its size limit. The first command always
+ * fits. An invalid name, length or range fails a CHECK here, because such a command in the log would stop every
+ * node. */
 bool entry_commands_add(struct entry_commands *commands, const struct command *command) MUST_CHECK;
 /* An upper bound for the size of an entry without commands. */
 size_t entry_overhead(void);
@@ -49,9 +54,11 @@ void entry_encode(const struct entry *entry, struct buffer *bytes);
 /* Like entry_encode, but takes the already encoded `commands` instead of entry->commands. */
 void entry_encode_with(const struct entry *entry, const struct entry_commands *commands, struct buffer *bytes);
 
-/* The decoded commands and strings point into `arena` and `bytes`. A well-formed entry takes at most
- * ENTRY_MEMORY_FACTOR times its length from the arena. ERROR_INVALID: the bytes are not an entry. ERROR_VERSION: the
- * format, the feature version, a kind of command or a field is newer than this build. `text` says which. */
+/* Decodes and validates an entry. The decoded commands and strings point into `arena` and `bytes`. A well-formed entry
+ * takes at most ENTRY_MEMORY_FACTOR times its length from the arena.
+ *
+ * Returns ERROR_INVALID if the bytes are not a valid entry. Returns ERROR_VERSION if the format, the feature version, a
+ * kind of command or a field is newer than this build. `text` receives the exact reason. */
 enum error entry_decode(struct slice bytes, struct arena *arena, struct entry *entry, struct error_text *text)
     MUST_CHECK;
 /* Checks only the prefix and the padding, including whether this build knows the format and the feature version. It is

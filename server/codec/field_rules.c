@@ -1,16 +1,18 @@
-/* The rules of the contract for single values that appear in several messages. */
+/* The validation rules (`struct rule`) for single values that appear in several messages. They follow the limits of the
+ * HTTP API. */
 #include "codec/layouts.h"
 
-/* A client may name any year from 0000 to 9999 with any offset. Within this bound, milliseconds cannot overflow. */
+/* The bound for an instant, in seconds from the epoch. It covers every time that a client can name: the years 0000 to
+ * 9999, with any UTC offset. Within it, a conversion to milliseconds cannot overflow. */
 #define SECONDS_MAX (INT64_C(1) << 40)
 
-/* Only the braces are checked here, because api has parsed it. */
+/* Checks only the outer braces and the UTF-8 encoding, because server/api has already parsed the JSON. */
 static bool is_json_object(struct slice text)
 {
     return text.base[0] == '{' && text.base[text.len - 1] == '}' && text_is_utf8(text);
 }
 
-/* "*", a schedule id, or the beginning of one followed by '*'. */
+/* The scope of a freeze is "*", a schedule id, or a prefix of a schedule id followed by '*'. */
 static bool is_scope(struct slice scope)
 {
     if (scope.base[scope.len - 1] == '*') {
@@ -51,7 +53,8 @@ const struct rule firing_reason_rule = {.most = FIRING_REASONS - 1};
 const struct rule phase_rule = {.most = PHASE_WAITING_TO_REBOOT};
 const struct rule obstacle_name_rule = {1, LIMIT_NAME_BYTES, text_is_utf8};
 const struct rule gap_count_rule = {.most = SECONDS_MAX};
-const struct rule job_list_rule = {0, INT64_MAX, is_job_list}; /* core limits this text and the next */
+/* The next two rules set no maximum length, because core limits these texts. */
+const struct rule job_list_rule = {0, INT64_MAX, is_job_list};
 const struct rule cannot_start_rule = {0, INT64_MAX, text_is_utf8};
 const struct rule agent_version_rule = {0, LIMIT_AGENT_VERSION_BYTES, text_is_utf8};
 const struct rule ack_causes_rule = {ACK_CAUSE_BYTES, (int64_t)LIMIT_ACK_CAUSES *ACK_CAUSE_BYTES, is_hash_list};

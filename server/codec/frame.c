@@ -1,6 +1,8 @@
 /* Dispatches the encoding and decoding of frames. One table gives each kind its name, size limit, encoder and decoder.
- * The frames of the handshake and of clocks are implemented here, Raft's in frame_raft.c, and those of forwarded
- * requests in frame_operations.c. */
+ *
+ * This file implements the frames for the handshake, bootstrap, clocks, time zones and agents' heartbeats. Raft's
+ * frames are in frame_raft.c, those of forwarded requests in frame_operations.c, and health reports in
+ * frame_health.c. */
 #include "codec/frame.h"
 
 #include "codec/frame_wire.h"
@@ -113,7 +115,8 @@ static bool hints_from_wire(const Wire__Hello *wire, struct arena *arena, struct
     return true;
 }
 
-/* The only frame that may have more fields than this build knows: it is what two versions agree by. */
+/* A hello is the only frame in which unknown fields are ignored, because different builds use it to agree on their
+ * versions. */
 static bool frame_decode_hello(struct slice body, struct arena *arena, struct frame *frame)
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
@@ -163,7 +166,7 @@ static bool frame_decode_proof(struct slice body, struct arena *arena, struct fr
            wire_take_fixed(wire->mac, frame->proof.mac, sizeof frame->proof.mac);
 }
 
-/* ---- founding ---- */
+/* ---- bootstrap of a cluster ---- */
 
 static bool spec_is_valid(struct slice spec)
 {
@@ -196,7 +199,7 @@ static bool frame_decode_founding_question(struct slice body, struct arena *aren
            wire_take_fixed(wire->incarnation, question->incarnation, sizeof question->incarnation);
 }
 
-/* Founders are named exactly by those who know them. */
+/* A response must list 1 to LIMIT_MEMBERS founders in the state FOUNDING_LIST, and none in the other two states. */
 static bool founders_are_valid(int state, size_t n_founders)
 {
     return state == FOUNDING_LIST ? n_founders >= 1 && n_founders <= LIMIT_MEMBERS
@@ -302,7 +305,7 @@ static void frame_encode_zones(const struct frame *frame, struct buffer *body)
     wire__zones__init(&wire);
     wire.from_s = frame->zones.from_s;
     wire.n_keys = wire.n_digests = frame->zones.n_zones;
-    wire.keys = (uint64_t *)frame->zones.keys; /* only read */
+    wire.keys = (uint64_t *)frame->zones.keys; /* protobuf-c only reads the arrays */
     wire.digests = (uint64_t *)frame->zones.digests;
     wire_append(&wire.base, body);
 }
@@ -320,7 +323,7 @@ static bool frame_decode_zones(struct slice body, struct arena *arena, struct fr
     return true;
 }
 
-/* ---- heartbeats ---- */
+/* ---- agents' heartbeats ---- */
 
 static void frame_encode_seen(const struct frame *frame, struct buffer *body)
 {
@@ -328,7 +331,7 @@ static void frame_encode_seen(const struct frame *frame, struct buffer *body)
     Wire__Seen wire;
     wire__seen__init(&wire);
     wire.n_keys = frame->seen.n_keys;
-    wire.keys = (uint64_t *)frame->seen.keys; /* only read */
+    wire.keys = (uint64_t *)frame->seen.keys; /* protobuf-c only reads the array */
     wire_append(&wire.base, body);
 }
 
@@ -343,7 +346,7 @@ static bool frame_decode_seen(struct slice body, struct arena *arena, struct fra
     return true;
 }
 
-/* ---- the table ---- */
+/* ---- the table of frame kinds ---- */
 
 struct frame_rules {
     const char *name;
@@ -390,7 +393,8 @@ size_t frame_limit(unsigned kind)
     return frame_kind_is_valid(kind) ? frame_rules[kind].limit : 0;
 }
 
-/* An outcome takes some hundred times the bytes that it has when there is nothing in it, as one of a batch may have. */
+/* Outcomes need a higher factor. An almost empty outcome, such as the result of one renewal in a batch, takes more than
+ * a hundred times its encoded size once it is decoded. */
 size_t frame_memory_factor(enum frame_kind kind)
 {
     return kind == FRAME_OUTCOMES ? 256 : 64;

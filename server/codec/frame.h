@@ -1,10 +1,14 @@
-/* frame: the messages between members as plain structs, and their encoding with protobuf-c. replica builds and handles
- * most frames; peer calls frame_encode before it sends one, and frame_decode when it has received one.
+/* frame: the messages between members as plain structs, and their encoding with protobuf-c. server/replica builds and
+ * handles most frames. server/peer calls `frame_encode` before it sends one, and `frame_decode` when it has received
+ * one.
  *
- * On the wire, a frame is a u32 body length, a u8 kind, a u24 check of both, an 8-byte XXH3-64 of header and body (or a
- * 16-byte authentication tag), and the body. This module handles only the body, and peer the rest. The Raft structs
- * mirror libraft's messages, so that only replica depends on libraft. Input is untrusted: each decoder is bounded by
- * its kind's size limit and by its arena. */
+ * On the wire, a frame begins with a header: a u32 body length, a u8 kind, and a u24 check value over these two. Next
+ * comes an 8-byte XXH3-64 of header and body (or a 16-byte authentication tag), and then the body. This module handles
+ * only the body, and server/peer the rest. The Raft structs mirror libraft's messages, so that only server/replica
+ * depends on libraft. Input is untrusted: each decoder is bounded by its kind's size limit and by its arena.
+ *
+ * A *run id* identifies one process of a node, and an *incarnation* identifies its data directory. The *founders* are
+ * the initial members of a cluster. In names, `rules` means the feature version. */
 #ifndef BATON_CODEC_FRAME_H
 #define BATON_CODEC_FRAME_H
 
@@ -16,8 +20,9 @@
 #include "core/model/permit.h"
 
 #define PROTOCOL_VERSION_OLDEST 1u
-/* Protocol 2 has waits, permits, counts of waiters and cancellations. A receiver that speaks only protocol 1 would
- * close the connection on any of them, so they are sent only under feature version 2 or later. */
+/* Protocol 2 adds acquires that wait for a lock, the permissions of API tokens (`permit`), counts of waiting acquires,
+ * and cancellations. A receiver that speaks only protocol 1 would close the connection on any of them, so they are sent
+ * only under feature version 2 or later. */
 #define PROTOCOL_VERSION_NEWEST 2u
 
 enum frame_kind {
@@ -38,44 +43,49 @@ enum frame_kind {
     FRAME_SNAPSHOT_CHUNK,
     FRAME_SNAPSHOT_ACK,
     FRAME_CANCEL,
-    FRAME_WATERMARK, /* only to a member whose hello says that it knows feature version 4 */
-    FRAME_CLOCK,     /* likewise */
-    FRAME_CONFIRM,   /* likewise */
-    FRAME_ZONES,     /* only to builds that know rules 5 */
-    FRAME_SEEN,      /* only under rules 5 */
-    FRAME_HEALTH,    /* only to builds that know rules 7 */
-    FRAME_KINDS,     /* one past the last */
+    FRAME_WATERMARK, /* sent only to a member whose hello shows support for feature version 4 */
+    FRAME_CLOCK,     /* sent only to a member that supports feature version 4 */
+    FRAME_CONFIRM,   /* sent only to a member that supports feature version 4 */
+    FRAME_ZONES,     /* sent only to a member that supports feature version 5 */
+    FRAME_SEEN,      /* sent only while feature version 5 or later is in force */
+    FRAME_HEALTH,    /* sent only to a member that supports feature version 7 */
+    FRAME_KINDS,     /* one past the last kind */
 };
 
-struct frame_hint { /* the IP address from which another member is connected to the sender */
+/* The IP address (`host`) from which the member `name` is connected to the sender. The receiver can dial it if DNS
+ * still returns an old address for that member (peer/peer_hint.c). */
+struct frame_hint {
     struct slice name;
     struct slice host;
 };
 
-/* The first frame of each side. */
+/* The first frame that each side sends on a new connection. The side that dialled sends its hello first, and the other
+ * side's hello is the *reply*. */
 struct frame_hello {
     uint32_t protocol_oldest;
     uint32_t protocol_newest;
     uint32_t rules_oldest;
     uint32_t rules_newest;
-    uint32_t state_oldest; /* formats of the snapshots that the sender can read */
+    uint32_t state_oldest; /* the range of snapshot formats that the sender can read */
     uint32_t state_newest;
     bool founding;          /* the connection is only for bootstrap; cluster id and incarnation aren't compared */
     uint8_t cluster_id[16]; /* zero while unknown */
     uint8_t incarnation[16];
     uint8_t run_id[16];
     uint8_t nonce[32];
-    uint64_t connection_number; /* grows within one run id; the newest connection of a peer wins */
-    struct slice name;          /* of the sender */
-    struct slice to;            /* the name of the member that the sender expects to reach */
-    struct slice http_address;  /* advertised HOST:PORT */
-    bool keyed;                 /* the sender has a cluster key */
+    /* A process gives each connection that it dials a higher number, which the reply repeats. Among the connections
+     * from one run id, the receiver keeps the newest. */
+    uint64_t connection_number;
+    struct slice name;         /* the sender's node name */
+    struct slice to;           /* the name of the member that the sender expects to reach */
+    struct slice http_address; /* advertised HOST:PORT */
+    bool keyed;                /* the sender has a cluster key */
     /* A sender of release 0.1.0 omits the following fields, which then decode as zero. */
-    uint64_t node_id;          /* libraft's, of the sender; 0 before it has one */
+    uint64_t node_id;          /* the sender's id in libraft; 0 before it has one */
     struct slice raft_address; /* HOST:PORT at which members reach the sender */
-    struct slice version;      /* of its build */
+    struct slice version;      /* the version of the sender's build */
     bool removed;              /* in a reply: the receiver has been removed from the cluster */
-    /* Only in a reply, and only to builds that support feature version 4. */
+    /* Hints are sent only in a reply, and only to a member that supports feature version 4. */
     const struct frame_hint *hints;
     size_t n_hints; /* at most LIMIT_MEMBERS */
 };
@@ -90,8 +100,8 @@ struct frame_member { /* a founder */
 };
 
 struct frame_founding_question {
-    struct slice spec; /* canonical: entries sorted by name */
-    struct slice name; /* of the asker */
+    struct slice spec; /* the cluster specification (`--cluster`), with its entries sorted by name */
+    struct slice name; /* the name of the node that asks */
     uint8_t incarnation[16];
 };
 
@@ -99,10 +109,10 @@ enum founding_state { FOUNDING_EMPTY = 1, FOUNDING_LIST, FOUNDING_NONE };
 
 struct frame_founding_answer {
     struct slice spec;
-    struct slice name; /* of the answerer */
+    struct slice name; /* the name of the node that responds */
     uint8_t incarnation[16];
     enum founding_state state;
-    const struct frame_member *founders; /* FOUNDING_LIST */
+    const struct frame_member *founders; /* set only in the state FOUNDING_LIST */
     size_t n_founders;
 };
 
@@ -152,9 +162,9 @@ struct frame_install_snapshot {
     uint64_t last_index;
     uint64_t last_term;
     uint64_t configuration_index;
-    struct slice configuration; /* libraft's encoding */
-    uint64_t size;              /* bytes of all chunks */
-    uint64_t chunks;            /* their number */
+    struct slice configuration; /* the Raft configuration, in libraft's encoding */
+    uint64_t size;              /* the total size of the chunks in bytes */
+    uint64_t chunks;            /* the number of chunks */
     uint64_t checksum;          /* XXH3-64 over the chunks' checksums in order */
 };
 
@@ -169,60 +179,67 @@ struct frame_position {
     uint64_t index;
 };
 
-/* A watermark is a member's stored term and the highest committed index that it has stored. */
+/* A member's *watermark* is its stored term and the highest committed index that it has stored. Neither can decrease,
+ * so members exchange them to detect a data directory that was rolled back (replica/cluster/rollback.c). */
 struct frame_watermark {
     struct frame_position start; /* the stored term and the end of the log when the sender's process started */
     struct frame_position own;   /* the sender's watermark */
     struct frame_position yours; /* the receiver's watermark, as far as the sender knows it */
-    uint8_t your_run_id[16];     /* the receiver's newest process that `yours` covers; zero: none */
+    /* The run id of the receiver's latest process that contributed to `yours`, or zero if there is none. If this is the
+     * receiver's current run id, `yours` can't be compared with the state in which the receiver started. */
+    uint8_t your_run_id[16];
 };
 
 /* A request for the receiver's wall clock, the response to one, or both. */
 struct frame_clock {
     uint64_t request;  /* a number that the response repeats; 0: no request */
-    uint64_t response; /* the number of the request; 0: no response */
-    int64_t wall_ms;   /* of a response: the sender's wall clock */
+    uint64_t response; /* the number of the request that this responds to; 0: no response */
+    int64_t wall_ms;   /* in a response: the sender's wall clock */
 };
-/* False for a time so far from the epoch that sums of such times could overflow. */
+/* Returns false if `wall_ms` is so far from the epoch that sums of such times could overflow. */
 bool frame_clock_is_valid(const struct frame_clock *clock);
 
-/* The agents whose heartbeats the leader has had since its last such frame (replica/presence). */
+/* The leader's list of the agents from which it has received a heartbeat since it last sent this frame
+ * (replica/presence/seen.h). */
 struct frame_seen {
-    const uint64_t *keys; /* checksums of host and name */
+    const uint64_t *keys; /* for each agent, a checksum of its host and name */
     size_t n_keys;        /* 1 … LIMIT_AGENTS */
 };
 
-/* The sender's rules for the time zones in use (replica/timetables/zones.c). */
+/* Digests of the sender's tzdata for the time zones in use. Members compare them to detect differing tzdata
+ * (replica/timetables/zones.c). */
 struct frame_zones {
     int64_t from_s;          /* the first instant that the digests cover */
     const uint64_t *keys;    /* checksums of the zones' names */
-    const uint64_t *digests; /* of the rules of each; 0: the sender lacks the zone */
+    const uint64_t *digests; /* a digest of each zone's UTC offsets; 0: the sender lacks the zone */
     size_t n_zones;          /* 1 … LIMIT_COMPARED_ZONES */
 };
 
-/* A problem or note of the sender's health. The receiver need not know its code. */
+/* One problem or note in the sender's health report. The receiver also accepts a `code` that it doesn't know. */
 struct frame_health_reason {
     struct slice code;
-    struct slice node; /* that it is about; absent: the whole cluster */
+    struct slice node; /* the node that is affected; absent: the whole cluster */
     struct slice text;
     uint32_t alert_after_ms;
     bool is_note;
     int64_t since_wall_ms;
     struct slice host;
-    struct slice verb; /* of the first advised action, with its subject; each may be absent */
+    /* The first advised action: its verb, and the job, host and node that it applies to. Each may be absent. */
+    struct slice verb;
     struct slice action_job, action_host, action_node;
 };
 
-/* The sender's whole health (replica/state/health.h). */
+/* The sender's complete health report (replica/state/health.h). */
 struct frame_health {
     const struct frame_health_reason *reasons;
     size_t n_reasons;     /* 0 … LIMIT_HEALTH_REASONS */
-    struct slice boot_id; /* of the sender's kernel; absent: unknown */
+    struct slice boot_id; /* the boot id of the sender's kernel; absent: unknown */
 };
 
-/* A leader asks whether it still leads, or a member confirms it (replica/requests/confirm.h). */
+/* A leader's request to confirm that it is still the leader, or a member's confirmation
+ * (replica/requests/confirm.h). */
 struct frame_confirm {
-    uint64_t term; /* the leader's */
+    uint64_t term; /* the leader's term */
     uint64_t round;
     bool is_response;
 };
@@ -232,10 +249,11 @@ struct frame_operation {
     uint64_t number; /* chosen by the sender, and repeated in the result */
     struct command command;
     uint64_t wait_ms;            /* the remaining wait of an acquire; 0: it doesn't wait */
-    const struct permit *permit; /* of the client's API token; NULL: the sender requires none */
+    const struct permit *permit; /* what the client's API token allows; NULL: the sender requires no API tokens */
 };
 
-struct frame_operations { /* the operations of one loop iteration of a follower */
+/* The operations that a follower forwards in one iteration of its event loop. */
+struct frame_operations {
     uint8_t run_id[16];
     uint64_t sequence; /* increases within a run id, so that the leader can drop duplicates */
     const struct frame_operation *operations;
@@ -247,24 +265,31 @@ enum operation_status {
     OPERATION_NO_LEADER,   /* not proposed: nothing was changed */
     OPERATION_NOT_READY,   /* not proposed */
     OPERATION_OVERLOADED,  /* not proposed */
-    OPERATION_UNKNOWN,     /* it may or may not take effect */
-    OPERATION_CANCELLED,   /* it waited, and left the queue because its client had gone: nothing was changed */
-    /* Not proposed: its permit doesn't allow it, or it has none and the leader requires API tokens. */
+    OPERATION_UNKNOWN,     /* the command may or may not take effect */
+    /* The operation was removed from a queue, and nothing was changed. Either its client has disconnected, or the
+     * leader has dropped its waiting acquires, for example because it lost the leadership. */
+    OPERATION_CANCELLED,
+    /* Not proposed: the operation's permit doesn't allow the command, or there is no permit and the leader requires API
+     * tokens. */
     OPERATION_FORBIDDEN,
 };
 
-/* Refusals for one full schedule list the same holders, which can be hundreds. So the results in one frame may share
- * that array. It is then sent once, and shared again after decoding. */
+/* The leader's result for one forwarded operation.
+ *
+ * If all slots of a schedule are taken, each refusal for that schedule lists the same holders, and there can be
+ * hundreds of them. So the results in one frame may share the array of holders. It is then sent once, and shared again
+ * after decoding. */
 struct frame_operation_result {
     uint64_t number;
     enum operation_status status;
-    /* The earlier result whose holders this outcome shares, counted from 1. 0: it has its own, or none. */
+    /* The position in the frame, counted from 1, of the earlier result whose holders this outcome shares. 0: the
+     * outcome has its own holders, or none. */
     uint32_t holders_of;
-    struct outcome outcome; /* OPERATION_APPLIED */
+    struct outcome outcome; /* set only with OPERATION_APPLIED */
 };
 
 struct frame_outcomes {
-    uint8_t run_id[16]; /* of the process that asked */
+    uint8_t run_id[16]; /* the run id of the process that forwarded the operations */
     uint64_t index;     /* the leader's last applied index when it sends the frame */
     const struct frame_operation_result *results;
     size_t n_results;
@@ -280,31 +305,34 @@ struct frame_cancel {
 struct frame_read_index {
     uint8_t run_id[16];
     uint64_t number;
-    const struct slice *waiting_of; /* schedules whose waiting requests are to be counted, at most LIMIT_READ_COUNTS */
+    /* The ids of the schedules whose waiting acquires the leader should count, at most LIMIT_READ_COUNTS. */
+    const struct slice *waiting_of;
     size_t n_waiting_of;
 };
 
 struct frame_read_index_result {
-    uint8_t run_id[16]; /* of the process that asked */
+    uint8_t run_id[16]; /* the run id of the process that sent the request */
     uint64_t number;
     enum operation_status status;
-    uint64_t index;          /* OPERATION_APPLIED: read once this index has been applied */
-    const uint64_t *waiting; /* the number of waiters for each schedule of `waiting_of` */
+    uint64_t index;          /* with OPERATION_APPLIED: the read may run once this index is applied */
+    const uint64_t *waiting; /* the number of waiters for each schedule in the request's `waiting_of` */
     size_t n_waiting;
 };
 
 struct frame_snapshot_chunk {
-    uint64_t last_index; /* which snapshot */
+    uint64_t last_index; /* with `last_term`, identifies the snapshot */
     uint64_t last_term;
-    uint64_t number; /* 0 … chunks − 1 */
+    uint64_t number; /* the chunk's position in the snapshot, counted from 0 */
     struct slice bytes;
 };
 
 struct frame_snapshot_ack {
     uint64_t last_index;
     uint64_t last_term;
-    uint64_t next; /* chunk wanted next; equals `chunks` when all are there; a resumed transfer goes on from here */
-    bool refused;  /* the receiver has no use for it */
+    /* The number of the chunk that the receiver wants next, and at which a resumed transfer continues. It equals the
+     * snapshot's `chunks` once all have arrived. */
+    uint64_t next;
+    bool refused; /* the receiver rejects the snapshot, or doesn't need it */
 };
 
 struct frame {
@@ -339,26 +367,29 @@ struct frame {
 /* Fills in the protocol versions, feature versions and snapshot formats that this build supports. */
 void frame_hello_set_versions(struct frame_hello *hello);
 
-/* The longest body of `kind`; 0 for a kind that doesn't exist. */
+/* Returns the maximum size of a body of `kind`, or 0 for a kind that doesn't exist. */
 size_t frame_limit(unsigned kind);
 const char *frame_kind_name(enum frame_kind kind);
 
 /* Decoding a body of `kind` takes at most this many times its length in memory. Use it to set the arena's limit. */
 size_t frame_memory_factor(enum frame_kind kind);
 
-/* Upper bounds for the size of one item, used to fill a frame up to its limit: a non-empty frame is never longer than
- * their sum. A small outcome of a batch counts for more than its bytes, to bound its memory after decoding. */
+/* These two return an upper bound for the encoded size of one item, so that the caller can fill a frame up to its
+ * limit. A non-empty frame is never longer than the sum for its items. The results of a batch of renewals can count for
+ * more than their encoded size, to bound the memory that they take after decoding. */
 size_t frame_operation_size(const struct frame_operation *operation);
 size_t frame_operation_result_size(const struct frame_operation_result *result);
 
-/* Appends the body. A frame that breaks a limit, or a rule for names and values, fails a CHECK. */
+/* Appends the frame's encoded body to `body`. A frame that exceeds a limit, or has an invalid name or value, fails a
+ * CHECK. */
 void frame_encode(const struct frame *frame, struct buffer *body);
 
-/* The decoded frame points into `arena`, whose limit the caller sets (frame_memory_factor), and into `body`. Log
- * entries and chunks are not copied, and may have any alignment.
+/* Decodes and validates the body of a frame. The decoded frame points into `body`, and into `arena`, whose limit the
+ * caller sets (frame_memory_factor). Log entries and chunks are not copied, and may have any alignment.
  *
- * ERROR_INVALID: the bytes are not exactly one well-formed body of this kind. Lengths, counts and enumerations are all
- * checked here, so the caller need not check them. An unknown field is an error, except in a hello. */
+ * Returns ERROR_INVALID unless the bytes are exactly one well-formed body of this kind. Lengths, counts and
+ * enumerations are all checked here, so the caller need not check them. An unknown field is an error, except in a
+ * hello. */
 enum error frame_decode(enum frame_kind kind, struct slice body, struct arena *arena, struct frame *frame,
                         struct error_text *text) MUST_CHECK;
 

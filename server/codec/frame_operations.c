@@ -14,8 +14,8 @@ _Static_assert(PERMIT_READ == (int)WIRE__PERMIT_ROLE__PERMIT_READ, "number on th
 _Static_assert(PERMIT_LOCK == (int)WIRE__PERMIT_ROLE__PERMIT_LOCK, "number on the wire");
 _Static_assert(PERMIT_ADMIN == (int)WIRE__PERMIT_ROLE__PERMIT_ADMIN, "number on the wire");
 
-/* Run id and number of a frame take less. Counted into every item, so that a frame is never longer than the sum of its
- * items says. */
+/* An upper bound for the fields that a frame has besides its items: the run id, and the sequence number or index. It is
+ * added to the size of every item, so that a frame is never longer than the sum of those sizes. */
 #define FRAME_OVERHEAD_BYTES 32u
 
 static bool status_is_valid(int status)
@@ -29,7 +29,8 @@ static bool wait_is_valid(const struct frame_operation *operation)
            (operation->wait_ms == 0 || operation->command.kind == COMMAND_ACQUIRE);
 }
 
-/* Appends the part to `body`, or returns its size if that is NULL. Closes the writer. */
+/* Appends the message `part` to `body` and returns 0. If `body` is NULL, returns the message's packed size instead.
+ * Closes the writer in both cases. */
 static size_t part_finish(const ProtobufCMessage *part, struct wire_writer *writer, struct buffer *body)
 {
     size_t size = body == NULL ? wire_size(part) : 0;
@@ -76,7 +77,8 @@ static void permit_to_wire(const struct permit *permit, struct permit_wire *wire
     wire->permit.holder = wire_bytes(permit->holder);
 }
 
-/* False: it is none, or the arena is full. */
+/* Decodes an optional permit, and sets `*taken` to NULL if there is none. Returns false if the permit is invalid or the
+ * arena is full. */
 static bool permit_from_wire(const Wire__Permit *wire, struct arena *arena, const struct permit **taken)
 {
     *taken = NULL;
@@ -107,7 +109,8 @@ static bool permit_from_wire(const Wire__Permit *wire, struct arena *arena, cons
 
 /* ---- operations ---- */
 
-/* One operation as a frame of its own, which joins those before it; `body` NULL: only its size. */
+/* Appends one operation to `body` as an `Operations` message of its own, which protobuf merges with the preceding ones.
+ * If `body` is NULL, only returns the size. */
 static size_t operation_pack(const struct frame_operation *operation, struct buffer *body)
 {
     CHECK(wait_is_valid(operation));
@@ -185,7 +188,8 @@ bool frame_decode_operations(struct slice body, struct arena *arena, struct fram
 
 /* ---- outcomes ---- */
 
-/* `shared`: the outcome that has its holders, which are in another result; NULL: they are in this one. */
+/* Like `operation_pack`, for one result. If `shared` is not NULL, an earlier result carries this outcome's holders, so
+ * they are omitted here. */
 static size_t operation_result_pack(const struct frame_operation_result *result, const struct outcome *shared,
                                     struct buffer *body)
 {
@@ -209,8 +213,8 @@ static size_t operation_result_pack(const struct frame_operation_result *result,
     return part_finish(&part.base, &writer, body);
 }
 
-/* What a renewal's outcome counts in a batch at least. The shortest has five bytes and takes most of a KiB decoded, so that a
- * frame full of them would take hundreds of MiB. */
+/* The minimum size that is counted for each renewal's result in a batch. The shortest result has five bytes, but takes
+ * most of a KiB once decoded. Without this minimum, a frame full of them would take hundreds of MiB. */
 #define RENEWAL_COUNTED_BYTES 128u
 
 size_t frame_operation_result_size(const struct frame_operation_result *result)
@@ -221,7 +225,9 @@ size_t frame_operation_result_size(const struct frame_operation_result *result)
     return (size > counted ? size : counted) + FRAME_OVERHEAD_BYTES;
 }
 
-/* The earlier outcome whose holders the result at `i` has; NULL: its own. False when there is none such. */
+/* Sets `*shared` to the earlier outcome whose holders `results[i]` shares, or to NULL if it shares none. Returns false
+ * if `holders_of` is invalid: it must refer to an earlier result that has holders, and only an applied result may use
+ * it. */
 static bool find_shared(const struct frame_operation_result *results, size_t i, const struct outcome **shared)
 {
     const struct frame_operation_result *result = &results[i];
@@ -253,7 +259,8 @@ void frame_encode_outcomes(const struct frame *frame, struct buffer *body)
     }
 }
 
-/* Becomes the result at `i`, of which those before it are there. */
+/* Decodes `wire` into `results[i]`. The earlier results must already be decoded, because this one may share their
+ * holders. */
 static bool operation_result_from_wire(const Wire__OperationResult *wire, struct frame_operation_result *results,
                                        size_t i, struct arena *arena)
 {
@@ -298,7 +305,7 @@ bool frame_decode_outcomes(struct slice body, struct arena *arena, struct frame 
     return true;
 }
 
-/* ---- what is taken back ---- */
+/* ---- cancellations ---- */
 
 void frame_encode_cancel(const struct frame *frame, struct buffer *body)
 {
@@ -308,7 +315,7 @@ void frame_encode_cancel(const struct frame *frame, struct buffer *body)
     wire__cancel__init(&wire);
     wire.run_id = wire_fixed(cancel->run_id, sizeof cancel->run_id);
     wire.n_numbers = cancel->n_numbers;
-    wire.numbers = (uint64_t *)cancel->numbers; /* only read */
+    wire.numbers = (uint64_t *)cancel->numbers; /* protobuf-c only reads the array */
     wire_append(&wire.base, body);
 }
 
@@ -382,7 +389,7 @@ void frame_encode_read_index_result(const struct frame *frame, struct buffer *bo
     wire.status = (Wire__OperationStatus)result->status;
     wire.index = result->index;
     wire.n_waiting = result->n_waiting;
-    wire.waiting = (uint64_t *)result->waiting; /* only read */
+    wire.waiting = (uint64_t *)result->waiting; /* protobuf-c only reads the array */
     wire_append(&wire.base, body);
 }
 

@@ -7,10 +7,11 @@
 
 #include "codec/frame_wire.h"
 
-/* The types of a log entry that libraft knows, which only replica names: command, barrier, configuration. */
+/* The highest of libraft's entry types: 1 is a command, 2 a barrier and 3 a configuration. Only server/replica depends
+ * on libraft, so its names for them aren't available here. */
 #define LOG_ENTRY_TYPE_NEWEST 3u
 
-/* ---- votes ---- */
+/* ---- votes, leadership and watermarks ---- */
 
 void frame_encode_request_vote(const struct frame *frame, struct buffer *body)
 {
@@ -151,7 +152,7 @@ bool frame_decode_watermark(struct slice body, struct arena *arena, struct frame
     return wire_take_fixed(wire->your_run_id, frame->watermark.your_run_id, sizeof frame->watermark.your_run_id);
 }
 
-/* ---- a message and raw bytes behind it ---- */
+/* ---- bodies that consist of a message and raw bytes ---- */
 
 static void append_with_length(const ProtobufCMessage *message, struct buffer *body)
 {
@@ -173,8 +174,9 @@ static bool split_by_length(struct slice body, struct slice *message, struct sli
 
 /* ---- log entries ---- */
 
-/* The message in front of the payload: what the frame's bound leaves beside the longest entries. So one that is full of
- * small items can't make its decoder allocate many times the frame. */
+/* The maximum size of the protobuf message that precedes the entries' bytes: the frame's limit minus the largest
+ * possible payload. Without this limit, a frame-sized message full of tiny items could make the decoder allocate many
+ * times the frame's size. */
 #define APPEND_ENTRIES_MESSAGE_BYTES (LIMIT_FRAME_RAFT_BYTES - LIMIT_APPEND_ENTRIES * LIMIT_ENTRY_BYTES)
 
 static bool log_entry_is_valid(uint64_t type, uint64_t len)
@@ -215,7 +217,8 @@ void frame_encode_append_entries(const struct frame *frame, struct buffer *body)
     }
 }
 
-/* Gives each entry its part of `payload`, of which nothing may be left. */
+/* Fills `entries`, and points each to its part of `payload`. Returns false if an entry is invalid, or if their lengths
+ * don't add up to exactly the payload's. */
 static bool append_entries_take(const Wire__AppendEntries *wire, struct slice payload, struct frame_log_entry *entries)
 {
     for (size_t i = 0; i < wire->n_entries; i++) {
@@ -294,7 +297,8 @@ bool frame_decode_append_entries_result(struct slice body, struct arena *arena, 
 
 /* ---- snapshots ---- */
 
-/* libraft's encoding, which it reads without bounds of its own; its content is replica's to check. */
+/* Checks only the length. The content is in libraft's encoding, which libraft decodes without bounds checks, so
+ * server/replica must validate it first (`guards_configuration_valid`). */
 static bool configuration_is_valid(struct slice configuration)
 {
     return configuration.len > 0 && configuration.len <= LIMIT_CONFIGURATION_BYTES;

@@ -1,19 +1,19 @@
-/* layout: how a C struct maps to a protobuf-c message, as a table with one row for each field of the message. Encoding, decoding,
- * validation and deep copies all walk these tables. Private to codec.
+/* layout: describes how a C struct maps to a protobuf-c message, as a table with one row for each field of the message.
+ * Encoding, decoding, validation and deep copies all walk these tables. Private to codec.
  *
- * A row gives the field's place in the struct and the rule for its value. Its type and its label (required, optional or repeated)
- * come from protobuf-c's descriptor, so the rows stand in the order of the field numbers. tests/unit/server/codec/test_layout.c compares every
- * table with its descriptor.
+ * A row (`struct field`) gives the field's place in the struct and the rule that its value must satisfy. The field's
+ * type and label (required, optional or repeated) come from protobuf-c's descriptor, so the rows must be in the order
+ * of the field numbers. tests/unit/server/codec/test_layout.c compares every table with its descriptor.
  *
- * An optional field is written when
+ * Whether an optional field is written depends on its kind:
  *
- *     it has a `flag`         the flag is true; decoding sets the flag
- *     it is a number          it is not zero
- *     it is a text            the slice is present, also if it is empty
- *     it is a pointer         it is not NULL
- *     it is a nested struct   its layout's `is_empty` returns false
+ *     its row has a `flag`    if the flag is true; decoding sets the flag
+ *     a number or a bool      if it is not zero
+ *     a text (a slice)        if the slice is present, even if it is empty
+ *     a pointer               if it is not NULL
+ *     a nested struct         if its layout's `is_empty` returns false
  *
- * and decodes as zero when it is absent. Rules apply only to the fields that are written. */
+ * An absent field decodes as zero. Rules apply only to the fields that are written. */
 #ifndef BATON_CODEC_LAYOUT_H
 #define BATON_CODEC_LAYOUT_H
 
@@ -21,7 +21,7 @@
 
 #include "codec/wire.h"
 
-/* Where a value lies in a struct. Size 0: there is none. */
+/* The position of a member in a struct. A size of 0 means that there is no such member. */
 struct location {
     uint32_t offset;
     uint32_t size;
@@ -30,37 +30,43 @@ struct location {
 #define AT(type, name) {offsetof(struct type, name), sizeof(((struct type *)NULL)->name)}
 /* clang-format on */
 
-/* The range of a number, or of a text's length in bytes. An unsigned number above INT64_MAX counts as negative. */
+/* The valid values of a field: the inclusive range of a number, or of a text's length in bytes. An unsigned number
+ * above INT64_MAX is compared as a negative one. */
 struct rule {
     int64_t least;
     int64_t most;
-    bool (*has_syntax)(struct slice text); /* NULL for a number */
+    bool (*has_syntax)(struct slice text); /* checks a text's content; NULL for a number */
 };
 
 struct field {
-    const char *name;            /* in the .proto file */
-    struct location value;       /* none: the nested message holds values of the same struct */
-    struct location flag;        /* a bool: the value is present */
-    struct location count;       /* a size_t: the length of a list */
-    const struct rule *rule;     /* of the value, or of each item of a list; NULL: any value is valid */
-    const struct layout *layout; /* of a nested message */
-    size_t most_items;           /* of a list; 0: only the arena limits it */
-    bool is_pointer;             /* `value` points to the nested struct or to the items */
-    bool is_fixed;               /* `value` is an array of bytes instead of a slice */
-    bool is_custom;              /* the walkers skip it: a `to_wire` and a `from_wire` function map it */
+    const char *name; /* the field's name in the .proto file */
+    /* The struct member that holds the field's value. It is unset for a custom field, and for a nested message whose
+     * own fields are members of this same struct. */
+    struct location value;
+    struct location flag;        /* a bool member that is true if the value is present */
+    struct location count;       /* a size_t member that holds the length of a list */
+    const struct rule *rule;     /* checks the value, or each item of a list; NULL: any value is valid */
+    const struct layout *layout; /* the layout of a nested message */
+    size_t most_items;           /* the maximum length of a list; 0: only the arena limits it */
+    bool is_pointer;             /* the `value` member is a pointer to the nested struct or the items */
+    bool is_fixed;               /* the `value` member is an array of bytes instead of a slice */
+    bool is_custom;              /* the generic code skips the field, and leaves it to `to_wire` and `from_wire` */
 };
 
 struct wire_reader;
 
-/* `record` is the struct, and `message` the protobuf-c message. Each function may be NULL. */
+/* The mapping of one struct to one message. In the callbacks, `record` is the struct and `message` is the protobuf-c
+ * message. Each callback may be NULL, except that an optional nested struct needs `is_empty` if its row has neither
+ * `flag` nor `is_pointer`. */
 struct layout {
     const ProtobufCMessageDescriptor *descriptor;
-    size_t size; /* of the struct */
+    size_t size; /* the size of the struct */
     const struct field *fields;
     size_t n_fields;
     bool (*is_empty)(const void *record);
-    bool (*is_valid)(const void *record); /* what a row's rule cannot express; called once all rows are valid */
-    /* Called after the rows. `to_wire` sets only custom fields, also those of nested messages. */
+    bool (*is_valid)(const void *record); /* checks what no row's rule can express; called once all rows are valid */
+    /* These two convert the custom fields, and are called after the rows have been converted. `to_wire` may set only
+     * custom fields, including those of nested messages. `from_wire` may also check the message. */
     void (*to_wire)(const void *record, void *message);
     void (*from_wire)(struct wire_reader *reader, const void *message, void *record);
 };
@@ -68,35 +74,40 @@ struct layout {
 
 /* ---- encoding ---- */
 
-/* Owns the messages that it builds. Most commands and outcomes fit into `space`, and so need no allocation. */
+/* Holds the memory of the messages that `layout_encode` builds. Most commands and outcomes fit into `space`, and so
+ * need no allocation. */
 struct wire_writer {
-    bool validates; /* an invalid value fails a CHECK */
+    bool validates; /* if true, an invalid value fails a CHECK */
     size_t used;
     struct arena overflow;
     alignas(max_align_t) uint8_t space[4096];
 };
 
 void wire_writer_init(struct wire_writer *writer, bool validates);
-void wire_writer_clear(struct wire_writer *writer); /* discards its messages */
+void wire_writer_clear(struct wire_writer *writer); /* discards the messages built so far */
 void wire_writer_close(struct wire_writer *writer);
 
-/* Tells protobuf-c that only `n` fields of the message can be present, from the one at index `first`. Measuring and packing then skip
- * the others, which would otherwise take most of their time. The message is only good for these two afterwards. */
+/* Tells protobuf-c that only `n` fields of the message can be present, starting at index `first` of its descriptor.
+ * Computing the size and packing then skip the other fields, which would otherwise take most of their time. Afterwards
+ * the message may only be used for these two operations. */
 void wire_writer_narrow(struct wire_writer *writer, ProtobufCMessage *message, size_t first, size_t n);
 
-/* Returns the message, narrowed. It points into `record` and its texts, and is valid until the writer is cleared or closed. */
+/* Builds the message for `record`, and narrows it (`wire_writer_narrow`). The message points into `record` and its
+ * texts, and is valid until the writer is cleared or closed. */
 void *layout_encode(const struct layout *layout, const void *record, struct wire_writer *writer);
 
 /* ---- decoding ---- */
 
-/* ERROR_VERSION: something is unknown to this build. It takes precedence, because a newer build may also allow other values.
- * ERROR_INVALID: a value breaks a rule, or the arena is full. */
+/* The state of one call of `layout_decode`. Its `error` can become:
+ * - ERROR_VERSION: the message has a field or value that this build doesn't know. This error takes precedence, because
+ *   the newer build that wrote the message may also allow values that are invalid here.
+ * - ERROR_INVALID: a value breaks a rule, or the arena is full. */
 struct wire_reader {
     struct arena *arena;
     enum error error;
 };
 
-/* Records the error unless `holds`, and returns `holds`. */
+/* If `holds` is false, records the error `otherwise`, unless ERROR_VERSION is already recorded. Returns `holds`. */
 static inline bool reader_expect(struct wire_reader *reader, bool holds, enum error otherwise)
 {
     if (!holds && reader->error != ERROR_VERSION) {
@@ -105,11 +116,12 @@ static inline bool reader_expect(struct wire_reader *reader, bool holds, enum er
     return holds;
 }
 
-/* Overwrites all of `record`. Its slices point into the message, and its lists into the arena. */
+/* Decodes and validates `message`, and overwrites all of `record` with the result. The record's slices point into the
+ * message, and its lists into the arena. `struct wire_reader` describes the errors. */
 enum error layout_decode(const struct layout *layout, const void *message, struct arena *arena, void *record)
     MUST_CHECK;
 
-/* ---- shared by the walkers ---- */
+/* ---- helpers for encoding, decoding and copying ---- */
 
 static inline bool number_keeps_rule(int64_t number, const struct rule *rule)
 {
@@ -121,7 +133,7 @@ static inline bool text_keeps_rule(struct slice text, const struct rule *rule)
     return rule == NULL || (number_keeps_rule((int64_t)text.len, rule) && rule->has_syntax(text));
 }
 
-/* The size of one item in the struct. A list holds messages, texts or 64-bit numbers. */
+/* Returns the size in memory of one list item or nested struct. A list holds messages, texts or 64-bit numbers. */
 static inline size_t field_item_size(const struct field *field, const ProtobufCFieldDescriptor *proto)
 {
     if (field->layout != NULL) {
@@ -130,7 +142,8 @@ static inline size_t field_item_size(const struct field *field, const ProtobufCF
     return proto->type == PROTOBUF_C_TYPE_BYTES ? sizeof(struct slice) : sizeof(int64_t);
 }
 
-/* For a list or a nested message: returns how many items are written, and sets `first` to the first of them. */
+/* Returns how many items of a list or nested message would be encoded (0 or 1 for a nested message), and points `first`
+ * to the first of them. */
 static inline size_t field_items(const struct field *field, const ProtobufCFieldDescriptor *proto,
                                  const uint8_t *record, const uint8_t **first)
 {

@@ -12,7 +12,8 @@ static const void *load_pointer(const uint8_t *at)
     return pointer;
 }
 
-/* A number, a flag or a text. False: it breaks the field's rule. */
+/* Decodes one number, bool or text. Returns false if it breaks the field's rule, or if a fixed-size array has the wrong
+ * length. */
 static inline bool decode_value(const struct field *field, ProtobufCType type, const void *from, void *to)
 {
     switch (type) {
@@ -36,7 +37,7 @@ static inline bool decode_value(const struct field *field, ProtobufCType type, c
     }
 }
 
-/* A list or a nested message. `from` is an array of `n` values, or of `n` pointers to messages. */
+/* Decodes a list or a nested message. `from` is an array of `n` values, or of `n` pointers to messages. */
 static void decode_items(struct wire_reader *reader, const struct field *field, const ProtobufCFieldDescriptor *proto,
                          const uint8_t *from, size_t n, uint8_t *record)
 {
@@ -65,7 +66,7 @@ static void decode_items(struct wire_reader *reader, const struct field *field, 
     }
 }
 
-/* How many values the message has for a field. */
+/* Returns how many values the message has for a field: the length of a list, and otherwise 0 or 1. */
 static size_t count_values(const ProtobufCFieldDescriptor *proto, const uint8_t *message)
 {
     if (proto->label == PROTOBUF_C_LABEL_OPTIONAL) {
@@ -91,7 +92,7 @@ static void decode_field(struct wire_reader *reader, const struct field *field, 
     }
 }
 
-/* The values that the layout maps are zero when this is called. */
+/* Decodes and validates one message. The members of `record` that the layout maps must be zero on entry. */
 static void decode_message(struct wire_reader *reader, const struct layout *layout, const void *message, void *record)
 {
     reader_expect(reader, wire_is_known(message), ERROR_VERSION);

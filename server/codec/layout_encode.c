@@ -23,7 +23,7 @@ static void *writer_allocate(struct wire_writer *writer, size_t size)
 {
     size = (size + alignof(max_align_t) - 1) / alignof(max_align_t) * alignof(max_align_t);
     if (size > sizeof writer->space - writer->used) {
-        return arena_alloc(&writer->overflow, size); /* has no limit, so never NULL */
+        return arena_alloc(&writer->overflow, size); /* this arena has no limit, so it never returns NULL */
     }
     void *memory = writer->space + writer->used;
     writer->used += size;
@@ -39,7 +39,7 @@ void wire_writer_narrow(struct wire_writer *writer, ProtobufCMessage *message, s
     message->descriptor = narrow;
 }
 
-/* A number, a flag or a text. */
+/* Encodes one number, bool or text. */
 static inline void encode_value(const struct field *field, ProtobufCType type, const void *from, void *to,
                                 struct wire_writer *writer)
 {
@@ -84,7 +84,7 @@ static void encode_list(const struct field *field, const ProtobufCFieldDescripto
     *(size_t *)(message + proto->quantifier_offset) = n;
 }
 
-/* A list or a nested message. False: it is absent. */
+/* Encodes a list or a nested message. Returns false if the list is empty or the message is absent. */
 static bool encode_items(const struct field *field, const ProtobufCFieldDescriptor *proto, const uint8_t *record,
                          uint8_t *message, struct wire_writer *writer)
 {
@@ -103,7 +103,7 @@ static bool encode_items(const struct field *field, const ProtobufCFieldDescript
     return true;
 }
 
-/* Whether an optional number, flag or text is written. */
+/* Returns true if an optional number, bool or text must be written (see the table in layout.h). */
 static bool value_is_set(const struct field *field, const ProtobufCFieldDescriptor *proto, const uint8_t *record)
 {
     const struct location location = field->flag.size != 0 ? field->flag : field->value;
@@ -117,7 +117,7 @@ static bool value_is_set(const struct field *field, const ProtobufCFieldDescript
     return location.size == sizeof(uint64_t) ? *(const uint64_t *)value != 0 : *(const uint32_t *)value != 0;
 }
 
-/* False: it is absent. */
+/* Encodes one field. Returns false if the field is absent, so that nothing was written. */
 static bool encode_field(const struct field *field, const ProtobufCFieldDescriptor *proto, const uint8_t *record,
                          uint8_t *message, struct wire_writer *writer)
 {

@@ -1,4 +1,5 @@
-/* layouts: the layouts and rules that several files of codec use, and commands and outcomes as messages. Private to codec. */
+/* layouts: declares the layouts and value rules (layout.h) that several files of codec use, and the functions that
+ * convert commands and outcomes to and from protobuf-c messages. Private to codec. */
 #ifndef BATON_CODEC_LAYOUTS_H
 #define BATON_CODEC_LAYOUTS_H
 
@@ -9,20 +10,20 @@
 
 /* ---- field_rules.c ---- */
 
-extern const struct rule name_rule;       /* a schedule id, a job, a group, a member or an agent */
-extern const struct rule holder_rule;     /* also a host or an actor */
-extern const struct rule declarer_rule;   /* a holder, or empty for an anonymous declarer */
-extern const struct rule occurrence_rule; /* also an idempotency key */
+extern const struct rule name_rule;       /* a schedule id, or the name of a job, group, member or agent */
+extern const struct rule holder_rule;     /* a holder, a host or an actor */
+extern const struct rule declarer_rule;   /* the host that declared a timetable; empty if it is anonymous */
+extern const struct rule occurrence_rule; /* an occurrence or an idempotency key */
 extern const struct rule metadata_rule;
 extern const struct rule message_rule; /* free text, which may be empty */
-extern const struct rule reason_rule;  /* free text, which may not */
-extern const struct rule scope_rule;   /* of a freeze */
+extern const struct rule reason_rule;  /* free text, which must not be empty */
+extern const struct rule scope_rule;   /* the scope of a freeze */
 extern const struct rule freeze_ttl_rule;
 extern const struct rule pause_start_rule;
 extern const struct rule drain_ttl_rule;
 extern const struct rule group_slots_rule;
-extern const struct rule seconds_rule;   /* an instant */
-extern const struct rule gap_count_rule; /* of a tick */
+extern const struct rule seconds_rule;   /* an instant, in seconds since the epoch */
+extern const struct rule gap_count_rule; /* how many past firings a tick command reports as one range */
 extern const struct rule run_outcome_rule;
 extern const struct rule firing_reason_rule;
 extern const struct rule phase_rule;
@@ -40,7 +41,9 @@ bool quota_is_valid(struct slice prefixes, uint64_t most);
 extern const struct layout policy_layout, constraints_layout, report_layout, definition_layout, job_info_layout,
     declaration_layout, firing_layout, reboot_obstacle_layout;
 
-/* What holds for a timetable that the lock table has accepted, in an outcome or a snapshot. */
+/* Validates a timetable that the lock table has already accepted, as it appears in an outcome or a snapshot. The
+ * definition's numbers must be in range. `unplanned_occurrence` and `unplanned_holder` must be both present or both
+ * absent. */
 bool stored_timetable_is_valid(const struct timetable_definition *definition, struct slice unplanned_occurrence,
                                struct slice unplanned_holder);
 
@@ -51,11 +54,11 @@ extern const struct layout acquire_layout, origin_layout;
 const struct layout *command_layout(enum command_kind kind); /* NULL for COMMAND_NOOP */
 static inline void *command_body(const struct command *command)
 {
-    return (void *)&command->acquire; /* all members of the union begin here */
+    return (void *)&command->acquire; /* all members of the union have this address */
 }
 
-/* A command that breaks a rule would stop every node once it is in the log (law 9). So the writer must validate, and the one
- * process that has the bug aborts. */
+/* Converts a command to its message. `writer` must have `validates` set, so that an invalid command aborts only this
+ * process, which has the bug. Once in the log, such a command would stop every node (law 9 in ARCHITECTURE.md). */
 void command_to_wire(const struct command *command, struct wire_writer *writer, Wire__Command *wire);
 enum error command_from_wire(const Wire__Command *wire, struct arena *arena, struct command *command) MUST_CHECK;
 
@@ -63,18 +66,22 @@ enum error command_from_wire(const Wire__Command *wire, struct arena *arena, str
 
 extern const struct layout outcome_layout, grant_layout;
 
-/* `shared`: another outcome of the frame, which carries this one's holders; NULL: it carries them itself. */
+/* Converts an outcome to its message. If `shared` is not NULL, it is an earlier outcome in the same frame that has the
+ * same holders. The message then omits the holders, and `outcome_from_wire` takes them from its `shared`. */
 Wire__Outcome *outcome_to_wire(const struct outcome *outcome, const struct outcome *shared, struct wire_writer *writer);
 enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *shared, struct arena *arena,
                              struct outcome *outcome) MUST_CHECK;
 
-/* ---- outcome_rules.c: which parts an outcome must and may have. The layouts check the parts themselves. ---- */
+/* ---- outcome_rules.c: the required and allowed parts of an outcome (the layouts check their content) ---- */
 
-/* A wrong field's name is short; a bound keeps a hostile one from filling a log line. */
+/* The maximum length of an outcome's `field`, which names an invalid request field or a limit. Real names are short.
+ * The bound keeps a hostile peer from filling a log line. */
 #define OUTCOME_FIELD_BYTES LIMIT_NAME_BYTES
 
 bool outcome_is_valid(const struct outcome *outcome, const struct outcome *shared);
-bool notes_are_empty(const struct outcome *outcome); /* on the wire, where they include the obstacle */
+/* Returns true if the outcome needs no `AcquireNotes` message. That message holds `notes`, and also the obstacle that
+ * follows from the outcome's code (core/model/released_outcome.h). */
+bool notes_are_empty(const struct outcome *outcome);
 
 /* ---- snapshot_layouts.c ---- */
 

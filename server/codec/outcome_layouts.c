@@ -103,7 +103,7 @@ static void policy_view_from_wire(struct wire_reader *reader, const void *messag
     (void)reader;
     (void)message;
     struct policy_view *view = record;
-    view->overdue_ms = UINT64_MAX; /* isn't sent */
+    view->overdue_ms = UINT64_MAX; /* not sent between members; this value means "never" */
 }
 
 static const struct field policy_view_fields[] = {
@@ -167,7 +167,7 @@ static const struct layout member_view_layout = {&wire__member_view__descriptor,
                                                  FIELDS(member_view_fields),     .is_valid = member_view_is_valid,
                                                  .to_wire = member_view_to_wire, .from_wire = member_view_from_wire};
 
-/* ---- notes ---- */
+/* ---- acquire notes and fleet notes ---- */
 
 static const struct rule declaration_status_rule = {.most = DECLARATION_INVALID};
 
@@ -188,7 +188,7 @@ static const struct field acquire_notes_fields[] = {
     {"declaration", .value = AT(outcome, notes.declaration), .rule = &declaration_status_rule},
     {"conflicts", .value = AT(outcome, notes.conflicts), .is_pointer = true, .count = AT(outcome, notes.n_conflicts),
      .most_items = LIMIT_DECLARERS, .rule = &declarer_rule},
-    {"obstacle", .is_custom = true}, /* a part of the code */
+    {"obstacle", .is_custom = true}, /* derived from the outcome's code; see `head_to_wire` */
     {"planned_s", .value = AT(outcome, notes.planned_s), .rule = &seconds_rule},
     {"is_rerun", .value = AT(outcome, notes.is_rerun)},
     {"refused_wall_ms", .value = AT(outcome, notes.refused_wall_ms)},
@@ -257,7 +257,7 @@ static const struct field timetable_view_fields[] = {
 static const struct layout timetable_view_layout = {&wire__timetable_view__descriptor, sizeof(struct timetable_view),
                                                     FIELDS(timetable_view_fields), .is_valid = timetable_view_is_valid};
 
-/* ---- the code, and the name of the wrong field ---- */
+/* ---- an outcome's `code` and `field` ---- */
 
 static Wire__OutcomeCode code_to_wire(enum outcome_code code)
 {
@@ -286,7 +286,8 @@ static enum outcome_code code_from_wire(struct wire_reader *reader, Wire__Outcom
     }
 }
 
-/* Returns a terminated copy, or NULL. */
+/* Returns a NUL-terminated copy of `name` in the arena, or NULL if the name is absent. If the name is invalid or the
+ * arena is full, records an error and returns NULL. */
 static const char *field_name_from_wire(struct wire_reader *reader, struct slice name)
 {
     if (!slice_is_present(name) ||

@@ -1,5 +1,5 @@
-/* Checks that an outcome has the parts that its code requires, so that a response can be rendered from it. An invalid
- * outcome is a bug when it is encoded, and an invalid frame when it is decoded. */
+/* Checks that an outcome has the parts that its code requires, so that a response can be rendered from it. When an
+ * outcome is encoded, a failed check means a bug, and aborts the process. When it is decoded, the frame is rejected. */
 #include "codec/layouts.h"
 #include "core/model/released_outcome.h"
 
@@ -13,7 +13,8 @@ bool notes_are_empty(const struct outcome *outcome)
            notes->refused_wall_ms == 0 && notes->start_left_ms == 0;
 }
 
-/* Holders stand in refusals, and have no metadata there. Shared ones were looked at where they are written. */
+/* Checks the list of holders that a refusal shows. They must have no metadata. Holders that come from `shared` were
+ * already checked with that outcome, so they only have to be the same array. */
 static bool holders_are_valid(const struct outcome *outcome, const struct outcome *shared)
 {
     if (outcome->n_holders > LIMIT_SLOTS || (outcome->code == OUTCOME_LOCK_HELD && outcome->n_holders == 0)) {
@@ -30,19 +31,21 @@ static bool holders_are_valid(const struct outcome *outcome, const struct outcom
     return true;
 }
 
-/* Only what a revoke lists says what it did. */
+/* Returns true if the run has a flag that reports what a revoke did. Only the runs in an outcome's `runs` may have such
+ * a flag. */
 static bool run_has_news(const struct run_view *run)
 {
     return run->is_newly_revoked || run->is_newly_freed;
 }
 
-/* The runs are what was revoked, so that no refusal has any. */
+/* `runs` lists the runs that a revoke affected, so a refusal must have none. */
 static bool runs_are_valid(const struct outcome *outcome)
 {
     return outcome->n_runs == 0 || (outcome->code == OUTCOME_DONE && outcome->n_holders == 0);
 }
 
-/* A refusal shows the blocker, freeze or group that causes it. */
+/* Checks that a refusal includes its cause, if that is a freeze, a group, or a `blocker` (the job and host that keep a
+ * firing from starting). */
 static bool terms_are_valid(const struct outcome *outcome)
 {
     if (outcome_has_blocker(outcome->code)) {
@@ -61,7 +64,8 @@ static bool terms_are_valid(const struct outcome *outcome)
     }
 }
 
-/* What an answer is made of must be there: a held lock has a holder, a wrong field a name. */
+/* Checks `field` and `run`. With OUTCOME_INVALID_FIELD, `field` must be set. If it is set, it must be printable. `run`
+ * must have neither `is_newly_revoked` nor `is_newly_freed`. */
 static bool head_is_valid(const struct outcome *outcome)
 {
     if ((outcome->code == OUTCOME_INVALID_FIELD && outcome->field == NULL) ||
@@ -71,7 +75,8 @@ static bool head_is_valid(const struct outcome *outcome)
     return !outcome->has_run || !run_has_news(&outcome->run);
 }
 
-/* What one renewal alone would be answered, but without what that never has. */
+/* Checks the result of one renewal in a batch. It must be valid as an outcome, have none of the parts that a renewal
+ * never produces, and have no metadata in its grant. */
 static bool result_is_valid(const struct outcome *result)
 {
     if (result->repeated || result->has_policy || result->has_group || result->has_freeze || result->has_member ||

@@ -59,7 +59,7 @@ static const struct field policy_fields[] = {
 const struct layout policy_layout = {&wire__policy__descriptor, sizeof(struct policy), FIELDS(policy_fields),
                                      .is_valid = policy_is_valid};
 
-/* ---- constraints: only the names are checked here, and the lock table checks the rest ---- */
+/* ---- constraints (only the names are checked here; the lock table checks the rest) ---- */
 
 static bool is_parent_list(struct slice lines)
 {
@@ -95,7 +95,7 @@ static const struct field constraints_fields[] = {
 const struct layout constraints_layout = {&wire__constraints__descriptor, sizeof(struct constraints),
                                           FIELDS(constraints_fields), .is_empty = has_no_constraints};
 
-/* ---- what a reboot waits for ---- */
+/* ---- obstacles to a reboot ---- */
 
 static bool reboot_awaits_nothing(const void *record)
 {
@@ -139,7 +139,8 @@ static const struct rule cron_rule = {0, LIMIT_CRON_BYTES, text_is_utf8};
 static const struct rule timezone_rule = {0, LIMIT_TIMEZONE_BYTES, text_is_utf8};
 static const struct rule source_rule = {0, LIMIT_NAME_BYTES, text_is_utf8};
 
-/* Only the texts are checked. The lock table refuses a definition that is out of range, because that must not stop an acquire. */
+/* Only the texts of a definition are checked here. A number that is out of range must not stop the acquire that carries
+ * the definition, so the lock table checks the ranges and rejects only the definition. */
 static const struct field definition_fields[] = {
     {"cron", .value = AT(timetable_definition, cron), .rule = &cron_rule},
     {"every_ms", .value = AT(timetable_definition, every_ms)},
@@ -175,7 +176,8 @@ static bool declared_info_is_empty(const void *declaration)
     return !declaration_informs(declaration);
 }
 
-/* In a declaration, an estimate of 0 differs from none. */
+/* This maps the same message as `job_info_fields`, but with presence flags: in a declaration, an estimate of 0 differs
+ * from no estimate. */
 static const struct field declared_info_fields[] = {
     {"estimate_ms", .value = AT(declaration, info.estimate_ms), .flag = AT(declaration, has_estimate)},
     {"description", .value = AT(declaration, info.description), .rule = &message_rule},
@@ -192,7 +194,8 @@ static const struct field declaration_fields[] = {
     {"definition", .value = AT(declaration, definition), .layout = &definition_layout},
     {"keeps_existing", .value = AT(declaration, keeps_existing)},
     {"is_admin", .value = AT(declaration, is_admin)},
-    {"hash", .is_custom = true}, /* this and the next are in the command's firing_facts */
+    /* `hash` and `next_s` are kept in the command's `struct firing_facts`, so the command's layout converts them. */
+    {"hash", .is_custom = true},
     {"next_s", .is_custom = true},
     {"info", .layout = &declared_info_layout},
 };
@@ -203,7 +206,8 @@ const struct layout declaration_layout = {&wire__declaration__descriptor, sizeof
 
 static const struct rule firing_state_rule = {.most = FIRING_MISSED};
 
-/* Only a range has first_s and count in its message. */
+/* One firing record can stand for a range of missed firings. `first_s` and `count` are written only for such a
+ * range. */
 static void firing_to_wire(const void *record, void *message)
 {
     const struct firing_image *firing = record;

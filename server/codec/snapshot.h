@@ -1,9 +1,10 @@
-/* snapshot: encodes a snapshot of the lock table as a stream of chunks, and loads a table from such a stream. replica
- * calls it on a worker thread when it saves, loads or installs a snapshot. The caller does all I/O.
+/* snapshot: encodes a snapshot of the lock table as a stream of chunks, and loads a table from such a stream.
+ * server/replica calls it on a worker thread when it saves, loads or installs a snapshot. The caller does all I/O.
  *
- * Chunk 0 holds the table's numbers. The following chunks hold groups, then freezes, fleet items and schedules, with
- * one kind per chunk. A chunk takes as many whole items as fit into LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, or a single
- * larger schedule. Even the largest schedule fits into LIMIT_SNAPSHOT_CHUNK_BYTES. */
+ * Chunk 0 holds the table-wide values, such as its time and counters, and announces how many items follow. The other
+ * chunks hold groups, then freezes, fleet items (such as drains and agents) and schedules, with one kind per chunk. A
+ * chunk takes as many whole items as fit into LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, or a single larger schedule. Even the
+ * largest schedule fits into LIMIT_SNAPSHOT_CHUNK_BYTES. */
 #ifndef BATON_CODEC_SNAPSHOT_H
 #define BATON_CODEC_SNAPSHOT_H
 
@@ -11,24 +12,26 @@
 #include "base/slice.h"
 #include "core/lock_table.h"
 
-/* The formats that this build reads. The encoder writes format 1 under feature version 1, because a member that cannot
- * read format 2 may have to load it. */
+/* The range of snapshot formats that this build reads. While feature version 1 is in force, the encoder writes format
+ * 1, because a member that cannot read format 2 may have to load the snapshot. */
 #define SNAPSHOT_FORMAT_OLDEST 1u
 #define SNAPSHOT_FORMAT_NEWEST 2u
 
 struct snapshot_encoder;
 struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snapshot);
-/* Replaces `chunk` with the next one; false after the last. */
+/* Replaces the content of `chunk` with the next chunk. Returns false if none is left. */
 bool snapshot_encoder_next(struct snapshot_encoder *encoder, struct buffer *chunk);
 void snapshot_encoder_close(struct snapshot_encoder *encoder);
 
-/* Loads chunks, in order, into an empty `table`. ERROR_CORRUPT: the chunk is malformed, out of order, or holds an
- * impossible state. ERROR_VERSION: it is newer than this build. After an error, the decoder may only be closed. */
+/* A decoder loads chunks, in order, into an empty `table`. It returns ERROR_CORRUPT if a chunk is malformed, out of
+ * order, or holds an impossible state, and ERROR_VERSION if the chunk needs a newer build. After an error, the decoder
+ * may only be closed. */
 struct snapshot_decoder;
 struct snapshot_decoder *snapshot_decoder_open(struct lock_table *table);
 enum error snapshot_decoder_chunk(struct snapshot_decoder *decoder, struct slice chunk, struct error_text *text)
     MUST_CHECK;
-/* Call it after the last chunk. ERROR_CORRUPT: items that chunk 0 announced are missing. */
+/* Completes the table after the last chunk. Returns ERROR_CORRUPT if items that chunk 0 announced are missing, or if
+ * the loaded items are inconsistent with each other. */
 enum error snapshot_decoder_finish(struct snapshot_decoder *decoder, struct error_text *text) MUST_CHECK;
 void snapshot_decoder_close(struct snapshot_decoder *decoder);
 

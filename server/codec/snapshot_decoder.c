@@ -1,5 +1,5 @@
-/* Chunks back into a table. They are read as if anybody had written them, because they may come from another node: what
- * is taken keeps to the contract's rules for names and values; whether it makes a lock table is for core to say. */
+/* Loads the chunks of a snapshot into a lock table. The chunks are untrusted, because they may come from another node.
+ * The decoder checks that each name and value is valid, and core checks that together they form a consistent table. */
 #include "codec/snapshot.h"
 
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 #include "codec/snapshot.pb-c.h"
 #include "core/model/feature_version.h"
 
-enum { PART_GROUPS, PART_FREEZES, PART_FLEET, PART_SCHEDULES, PARTS }; /* in the order in which they come */
+enum { PART_GROUPS, PART_FREEZES, PART_FLEET, PART_SCHEDULES, PARTS }; /* in the order of the snapshot */
 
 struct snapshot_part {
     uint64_t announced;
@@ -19,13 +19,14 @@ struct snapshot_part {
 
 struct snapshot_decoder {
     struct lock_table *table;
-    struct arena arena; /* of one chunk */
+    struct arena arena; /* holds the decoded form of the current chunk */
     bool begun;
     bool failed;
     struct snapshot_part parts[PARTS];
 };
 
-/* What unpacking a well-formed chunk may take: the messages are several times as long as their bytes. */
+/* The memory limit for decoding one chunk. The unpacked messages of a well-formed chunk are several times as large as
+ * its bytes. */
 #define SNAPSHOT_ARENA_BYTES (64u * LIMIT_SNAPSHOT_CHUNK_BYTES)
 
 struct snapshot_decoder *snapshot_decoder_open(struct lock_table *table)
@@ -50,7 +51,8 @@ static enum error refuse_newer(struct error_text *text)
     return error_set(text, ERROR_VERSION, "the snapshot has content unknown to this build: install the newer batond");
 }
 
-/* Format 1 is what a table under rules 1 is written as, which has neither groups nor freezes. */
+/* Checks that the format fits the feature version. A table under feature version 1 must be in format 1, and has neither
+ * groups nor freezes. Later feature versions need a later format. */
 static bool format_is_sound(const Wire__TableImage *wire)
 {
     bool has_groups = wire->has_groups || wire->has_freezes;
@@ -61,7 +63,7 @@ static bool format_is_sound(const Wire__TableImage *wire)
 static void keep_text(char *to, ProtobufCBinaryData from)
 {
     if (from.len > 0) {
-        memcpy(to, from.data, from.len); /* its place is larger than what is valid, and was zero */
+        memcpy(to, from.data, from.len); /* `to` is zeroed and longer than any valid text, so it stays terminated */
     }
 }
 
@@ -141,7 +143,7 @@ static enum error decode_table(struct snapshot_decoder *decoder, const Wire__Tab
     return error == ERROR_NONE ? error : error_set(text, error, "the snapshot's counters are invalid");
 }
 
-/* ---- items: each function loads the one at `i` ---- */
+/* ---- loaders for item `i` of a chunk ---- */
 
 static enum error load_group(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
@@ -225,8 +227,9 @@ static bool part_is_whole(const struct snapshot_part *part)
     return part->loaded == part->announced;
 }
 
-/* The first chunk has only the table. Each other one has one kind of items, and the kinds before it are complete: so what comes
- * after them is more than was announced. */
+/* The first chunk must hold only the table-wide values. Every other chunk must hold items of exactly one kind, and all
+ * earlier kinds must be complete. A late chunk of an earlier kind passes this check, but `decode_items` rejects it,
+ * because it exceeds the announced count. */
 static bool chunk_is_in_order(const struct snapshot_decoder *decoder, const Wire__Snapshot *wire, bool is_first)
 {
     size_t n_kinds = 0;

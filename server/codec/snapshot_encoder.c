@@ -1,6 +1,7 @@
-/* The table as chunks. Each chunk is one message `Snapshot` of snapshot.proto: the first has the numbers and says how many
- * groups, freezes, fleet items and schedules follow; the others have whole ones, of one kind. Checksums, the number of chunks and their
- * order on the disk are storage's. */
+/* Encodes a snapshot of the lock table as chunks, each of which is one `Snapshot` message of snapshot.proto. The first
+ * has the table-wide values, and announces how many groups, freezes, fleet items (such as drains and agents) and
+ * schedules follow. Each other chunk has whole items of one kind. server/storage takes care of checksums, the number of
+ * chunks and their order on disk. */
 #include "codec/snapshot.h"
 
 #include <stdlib.h>
@@ -17,17 +18,17 @@ struct snapshot_counts {
     uint64_t schedules;
 };
 
-/* `pending` is the schedule that didn't fit the last chunk; its messages live in `writer`, its strings in the table's
- * snapshot, which isn't moved on before it was packed. */
+/* `pending` is the schedule that didn't fit into the previous chunk. Its messages are in `writer`, and its strings
+ * point into `snapshot`. So the encoder must pack it before it reads the next schedule. */
 struct snapshot_encoder {
     struct lock_table_snapshot *snapshot;
     struct wire_writer writer;
     bool begun;
     struct snapshot_counts announced;
     struct snapshot_counts packed;
-    struct buffer item; /* the encoded group, freeze or fleet item that didn't fit the last chunk */
+    struct buffer item; /* the encoded group, freeze or fleet item that didn't fit into the previous chunk */
     Wire__ScheduleImage *pending;
-    size_t pending_size; /* as a part of a chunk; 0: nothing is pending */
+    size_t pending_size; /* the bytes that `pending` adds to a chunk; 0: nothing is pending */
 };
 
 struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snapshot)
@@ -104,7 +105,7 @@ static void encode_table(struct snapshot_encoder *encoder, struct buffer *chunk)
     wire_append(&part.base, chunk);
 }
 
-/* Discards the messages of the item before. */
+/* Builds the message for one item. This invalidates the messages of the previous item. */
 static void *encode_image(struct snapshot_encoder *encoder, const struct layout *layout, const void *image)
 {
     wire_writer_clear(&encoder->writer);
@@ -119,7 +120,7 @@ static Wire__Snapshot pending_part(struct snapshot_encoder *encoder)
     return part;
 }
 
-/* Makes the snapshot's next schedule the pending one; false at the end. */
+/* Reads the snapshot's next schedule into `pending`. Returns false if none is left. */
 static bool encoder_advance(struct snapshot_encoder *encoder)
 {
     struct schedule_image image;
@@ -133,7 +134,8 @@ static bool encoder_advance(struct snapshot_encoder *encoder)
     return true;
 }
 
-/* Appends the next item of one kind, as a part of a chunk. False: none is left. */
+/* Encodes the snapshot's next item of one kind, and appends it to `item` in the form that it has in a chunk. Returns
+ * false if none is left. */
 typedef bool item_reader(struct snapshot_encoder *encoder, struct buffer *item);
 
 static bool read_group(struct snapshot_encoder *encoder, struct buffer *item)
@@ -209,7 +211,7 @@ static bool chunk_is_full(const struct buffer *chunk, size_t more)
     return chunk->len > 0 && chunk->len + more > LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES;
 }
 
-/* Fills the chunk with items of one kind. False: all of them were packed before. */
+/* Fills the chunk with items of one kind. Returns false if earlier chunks already hold all items of that kind. */
 static bool encode_items(struct snapshot_encoder *encoder, item_reader *read, uint64_t *packed, uint64_t announced,
                          struct buffer *chunk)
 {

@@ -1,5 +1,5 @@
-/* The layouts of what a snapshot holds. The rules check what later goes into outcomes and responses. Core checks whether the records
- * fit together. */
+/* The layouts (layout.h) of the records in a snapshot. Their rules validate the values that later appear in outcomes
+ * and responses. Whether the records are consistent with each other is checked by core. */
 #include "codec/layouts.h"
 #include "codec/snapshot.pb-c.h"
 
@@ -102,9 +102,9 @@ static void agent_report_from_wire(struct wire_reader *reader, const void *messa
 static const struct field agent_report_fields[] = {
     {"version", .value = AT(agent_image, version), .rule = &agent_version_rule},
     {"forget_after_ms", .value = AT(agent_image, forget_after_ms)},
-    {"jobs", .is_custom = true}, /* empty: an image refers to its jobs by jobs_hash */
+    {"jobs", .is_custom = true}, /* must be empty: `jobs_hash` refers to the agent's job list */
     {"cannot_start", .value = AT(agent_image, cannot_start), .rule = &cannot_start_rule},
-    {"definitions", .is_custom = true}, /* likewise */
+    {"definitions", .is_custom = true}, /* must be absent: the job list holds them */
     {"rejection", .value = AT(agent_image, rejection), .rule = &message_rule},
     {"instance", .value = AT(agent_image, instance)},
     {"rejection_kind", .value = AT(agent_image, rejection_kind)},
@@ -252,7 +252,7 @@ static const struct field occurrence_image_fields[] = {
 static const struct layout occurrence_image_layout = {&wire__occurrence_image__descriptor,
                                                       sizeof(struct occurrence_image), FIELDS(occurrence_image_fields)};
 
-/* ---- its timetable ---- */
+/* ---- a schedule's timetable ---- */
 
 static const struct field declarer_image_fields[] = {
     {"name", .value = AT(declarer_image, name), .rule = &declarer_rule},
@@ -298,7 +298,7 @@ static const struct layout timetable_image_layout = {&wire__timetable_image__des
                                                      FIELDS(timetable_image_fields),
                                                      .is_valid = timetable_image_is_valid};
 
-/* ---- its constraints, and their state ---- */
+/* ---- a schedule's constraints and rolling state ---- */
 
 static const struct rule participation_rule = {.most = PARTICIPATION_PLACEHOLDER};
 

@@ -50,7 +50,8 @@ bool name_is_valid(struct slice name)
     return node_name_is_valid(name);
 }
 
-/* A host's name or address has none of the characters that stand between the words of libraft's addresses. */
+/* The address must not contain a space, because spaces separate the parts of the address string that libraft stores for
+ * a member (replica/state/address.h). */
 bool address_is_valid(struct slice address)
 {
     return printable_is_valid(address, ADDRESS_MAX_BYTES);
@@ -71,8 +72,8 @@ bool text_is_printable(struct slice text)
     return true;
 }
 
-/* Length in bytes of the character that begins at `p`, with `left` > 0 bytes there; 0 when it is no shortest form of a
- * Unicode scalar value. */
+/* Returns the length in bytes of the UTF-8 character at `p`, where `left` > 0 bytes remain. Returns 0 if the sequence
+ * is malformed, truncated or overlong, or encodes a surrogate or a value above U+10FFFF. */
 static size_t utf8_measure(const uint8_t *p, size_t left)
 {
     size_t len = p[0] < 0x80 ? 1 : p[0] < 0xc2 ? 0 : p[0] < 0xe0 ? 2 : p[0] < 0xf0 ? 3 : p[0] < 0xf5 ? 4 : 0;
