@@ -1,4 +1,4 @@
-/* The command line and the operator's choice of lines. */
+/* baton adopt: parses the command line, and determines which crontab lines the operator wants to move. */
 #include "cli/adopt/command.h"
 
 #include <fcntl.h>
@@ -49,7 +49,9 @@ static void describe_cron(const struct daemon *cron)
     }
 }
 
-/* The agent's file is written anew if the line's variables or settings have changed. */
+/* Selects `line` to be moved to the agent. If the agent already has a file for the line, but the line's variables or
+ * settings have changed since it was written, the file is marked for removal (`is_retired`), so that a new one replaces
+ * it. */
 static void choose(const struct source *source, struct source_line *line)
 {
     line->is_chosen = true;
@@ -119,7 +121,8 @@ static bool choose_on_terminal(struct source *sources)
     return has_chosen;
 }
 
-/* False: one of them can't move, so the agent keeps the old files of this source. */
+/* For --sync: selects the lines of the cron file `source` that were moved to the agent and edited afterwards. If one of
+ * these lines can't be moved, selects none and returns false. The agent then keeps all its old files for `source`. */
 static bool choose_edited(struct moved_file *files, const struct source *source)
 {
     bool is_valid = true;
@@ -228,7 +231,8 @@ static const char *usage_fault(const struct adopt_options *given)
     return NULL;
 }
 
-/* Excludes other runs until the descriptor is closed. -1: the reason has been printed. */
+/* Takes the lock that keeps other `baton adopt` processes from changing files. Returns the descriptor that holds the
+ * lock until it is closed, or -1 after printing an error. */
 static int adopt_lock(void)
 {
     static const char path[] = ADOPT_LOCK;
@@ -278,7 +282,7 @@ int command_adopt(int argc, char **argv)
     if ((given.apply || given.sync || given.undo) && (lock = adopt_lock()) < 0) {
         return EXIT_REFUSED;
     }
-    (void)setvbuf(stdout, NULL, _IOLBF, 0); /* keeps the plan and the messages in order */
+    (void)setvbuf(stdout, NULL, _IOLBF, 0); /* keeps the plan on stdout in order with the messages on stderr */
     struct inventory inventory;
     daemon_find(&inventory.cron);
     inventory_read(&inventory);

@@ -1,6 +1,10 @@
-/* Moves lines between cron and the agent in the middle of a minute, when one has started this minute's jobs and both have time
- * to reload before the next. The agent is started first, without the lines: at its start it would repeat cron's last firing,
- * whereas a line that a reload brings begins with the next one. Cron loses a line only once the agent has confirmed it. */
+/* Moves crontab lines between cron and the agent. The move happens in the middle of a minute. By then, whichever of the
+ * two has the lines has started this minute's jobs, and both have time to reload before the next minute.
+ *
+ * The agent is started first, without the lines. If it had a line at startup, it would repeat the firing that cron ran
+ * last, whereas a line that is added by a reload begins with its next firing. A line is disabled in cron's file only
+ * after the agent has confirmed that it has loaded the line. That confirmation is called a receipt
+ * (agent/adopt/agent_side.h). */
 #include <errno.h>
 #include <glob.h>
 #include <signal.h>
@@ -13,10 +17,11 @@
 #include "cli/adopt/unit.h"
 #include "shared/system/errors.h"
 
-#define STAGE ADOPT_DIRECTORY "/.new" /* the agent ignores names with a dot */
+#define STAGE ADOPT_DIRECTORY "/.new" /* new files are checked here first; the agent ignores names with a dot */
 
 enum { FIRST_SECOND = 5, LAST_SECOND = 40, JOB_PATH_BYTES = 512 };
-/* An agent needs 5 s to notice a file, so one that is withdrawn at GIVE_UP_SECOND is gone before the next minute. */
+/* If the agent has not confirmed the new files by second `GIVE_UP_SECOND` of the minute, they are deleted again. An
+ * agent needs 5 s to notice that, so it drops the lines before the next minute, when cron runs them. */
 enum { GIVE_UP_SECOND = 53, RECEIPT_S = 30, AGENT_START_S = 5, POLLS_PER_S = 10 };
 
 static void await_mid_minute(void)
@@ -30,7 +35,8 @@ static void await_mid_minute(void)
     }
 }
 
-/* An interrupted move would leave lines with both or neither. */
+/* Blocks signals for the rest of the command. An interrupted move could leave a line that both cron and the agent run,
+ * or that neither runs. */
 static void block_signals(void)
 {
     sigset_t signals;
@@ -84,7 +90,7 @@ static void job_path(const char *directory, const struct source *source, const s
     }
 }
 
-/* ---- one step for each chosen line ---- */
+/* ---- steps that are applied to each chosen line ---- */
 
 typedef bool line_step(const struct inventory *inventory, const struct source *source, const struct source_line *line);
 
@@ -99,7 +105,8 @@ static bool for_chosen(const struct inventory *inventory, line_step *step)
     return is_done;
 }
 
-/* A file that exists is kept, since it may have been edited. */
+/* Whether a new file has to be written for the agent to run `line`. An existing file is kept unless it is marked for
+ * removal (`is_retired`), because the operator may have edited it. */
 static bool needs_file(const struct source_line *line)
 {
     return line->file == NULL || line->file->is_retired;
@@ -158,7 +165,7 @@ static bool has_chosen(const struct inventory *inventory, bool is_moved)
     return false;
 }
 
-/* ---- the stage ---- */
+/* ---- the staging directory ---- */
 
 static void remove_stage(void)
 {
@@ -194,7 +201,8 @@ static bool check_stage(const struct common *service)
     return is_valid;
 }
 
-/* The stage gets the files that stay too, since lines that are valid alone may clash, or depend on each other. */
+/* Fills the staging directory with the files that the agent will have after the move. It includes the existing files
+ * that stay, because lines that are valid alone may conflict with each other, or depend on each other. */
 static bool stage(const struct inventory *inventory)
 {
     remove_stage();
@@ -207,7 +215,7 @@ static bool stage(const struct inventory *inventory)
     return is_done && for_chosen(inventory, stage_line);
 }
 
-/* ---- the move ---- */
+/* ---- the move from cron to the agent ---- */
 
 static bool await_own_agent(void)
 {
@@ -249,7 +257,8 @@ static bool retire_all(const struct inventory *inventory)
     return file == NULL;
 }
 
-/* False: the agent has its old files again. */
+/* Removes the agent's files that are marked `is_retired`, moves the staged files into its directory, and waits until
+ * the agent confirms them. On failure, restores the old files and returns false. */
 static bool give_to_agent(const struct inventory *inventory)
 {
     bool involves_cron = has_chosen(inventory, false);
@@ -276,7 +285,8 @@ static bool give_to_agent(const struct inventory *inventory)
     return false;
 }
 
-/* Lines that cron keeps after an error are taken from the agent again. */
+/* Disables the chosen lines in cron's files. If a file can't be rewritten, cron keeps running its lines, so they are
+ * withdrawn from the agent again. */
 static bool take_from_cron(const struct inventory *inventory)
 {
     bool is_done = true;
@@ -310,9 +320,11 @@ bool handover_apply(const struct inventory *inventory, const struct common *serv
     return is_given && take_from_cron(inventory);
 }
 
-/* ---- the way back ---- */
+/* ---- the move back to cron (--undo) ---- */
 
-/* One file at a time, so that an error in a later one leaves no line with both cron and the agent. */
+/* Re-enables the moved lines in the cron file `source`, and removes the agent's files for them. --undo does both steps
+ * for one cron file before it starts on the next, so that an error in a later file leaves no line that both cron and
+ * the agent run. */
 static bool give_back(const struct source *source)
 {
     bool is_done = rewrite(source, false);
@@ -343,7 +355,9 @@ bool handover_undo(const struct inventory *inventory)
     if (is_done && inventory->files != NULL) {
         command_say("Cron runs the lines again. The agent's files, with any edits, are in " ADOPT_BACKUPS ".");
         if (unit_reload()) {
-            (void)sleep(2); /* the agent withdraws the timetables, or their firings would count as missed */
+            /* Give the agent time to withdraw the jobs' timetables from the service before it is stopped. Otherwise
+             * their firings would count as missed. */
+            (void)sleep(2);
         }
     }
     return is_done && unit_remove();

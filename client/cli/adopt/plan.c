@@ -6,7 +6,8 @@
 #include "agent/crontab/exit_code.h"
 #include "shared/time/week_step.h"
 
-/* Users write these lines and root reads them, so only printable ASCII reaches the terminal. */
+/* Prints the first line of `text`, with "?" for anything but printable ASCII. Any user can write a crontab, and must
+ * not be able to send control sequences to root's terminal. */
 static void print_plain(const char *text)
 {
     for (const char *at = text; *at != 0 && *at != '\n'; at++) {
@@ -14,7 +15,7 @@ static void print_plain(const char *text)
     }
 }
 
-/* Leaves the line open for warnings. */
+/* Prints one row of the listing without its newline, so that the caller can append warnings. */
 static void print_row(const char *state, const char *path, int number, const char *text, const char *remark)
 {
     printf("%-5s  ", state);
@@ -34,7 +35,8 @@ static void print_exit_code_warning(const struct source *source, const struct cr
     }
 }
 
-/* Cron has no @every, so the advice must not end up in cron's file. */
+/* Warns if the cron expression has a step, such as "every 14th day of the month", that was probably meant as a number
+ * of weeks. The fix is @every, which cron does not understand, so the advice says to write it in the agent's file. */
 static void print_week_step_warning(const struct source *source, const struct crontab_item *job)
 {
     const struct week_step_job step = {.expression = job->timetable,
@@ -67,13 +69,14 @@ void plan_print_line(const struct source *source, const struct source_line *line
     if (line->job != NULL && remark == NULL) {
         print_exit_code_warning(source, line->job);
     }
-    if (line->job != NULL) { /* also if the line stays, because the step is as wrong under cron */
+    if (line->job != NULL) { /* warn even if the line stays with cron, where the step is just as wrong */
         print_week_step_warning(source, line->job);
     }
     (void)putchar('\n');
 }
 
-/* Only root can see the agent's side. */
+/* Prints a line that is marked as moved, with any problem that it has. Only root can read the agent's directory, so a
+ * missing file or receipt is reported only to root. */
 static void print_moved(const struct moved_file *files, const struct source *source, const struct source_line *line)
 {
     bool is_root = geteuid() == 0;
@@ -93,7 +96,8 @@ static void print_moved(const struct moved_file *files, const struct source *sou
     }
 }
 
-/* A tool that looks for its line and misses it behind the mark appends it again. */
+/* Whether `line` is a copy of a moved line above it. A moved line stays in cron's file, commented out with
+ * `ADOPT_MARK`. A tool that manages the crontab may then fail to find its line, and append it again. */
 static bool repeats_moved_line(const struct source *source, const struct source_line *line)
 {
     for (const struct source_line *other = source->lines; line->job != NULL && line->job->repeats > 0 && other < line;

@@ -1,4 +1,5 @@
-/* The systemd unit for moved lines. It is separate from baton-agent.service, whose jobs and sandbox stay as they are. */
+/* The systemd unit of the agent that runs the moved lines. It is separate from baton-agent.service, so that the jobs
+ * and the sandbox of that service stay unchanged. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -14,7 +15,9 @@
 
 enum { STARTUP_S = 60 };
 
-/* The checks and the unit must use the same file. The host's goes before root's own, which may have an admin token. */
+/* Sets BATON_CLIENT_CONFIG if it is unset, so that `unit_check_rights` and the unit read their connection settings from
+ * the same client file (client.env). The system-wide file is preferred to root's personal one, which may have an admin
+ * token. */
 static void choose_client_file(void)
 {
     const char *named = getenv(CLIENT_FILE_VARIABLE);
@@ -43,7 +46,8 @@ int unit_check_service(const struct common *service)
     return system_run(argv);
 }
 
-/* Renewing a lock that was never granted changes nothing, but needs the same permission as running the job. */
+/* Tests the permission by renewing each lock with a fencing token that was never granted. That changes nothing, but
+ * needs the same permission as running the job. */
 bool unit_check_rights(const struct common *service, FILE *listing)
 {
     struct baton *client;
@@ -77,7 +81,8 @@ static bool systemctl(const char *verb, const char *unit)
     return true;
 }
 
-/* Prints `value` inside a quoted word of a unit file; nothing if it is NULL. */
+/* Prints `before`, `value` and `after`, with `value` escaped for use inside double quotes in a unit file. Prints
+ * nothing if `value` is NULL. */
 static void print_quoted(FILE *out, const char *before, const char *value, const char *after)
 {
     if (value == NULL) {
@@ -94,7 +99,8 @@ static void print_quoted(FILE *out, const char *before, const char *value, const
     (void)fputs(after, out);
 }
 
-/* Symbolic links are kept, since they are how secrets are often rotated. */
+/* Prints `before`, then `path` as an absolute path, and then the closing quote. Prints nothing if `path` is NULL.
+ * Symbolic links are not resolved, because secrets are often rotated by changing a link. */
 static void print_path(FILE *out, const char *before, const char *path)
 {
     char directory[PATH_MAX];
