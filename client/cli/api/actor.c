@@ -17,7 +17,7 @@ static void actor_clean(char *actor)
     }
 }
 
-/* "user@host", in the form that the service takes. */
+/* Writes the default actor, "user@host". Characters that the service does not accept in an actor become "_". */
 static void actor_default(char actor[ACTOR_BYTES])
 {
     char host[128] = "";
@@ -34,7 +34,9 @@ static void actor_default(char actor[ACTOR_BYTES])
 void actor_send_with_calls(struct request *request)
 {
     char actor[ACTOR_BYTES];
-    if (request->actor != NULL) { /* these commands have always worked with any BATON_ACTOR */
+    /* Invalid characters in a given actor are replaced instead of rejected, so that no value of `BATON_ACTOR` makes the
+     * command fail. */
+    if (request->actor != NULL) {
         (void)snprintf(actor, sizeof actor, "%s", request->actor);
         actor_clean(actor);
     } else {

@@ -6,8 +6,8 @@
 
 struct collection {
     const char *path;
-    const char *item_path; /* in front of a name */
-    const char *key;       /* of the array in a page */
+    const char *item_path; /* followed by a name, this is the path of one item */
+    const char *key;       /* the JSON key of the array of items in a page */
     const char *name_key;
     const char *noun;
 };
@@ -15,11 +15,12 @@ struct collection {
 extern const struct collection collection_jobs;
 extern const struct collection collection_hosts;
 
-/* Opens the list and loads its first page, or reports why not. `states` and `prefix` may be NULL. Close it in either case. */
+/* Opens `pages` on the collection and loads the first page. `states`, a comma-separated list, and `prefix` are filters,
+ * and may be NULL. Returns false after reporting an error. Call `pages_close` in either case. */
 bool collection_list(struct pages *pages, struct request *request, const struct collection *collection,
                      const char *states, const char *prefix);
 
-/* The same for the jobs that have a timetable. A node before 0.8.0 lists the other jobs too. */
+/* Like `collection_list`, for the jobs that have a timetable. A node older than 0.8.0 lists the other jobs too. */
 bool collection_list_timetabled_jobs(struct pages *pages, struct request *request);
 
 #endif

@@ -10,8 +10,8 @@
 #include "shared/system/errors.h"
 
 enum {
-    ENDPOINTS_MAX = 32, /* as many as the library takes */
-    PATIENCE_MS = 3000, /* unless --timeout says more: a node that is silent for so long isn't well */
+    ENDPOINTS_MAX = 32, /* the most that libbaton accepts */
+    PATIENCE_MS = 3000, /* default of --timeout: a node that is silent for this long is unhealthy */
 };
 static const char default_endpoint[] = "http://127.0.0.1:7420";
 
@@ -19,7 +19,9 @@ enum baton_status health_ask(struct baton *client, json_t **answer, struct baton
 {
     struct baton_call call = {.method = "GET", .path = "/health", .is_one_round = true};
     (void)baton_call(client, &call, answer, result);
-    if (json_string_value(json_object_get(*answer, "status")) == NULL) { /* a problem has a number there */
+    /* Keep only a health document, whose "status" is a string. An error response has a number there, the HTTP
+     * status. */
+    if (json_string_value(json_object_get(*answer, "status")) == NULL) {
         json_decref(*answer);
         *answer = NULL;
     }
@@ -35,13 +37,14 @@ void health_limit_timeout(struct common *common)
     common->timeout_ms = common->timeout_ms != 0 ? common->timeout_ms : PATIENCE_MS;
 }
 
-/* One endpoint, asked on a thread of its own: dead ones are silent all at the same time. */
+/* The health request to one endpoint. Each probe runs on its own thread, so that the timeouts of dead endpoints overlap
+ * instead of adding up. */
 struct health_probe {
-    struct common common; /* with this endpoint only */
+    struct common common; /* the command's options, with only this endpoint */
     struct baton *client;
     pthread_t thread;
     char *endpoint;
-    json_t *health; /* NULL: no answer */
+    json_t *health; /* the response; NULL if no health document arrived */
     struct baton_result result;
 };
 
@@ -52,7 +55,8 @@ static void *probe_run(void *context)
     return NULL;
 }
 
-/* Opens a client for each endpoint of the list. False: it was said what is wrong. */
+/* Fills in one probe, with its own client, for each configured endpoint, and counts the probes in `*n`. Returns false
+ * after reporting an error. */
 static bool probes_open(struct request *request, struct health_probe *probes, int *n)
 {
     struct client_file file;
@@ -77,7 +81,9 @@ static bool probes_open(struct request *request, struct health_probe *probes, in
         probe->endpoint = strdup(part);
         probe->common = request->common;
         probe->common.endpoints = probe->endpoint;
-        probe->common.ignores_client_file = file.state == CLIENT_FILE_FOREIGN; /* the list counts as a whole */
+        /* The client file (client.env) supplies its token and CA only if it lists all endpoints that the user gave. A
+         * probe sees just one endpoint, so it must be told the decision for the whole list. */
+        probe->common.ignores_client_file = file.state == CLIENT_FILE_FOREIGN;
         health_limit_timeout(&probe->common);
         code = common_open(&probe->common, &probe->client);
         if (code == OPTIONS_GO_ON) {
@@ -109,14 +115,15 @@ static void probes_run(struct health_probe *probes, int n)
     }
 }
 
-/* 0 when there is none, or a negative one, so that differences are numbers, too. */
+/* Returns the integer at `key`, or 0 if it is missing or negative. Subtracting two such values cannot overflow. */
 static json_int_t number_of(const json_t *object, const char *key)
 {
     json_int_t number = json_integer_value(json_object_get(object, key));
     return number > 0 ? number : 0;
 }
 
-/* Who leads in the newest term that anybody knows of, and who the members are. */
+/* Builds the document of `baton cluster --json`. The leader, the term and the members come from the response with the
+ * highest term. A node's lag is the highest commit index of all responses minus the node's applied index. */
 static json_t *summary(const struct health_probe *probes, int n)
 {
     const json_t *newest = NULL;
@@ -163,7 +170,7 @@ json_t *health_of_cluster(struct request *request, bool *can_serve)
     return cluster;
 }
 
-/* In a response to GET /cluster. NULL: none. */
+/* Returns the member named `node` in `view`, a response to GET /cluster, or NULL if there is none. */
 static const json_t *find_member(const json_t *view, const char *node)
 {
     const json_t *members = json_object_get(view, "nodes");
@@ -175,7 +182,8 @@ static const json_t *find_member(const json_t *view, const char *node)
     return NULL;
 }
 
-/* Nodes up to 0.6.0 don't mark the member, and know its host only by name. */
+/* Nodes up to 0.6.0 don't report "rebooting" in GET /cluster, so this also checks the host that has the same name as
+ * the node. */
 bool health_node_is_rebooting(struct baton *client, const char *node)
 {
     json_t *view = request_peek(client, request_path("/cluster", "", ""));

@@ -1,20 +1,23 @@
-/* health: what the nodes say about themselves. */
+/* health: reads the health that the nodes report about themselves (GET /health). */
 #ifndef BATON_CLI_API_HEALTH_H
 #define BATON_CLI_API_HEALTH_H
 
 #include "cli/api/request.h"
 
-/* Shortens the timeout, unless --timeout is given. */
+/* Sets the short timeout for health checks (3 s), unless the user gave --timeout. */
 void health_limit_timeout(struct common *common);
 
-/* Asks the first node that responds. One that can't serve responds with 503, but in full: then there is an answer and no BATON_OK. */
+/* Gets the health document of the first node that responds. A node that can't serve requests responds with 503 but
+ * still sends the document, so `*answer` can be set although the result is not `BATON_OK`. */
 enum baton_status health_ask(struct baton *client, json_t **answer, struct baton_result *result);
 
-/* Asks all endpoints at once, and returns the document of `baton cluster --json`. NULL: an error was reported. `can_serve`, unless
- * it is NULL, says whether one of them can. */
+/* Queries all endpoints in parallel, and returns the document of `baton cluster --json`, or NULL after reporting an
+ * error. Sets `*can_serve` to true if any endpoint can serve requests, and otherwise leaves it unchanged. `can_serve`
+ * may be NULL. */
 json_t *health_of_cluster(struct request *request, bool *can_serve);
 
-/* Whether the node's host is rebooting for a job, which excuses the node. False also if that cannot be read. */
+/* Whether the node's host is rebooting for a job, in which case the node is expected to be unhealthy. Also returns
+ * false if the requests to find that out fail. */
 bool health_node_is_rebooting(struct baton *client, const char *node);
 
 #endif

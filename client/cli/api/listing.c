@@ -14,7 +14,8 @@ static json_t *page_rows(const struct pages *pages)
     return json_object_get(pages->page, pages->key);
 }
 
-/* Moves `after` past the current page. False: that page was the last. */
+/* Sets `after` to the cursor of the next page. Returns false if the current page is the last one, if the output can't
+ * be written, or if the server's pagination does not advance. */
 static bool page_turn(struct pages *pages)
 {
     json_t *next = json_object_get(pages->page, "next");

@@ -7,35 +7,38 @@
 /* A cursor over one list. Set the first six fields, and zero the rest. */
 struct pages {
     struct request *request;
-    char *path;           /* owned */
-    const char *key;      /* of the array in each page */
-    bool is_optional;     /* a server without this route has an empty list */
-    bool has_empty_pages; /* the server bounds its scan, so more may follow an empty page */
-    /* A boolean query parameter that only saves work, or NULL. An older node rejects it, and is then asked for all rows. */
+    char *path;           /* the list's path and query; `pages_close` frees it */
+    const char *key;      /* the JSON key of the array of rows in each page */
+    bool is_optional;     /* a 404, as from a server without this route, counts as an empty list */
+    bool has_empty_pages; /* the server limits its scan per page, so an empty page need not be the last */
+    /* The name of a boolean query parameter that filters the rows only to save work, or NULL. If an older node rejects
+     * the parameter, the request is repeated without it. */
     const char *optional_filter;
 
-    json_t *page;  /* NULL before the first */
-    size_t at;     /* index of the current row in it */
-    json_t *after; /* what `page` was requested with; NULL for the first */
+    json_t *page;  /* the current page; NULL until the first is loaded */
+    size_t at;     /* index of the current row in `page` */
+    json_t *after; /* the cursor with which `page` was requested; NULL for the first page */
     bool is_done;
 };
 
-/* The current row, valid until the next call. NULL: the list has ended, or an error was reported and request->code is set. */
+/* Returns the current row, and loads the next page if needed. The row is valid until the next call. Returns NULL at the
+ * end of the list, or after reporting an error and setting `request->code`. */
 json_t *pages_peek(struct pages *pages);
 void pages_advance(struct pages *pages);
 void pages_close(struct pages *pages);
 
-/* Prints the remaining rows as `"key":[…]` after `before`. Prints nothing if the first page failed, and leaves the array open
- * if a later one did, so that a partial list is not valid JSON. */
+/* Prints the text `before`, and then the remaining rows as `"key":[…]`. If the first page can't be loaded, prints
+ * nothing. If a later page can't, leaves the array unclosed, so that a partial list is not valid JSON. */
 void pages_print_json(struct pages *pages, const char *before);
 
 struct list_layout {
     const struct show_field *fields;
     const char *none; /* shown on a terminal for an empty list; may be NULL */
-    /* If not 0: in a pipe, a row has only this many columns unless a later one has a value. Scripts that were written before
-     * the later columns existed then keep reading the lines that they know. */
+    /* If not 0, a row in a pipe has only this many columns when all its later columns are empty. This keeps the lines
+     * unchanged for scripts that were written before the later columns were added. */
     int base_columns;
-    /* If not NULL: returns the object that `fields` refer to, as a new reference. */
+    /* Optional. Converts a row into the object from which `fields` are read, and returns a new reference to that
+     * object. */
     json_t *(*summarize)(const struct output *output, json_t *row);
 };
 
@@ -51,14 +54,16 @@ void listing_open(struct listing *listing, struct request *request, const struct
 void listing_add(struct listing *listing, json_t *row);
 void listing_close(struct listing *listing);
 
-/* Prints a complete list: as a table, or with --json as one document of the service's form. Frees `path`. */
+/* Fetches all pages of the list at `path`, and prints them as a table, or with --json as one document in the service's
+ * format. `key` names the array of rows in a page. Frees `path`. */
 void listing_print(struct request *request, char *path, const char *key, const struct list_layout *layout);
 
-/* The same for a response that has been read, unless it is NULL. Releases it. */
+/* Like `listing_print`, for a list in a response that was already fetched. Releases `response`. Prints nothing if
+ * `response` is NULL. */
 void listing_print_response(struct request *request, json_t *response, const char *key,
                             const struct list_layout *layout);
 
-/* A subcommand that prints a list, complete or by [PREFIX]. */
+/* Describes, for `listing_command`, a subcommand that prints a list. Its optional argument PREFIX filters the list. */
 struct listed {
     const char *name;
     const char *about;

@@ -47,7 +47,9 @@ bool request_open(struct request *request, const struct usage *usage, int argc, 
     return request_parse(request, usage, argc, argv) && request_connect(request);
 }
 
-/* An unknown route and a missing object have the same code, so another request has to tell them apart. */
+/* Whether a call failed because the server is older than 0.4.0. Such a server rejects a new field as unknown, or
+ * responds to a new route with 404. A 404 can also mean that the object is missing, so a second request then checks
+ * whether the server has timetables, which came with 0.4.0. */
 static bool server_is_too_old(const struct request *request, const struct baton_result *result)
 {
     if (!request_is_not_found(result)) {
@@ -151,7 +153,7 @@ json_t *request_find(struct request *request, struct baton_call *call)
     return call_checked(request, call, true);
 }
 
-/* ---- records ---- */
+/* ---- requests for a single object ---- */
 
 void request_set_number(json_t *body, const char *key, uint64_t value)
 {

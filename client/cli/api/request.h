@@ -1,9 +1,10 @@
-/* request: what most subcommands do: parse, ask the service, print the answer or say what is wrong, and end with the right code.
+/* request: the steps that most subcommands share. They parse the command line, call the service, print the response or
+ * an error, and return the exit code.
  *
  *     struct request request;
  *     if (request_open(&request, &usage, argc, argv)) {
  *         json_t *answer = request_fetch(&request, "GET", request_path(…), NULL);
- *         … nothing when answer is NULL: request_close has the code …
+ *         … use `answer` unless it is NULL; after an error, request_close returns its exit code …
  *     }
  *     return request_close(&request); */
 #ifndef BATON_CLI_API_REQUEST_H
@@ -17,7 +18,7 @@
 #include "base/request_path.h"
 #include "lib/call.h"
 
-/* A cheap read that is 404 on a server without timetables. */
+/* A cheap GET that tests whether the server supports timetables. One that doesn't responds with 404. */
 #define TIMETABLES_PROBE "/timetables?limit=1"
 
 enum { REQUEST_PEEK_MS = 5000 };
@@ -27,75 +28,87 @@ struct request {
     struct arguments arguments;
     struct output output;
     struct baton *client;
-    const char *what;    /* what the first argument names, for a 404: "freeze"; NULL: the service's sentence will do */
-    const char *feature; /* what this request needs that 0.3.0 lacks, for the error message; NULL: nothing */
-    int code;            /* of the first thing that went wrong; 0 so far */
-    bool names_job;      /* the first argument does, so an error about an unknown one gets the closest names */
-    bool has_begun;      /* a document is half printed, so that a problem can't be */
-    const char *actor;   /* --actor and --reason, if the usage records an actor; else NULL */
+    /* What the first argument names, such as "freeze", so that a 404 can be reported as "there is no freeze NAME". If
+     * NULL, the service's own message is printed. */
+    const char *what;
+    /* If the request needs a feature that was added in 0.4.0, its name for the error "the server does not support
+     * FEATURE". Otherwise NULL. */
+    const char *feature;
+    int code;       /* the exit code of the first failure; 0 while there is none */
+    bool names_job; /* the first argument is a job; if it is unknown, the error suggests similar names */
+    bool has_begun; /* JSON output has begun, so an error response can't be printed as JSON too */
+    /* The values of --actor and --reason. Both are NULL unless `records_actor` is set. */
+    const char *actor;
     const char *reason;
     bool records_actor;
-    char *headers[3]; /* that carry them */
+    char *headers[3]; /* the HTTP headers with the actor and the reason; ends with NULL */
 };
 
-/* Parses the command line, with the common options, and makes the client. Standard output that nobody reads is an error from now
- * on, and not a signal: see output_finish. False: the help or an error was printed, and only request_close is left to do. */
+/* Parses the command line, including the common options, and opens the client. Also ignores SIGPIPE, so that writing to
+ * a closed pipe is an ordinary error, which `output_finish` handles. Returns false after printing the help or an error.
+ * The caller must then only call `request_close`. */
 bool request_open(struct request *request, const struct usage *usage, int argc, char **argv);
 
-/* The same in two steps. */
+/* The two steps of `request_open`, for a caller that has to act between parsing and opening the client. */
 bool request_parse(struct request *request, const struct usage *usage, int argc, char **argv);
 bool request_connect(struct request *request);
 
-/* Says why a call went wrong, and sets request->code. `problem` may be NULL. */
+/* Prints why a call failed, and sets `request->code`. `problem` is the body of the error response, and may be NULL. */
 void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem);
 
-/* The answer, to be decref'd. NULL: it was said what is wrong, request->code is set, and with --json the problem was printed. */
+/* Sends `call`, and returns the response, which the caller releases with `json_decref`. On failure, prints the error,
+ * sets `request->code` and returns NULL. With --json, the error response is printed too. */
 json_t *request_call(struct request *request, struct baton_call *call);
 
-/* The same, but a 404 returns NULL without being an error. */
+/* Like `request_call`, but a 404 returns NULL and is not an error. */
 json_t *request_find(struct request *request, struct baton_call *call);
 
-/* The second half of request_call, for a caller that inspects the result of baton_call first. False: it was an error. */
+/* Checks the result of `baton_call`, and reports a failure as `request_call` does. It is for a caller that needs to
+ * inspect the result first. Returns false on failure. */
 bool request_check(struct request *request, const struct baton_result *result, const json_t *answer);
 
-/* Adds a field to a body; nothing when it is OPTION_ABSENT. */
+/* Adds the number `value` to a request body, unless it is `OPTION_ABSENT`. */
 void request_set_number(json_t *body, const char *key, uint64_t value);
 
-/* request_call for what may be sent twice. Frees `path`. */
+/* Like `request_call`, for a request that is safe to send twice, and can therefore be retried. Frees `path`. */
 json_t *request_fetch(struct request *request, const char *method, char *path, const json_t *body);
 
-/* The same without a body, but a 404 returns NULL without being an error. Sends nothing if the request has failed already. */
+/* Like `request_fetch` without a body, but a 404 returns NULL and is not an error. Sends nothing and returns NULL if
+ * `request->code` is already set. */
 json_t *request_try(struct request *request, const char *method, char *path);
 
-/* Reads what only a hint needs: any failure returns NULL and is not reported. Frees `path`. */
+/* Sends a GET for optional information, such as that for a hint in a message. Any failure returns NULL and is not
+ * reported. Frees `path`. */
 json_t *request_peek(struct baton *client, char *path);
 
-/* Prints `answer`, unless it is NULL, as request_record does, and releases it. */
+/* Prints the response `answer` and releases it. With --json it is printed as JSON. Otherwise its `fields` are printed
+ * as a record, or nothing if `fields` is NULL. `answer` may be NULL. */
 void request_print(struct request *request, json_t *answer, const struct show_field *fields);
 
-/* GET, PUT or DELETE `path`, which it frees, and print the answer as a record; `fields` NULL: not at all without --json. */
+/* Sends a request with `request_fetch`, and prints the response with `request_print`. Frees `path`. */
 void request_record(struct request *request, const char *method, char *path, const json_t *body,
                     const struct show_field *fields);
 
-/* A subcommand that does one thing to one object: NAME is its only argument. */
+/* Describes, for `request_by_name`, a subcommand that sends one request about one object. The object's name is the
+ * subcommand's only argument. */
 struct named {
     const char *name;
     const char *argument;
     const char *about;
     const char *example;
     const char *method;
-    const char *path; /* in front of the name */
-    const char *what; /* "there is no WHAT NAME" */
+    const char *path; /* the object's name is appended to this */
+    const char *what; /* the noun in the error "there is no WHAT NAME" */
     bool names_job;
     const struct show_field *fields;            /* NULL: a success prints nothing without --json */
-    void (*follow_up)(struct request *request); /* called after the request, also a failed one; may be NULL */
+    void (*follow_up)(struct request *request); /* called after the request, even if it failed; may be NULL */
 };
 int request_by_name(int argc, char **argv, const struct named *named);
 
-/* Sets a code when there is none yet. */
+/* Records `code` as the exit code, unless an earlier failure has already set one. */
 void request_fail(struct request *request, int code);
 
-/* Returns the exit code. */
+/* Closes the client, flushes the output, and returns the exit code. */
 int request_close(struct request *request);
 
 #endif

@@ -79,8 +79,9 @@ void rolling_explain_round(json_t *round)
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         json_object_set(round, keys[i], worst != NULL ? json_object_get(worst, keys[i]) : json_null());
     }
-    if (worst == NULL &&
-        result_has_string(round, "state", "missed")) { /* all hosts stay out, and the window is still open */
+    /* The round counts as missed although no turn does: every host stays out of it, but the window is still open. The
+     * turns then have only a "pending_reason", so use the first host's. */
+    if (worst == NULL && result_has_string(round, "state", "missed")) {
         (void)json_object_set(round, "reason", json_object_get(json_array_get(hosts, 0), "pending_reason"));
     }
     (void)json_object_set(round, "trigger", json_object_get(json_array_get(hosts, 0), "trigger"));

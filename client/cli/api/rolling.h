@@ -1,26 +1,33 @@
-/* rolling: reads the parts of a rolling job, so that commands can show it as one job. */
+/* rolling: a rolling job has one schedule, JOB@HOST, for each of its hosts. Such a schedule is called a participant.
+ * These functions read the participants and the job's rounds, so that commands can show them as one job. */
 #ifndef BATON_CLI_API_ROLLING_H
 #define BATON_CLI_API_ROLLING_H
 
 #include "cli/api/request.h"
 
-/* `job` is an entry of GET /status, or NULL. */
+/* Whether `job` is a rolling job. `job` is an entry of GET /status, or NULL. */
 bool rolling_is_job(const json_t *job);
 
-/* The timetables of the job's participants, as a new array. It is empty for any other job. An error sets request->code. */
+/* Returns a new array with the timetables of the participants of the job `id`. The array is empty if that is not a
+ * rolling job. An error sets `request->code`. */
 json_t *rolling_participants(struct request *request, const char *id);
 
-/* Appends the other hosts that have a part in a retained round. These have only "schedule_id". */
+/* Appends to `participants` an entry for each host that appears in a recorded round of the job `id` and is not yet in
+ * the array. The new entries have only the key "schedule_id". */
 void rolling_add_former_participants(struct request *request, const char *id, json_t *participants);
 
-/* The response to GET /firings. For a rolling job, "firings" has its rounds, with their hosts only for --json.
- * NULL: the error was reported. */
+/* Returns the response to GET /schedules/ID/firings, or NULL after reporting an error. For a rolling job, "firings"
+ * holds the rounds instead. Each round keeps its list of hosts only with --json. */
 json_t *rolling_firings(struct request *request, const char *id, uint64_t limit);
 
-/* Gives a round the reason, holder, exit code and message of the host that explains its result best. */
+/* Adds to `round` the fields that explain its result. "reason", "holder", "exit_code" and "message" are copied from the
+ * host with the worst result, if a host has failed or missed its turn. Otherwise they are null. A turn that was
+ * skipped, or missed during a pause or drain, counts only if the whole round was missed. "trigger" and "forced" are
+ * copied from the first host. */
 void rolling_explain_round(json_t *round);
 
-/* The path, malloc'd, that returns this round with its hosts. It counts retries if `round` does. */
+/* Returns the malloc'd URL path for reading `round` again, with its list of hosts. A round in a job's status may count
+ * a host's later retry in place of its original turn. If `round` does, the path requests that view too. */
 char *rolling_round_path(const char *id, const json_t *round);
 
 #endif

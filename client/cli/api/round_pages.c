@@ -12,7 +12,7 @@ static char *page_path(const struct round_pages *pages, const char *parameter, c
     return request_query(path, parameter, json_string_value(json_object_get(round, "occurrence")));
 }
 
-/* ---- nodes up to 0.6.0: the participants' ledgers name the older rounds, which are read one by one ---- */
+/* ---- fallback for nodes up to 0.6.0: finds older rounds in the hosts' firings, and reads them one by one ---- */
 
 static void read_ledgers(struct round_pages *pages)
 {
@@ -30,7 +30,8 @@ static void read_ledgers(struct round_pages *pages)
     }
 }
 
-/* Within a second, triggers follow the planned firing in the order of their numbers. */
+/* Whether the round or firing `a` precedes `b`. Within the same second, the planned firing comes first, and then the
+ * triggers in the order of their numbers. */
 static bool is_older(const json_t *a, const json_t *b)
 {
     int order = strcmp(result_string(a, "planned_at"), result_string(b, "planned_at"));

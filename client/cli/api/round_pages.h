@@ -4,19 +4,22 @@
 
 #include "cli/api/request.h"
 
-/* Set the first three fields, and zero the rest. */
+/* A cursor over the rounds of one job. Set the first three fields, and zero the rest. */
 struct round_pages {
     struct request *request;
     const char *job;
-    uint64_t limit; /* of the rounds in a page; 0 or OPTION_ABSENT: the service's */
+    uint64_t limit; /* rounds per page; 0 or `OPTION_ABSENT` for the service's default */
 
-    json_t *page;         /* NULL before the first */
-    json_t *last;         /* the oldest round so far */
-    json_t *participants; /* an object whose keys are the schedules JOB@HOST of the rounds so far */
-    json_t *firings;      /* with nodes that can't page: one record of each round, by occurrence; else NULL */
+    json_t *page;         /* the current page; NULL until the first is loaded */
+    json_t *last;         /* the oldest round read so far */
+    json_t *participants; /* an object whose keys are the schedule ids (JOB@HOST) in the rounds read so far */
+    /* NULL unless the node is too old to paginate rounds. Then this is an index of the rounds to read one by one: an
+     * object that maps each round's occurrence to one host's firing in that round. */
+    json_t *firings;
 };
 
-/* The rounds of the next page, valid until the next call. NULL: no more, or an error was reported and request->code is set. */
+/* Returns the rounds of the next page, as an array that is valid until the next call. Returns NULL after the last page,
+ * or after reporting an error and setting `request->code`. */
 json_t *round_pages_next(struct round_pages *pages);
 void round_pages_close(struct round_pages *pages);
 

@@ -63,7 +63,7 @@ static bool call_scale(struct statefulset *set, const char *method, const json_t
     enum baton_status status = baton_call(set->client, &call, &response, &result);
     set->retry_after_ms = result.remaining_ms;
     set->is_denied = result.http_status == 401 || result.http_status == 403 || result.http_status == 404;
-    /* A count of 0 is omitted, so only the kind tells it from a response of something else. */
+    /* Kubernetes omits a replica count of 0, so only "kind" distinguishes such a response from an unrelated one. */
     if (status != BATON_OK || !result_has_string(response, "kind", "Scale")) {
         const char *message = json_string_value(json_object_get(response, "message"));
         (void)snprintf(set->why, sizeof set->why, "%s of the scale of StatefulSet %.60s failed: %.500s", method,

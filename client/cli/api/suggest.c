@@ -12,7 +12,7 @@ enum { PAGE_ROWS = 1000, PAGES_MAX = 30, SUGGESTIONS = 3 };
 
 static const struct collection timetables = {.path = "/timetables", .key = "timetables", .name_key = "schedule_id"};
 
-/* Adds the names as keys to `names`. */
+/* Reads the names in the collection, up to `PAGES_MAX` pages, and adds them as keys to the object `names`. */
 static void names_read(struct baton *client, const struct collection *collection, json_t *names)
 {
     json_t *page = NULL;
@@ -29,7 +29,7 @@ static void names_read(struct baton *client, const struct collection *collection
     json_decref(page);
 }
 
-/* Whether both have digits, but not the same ones. */
+/* Whether both names contain digits, and their sequences of digits differ, as in shard-7 and shard-8. */
 static bool numbers_differ(const char *a, const char *b)
 {
     static const char digits[] = "0123456789";
@@ -43,7 +43,8 @@ static bool numbers_differ(const char *a, const char *b)
     return have_digits && (a != NULL || b != NULL);
 }
 
-/* Removes the closest name from `names` and returns it, malloc'd. NULL: none is close, or contains `typed`. */
+/* Removes the name that is most similar to `typed` from `names`, and returns it for the caller to free. If no name is
+ * similar, takes the first that contains `typed`. Returns NULL if there is none of either kind. */
 static char *closest_remove(struct words *names, const char *typed)
 {
     const char *nearest = names->count > 0 ? options_nearest(typed, (const char *const *)names->list) : NULL;
@@ -63,7 +64,8 @@ static void suggest(struct baton *client, const struct collection *collection, c
     json_t *known = json_object();
     names_read(client, collection, known);
     bool is_participant = strchr(typed, '@') != NULL;
-    if (collection == &collection_jobs && is_participant) { /* the status lists no participants of rolling jobs */
+    /* GET /status omits the participants (JOB@HOST) of rolling jobs, but GET /timetables lists them. */
+    if (collection == &collection_jobs && is_participant) {
         names_read(client, &timetables, known);
     }
     struct words names = {0};
@@ -134,7 +136,7 @@ void suggest_warn(struct baton *client, const struct collection *collection, con
     }
 }
 
-/* False also if the request fails. */
+/* Whether no name in the collection begins with `prefix`. Returns false if the request fails. */
 static bool lacks_prefix(struct baton *client, const struct collection *collection, const char *prefix)
 {
     json_t *page =
@@ -149,7 +151,8 @@ bool suggest_if_unmatched(struct baton *client, const char *scope, char text[SUG
 {
     char prefix[SUGGESTION_BYTES];
     (void)snprintf(prefix, sizeof prefix, "%.*s", (int)strcspn(scope, "*"), scope);
-    /* The status lists no participants of rolling jobs, which a prefix such as patch@db matches. */
+    /* A prefix such as patch@db matches only participants of a rolling job. GET /status omits those, so the timetables
+     * are checked too. */
     if (prefix[0] == 0 || !lacks_prefix(client, &collection_jobs, prefix) ||
         !lacks_prefix(client, &timetables, prefix)) {
         return false;

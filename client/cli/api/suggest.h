@@ -1,4 +1,5 @@
-/* suggest: the jobs or hosts that a mistyped name may stand for. A request that fails only means fewer suggestions. */
+/* suggest: finds the jobs or hosts that the user may have meant by a mistyped name. A failed request is not reported,
+ * and only results in fewer suggestions. */
 #ifndef BATON_CLI_API_SUGGEST_H
 #define BATON_CLI_API_SUGGEST_H
 
@@ -7,19 +8,22 @@
 
 enum { SUGGESTION_BYTES = 1024 };
 
-/* Writes ": did you mean A or B?", or "" if no other name is close. Of a job that was removed recently, it says that instead. */
+/* Writes a suffix for an error message into `text`: ": did you mean A or B?", or "" if no other name is similar to
+ * `typed`. If `typed` is a job that was recently removed, the suffix says that instead. */
 void suggest_names(struct baton *client, const struct collection *collection, const char *typed,
                    char text[SUGGESTION_BYTES]);
 
-/* The same for a command that accepts unused names. Writes "" if the name is known, and does not take shard-8 for a mistyped shard-7.
- * True: the name is unknown. */
+/* Like `suggest_names`, for a command that also accepts new names. Returns true if the service does not know `typed`.
+ * Only then can `text` get a "did you mean" suffix; otherwise it is "". A name with a different number is not
+ * suggested: shard-8 is probably new, and not a typo for shard-7. */
 bool suggest_if_unknown(struct baton *client, const struct collection *collection, const char *typed,
                         char text[SUGGESTION_BYTES]);
 
-/* Prints the result of suggest_if_unknown, if there is one, as a line on standard error. */
+/* Prints a warning on standard error if `suggest_if_unknown` has a suggestion for `typed`. */
 void suggest_warn(struct baton *client, const struct collection *collection, const char *typed);
 
-/* True if the prefix in `scope`, which ends with *, is known to match no job. Then `text` is as from suggest_names. */
+/* `scope` is a prefix followed by *. Returns true if the service confirms that no job has this prefix, and then fills
+ * `text` as `suggest_names` does. */
 bool suggest_if_unmatched(struct baton *client, const char *scope, char text[SUGGESTION_BYTES]);
 
 #endif
