@@ -1,4 +1,4 @@
-/* Renders the state as bundles, and tells the operator where they go. */
+/* Writes the bundle files from the state, and tells the operator where to install each one. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,7 +63,8 @@ static const char *file_name(struct authority *authority, const char *name)
     return authority_format(authority, "%s.%s", name, is_reader ? "token" : "bundle");
 }
 
-/* A later expiry alone needs no setup. */
+/* Writes the bundle's file if its content has changed, and tells the operator to install it on `place`. If only the
+ * expiry has changed, the file is written without that instruction, because the installed bundle is still good. */
 static bool bundle_update(struct authority *authority, json_t *bundle, const char *place)
 {
     const char *file = file_name(authority, state_text(bundle, "name"));

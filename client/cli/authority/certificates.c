@@ -1,4 +1,4 @@
-/* The CA and the nodes' certificates. */
+/* Creates and replaces the CA, and issues the nodes' certificates. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
@@ -40,10 +40,10 @@ static const char *key_digest(struct authority *authority, const char *key)
     return authority_format(authority, "%s", digest);
 }
 
-/* Also fills in `request`. */
+/* Generates a new CA's key and self-signed certificate in `pair`. `request` receives the parameters that were used. */
 static bool ca_generate(struct authority *authority, struct crypto_request *request, struct crypto_pair *pair)
 {
-    /* Trust stores look up a CA by its name, so each has its own. */
+    /* Trust stores look up a CA by its name, so each CA gets a name with a random part. */
     char random[CRYPTO_SECRET_TEXT_BYTES];
     crypto_secret(random);
     *request = (struct crypto_request){.common_name =
@@ -70,7 +70,8 @@ bool authority_create_ca(struct authority *authority)
 {
     struct crypto_request request;
     struct crypto_pair pair = {0};
-    /* A state without a CA shows a repeated init that these two files were never used. */
+    /* The state is first saved without the CA. If this command is interrupted, a repeated init then knows that ca.key
+     * and ca.pem were never used, and may overwrite them. */
     if (!ca_generate(authority, &request, &pair) || !authority_save(authority) ||
         !authority_write(authority, "ca.key", pair.key) || !authority_write(authority, "ca.pem", pair.certificate)) {
         return false;
@@ -173,9 +174,12 @@ bool authority_renew(struct authority *authority)
     return true;
 }
 
-/* The old CA certifies the new one, and the nodes send that certificate along with their own. Hosts that still trust the old CA then
- * accept them, while a host that is set up trusts only the new CA. Without a usable old key, there is no such chain.
- * It has one link only: GnuTLS does not find a trusted CA in the middle of a longer chain. */
+/* Signs the new CA with the old one, and stores the result as "cross_certificate". The nodes send it along with their
+ * own certificate, so hosts that still trust the old CA accept them. A host that has installed its new bundle trusts
+ * only the new CA. If the old key is missing or the old CA has expired, there is no cross-certificate.
+ *
+ * Only the latest cross-certificate is kept, because GnuTLS does not find a trusted CA in the middle of a longer
+ * chain. */
 static bool ca_cross_sign(struct authority *authority, struct crypto_request request, const char *new_key)
 {
     const char *path = authority_path(authority, "ca.key");
@@ -218,7 +222,9 @@ bool authority_replace_ca(struct authority *authority)
     json_t *state = authority->state;
     const json_t *origin = authority->request->origin;
     const char *old = state_text(state, "ca");
-    if (authority->new_ca_key != NULL) { /* another new CA would be signed by one that no host trusts yet */
+    /* If an earlier replacement of the CA was interrupted, only complete that one. Yet another CA would be signed by
+     * the interrupted replacement's CA, which no host trusts yet. */
+    if (authority->new_ca_key != NULL) {
         authority->advice =
             authority_format(authority, "This completes an interrupted replacement.\n%s", order_advice(authority));
         return true;

@@ -1,4 +1,5 @@
-/* The first nodes, and later changes of membership. */
+/* The nodes in the state: `baton init` with the founding nodes, and the commands that add, move, replace and remove a
+ * node. */
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <string.h>
@@ -6,7 +7,7 @@
 #include "base/options.h"
 #include "cli/authority/authority_private.h"
 
-enum { NAME_BYTES = 200 /* leaves room for a suffix in a file name */, HOST_BYTES = 253 };
+enum { NAME_BYTES = 200 /* leaves room for ".bundle" and the like in a file name */, HOST_BYTES = 253 };
 
 static bool is_name(const char *text, size_t len_max)
 {
@@ -24,7 +25,8 @@ bool authority_is_host(const char *host)
     return is_name(host, HOST_BYTES) && host[strspn(host, "0123456789.")] != 0 && strstr(host, "..") == NULL;
 }
 
-/* Certificates and some file systems ignore case. */
+/* Whether `object` has the key `name` in any letter case. Names must differ by more than case, because certificates and
+ * some file systems ignore it. */
 static bool has_name(json_t *object, const char *name)
 {
     for (void *at = json_object_iter(object); at != NULL; at = json_object_iter_next(object, at)) {
@@ -247,7 +249,8 @@ bool authority_move_node(struct authority *authority)
         authority->advice = authority_format(authority, "The bundles already have this address of %s.", name);
         return true;
     }
-    /* The address is checked against the other nodes in a copy, so that the node keeps its place among the endpoints. */
+    /* Validate the new address by inserting it into a copy of the nodes that lacks this node. The real entry is then
+     * updated in place, so that the node keeps its position in the list of endpoints. */
     json_t *nodes = authority->nodes;
     authority->nodes = authority_keep(authority, system_require(json_copy(nodes)));
     state_set(authority->nodes, name, NULL);

@@ -5,9 +5,9 @@
 
 #include "lib/result.h"
 
-enum { PREFIXES_MOST = 16 /* batond's limit */ };
+enum { PREFIXES_MOST = 16 /* the most that `batond` accepts for one token */ };
 
-/* Whether the first `len` bytes are empty, or begin a schedule id. */
+/* Whether the first `len` bytes of `text` can be the beginning of a schedule id. True if `len` is 0. */
 static bool is_name_begin(const char *text, size_t len)
 {
     char name[BATON_NAME_MAX + 2];

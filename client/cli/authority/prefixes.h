@@ -1,8 +1,9 @@
-/* prefixes: the syntax of a token's --prefixes, as the nodes' tokens file has it. */
+/* prefixes: validates the value of --prefixes, which limits an API token to certain job ids. The syntax is that of the
+ * nodes' tokens file. */
 #ifndef BATON_CLI_AUTHORITY_PREFIXES_H
 #define BATON_CLI_AUTHORITY_PREFIXES_H
 
-/* NULL, or what is wrong. */
+/* Returns the error message if `text` is invalid, and otherwise NULL. */
 const char *prefixes_complaint(const char *text);
 
 #endif

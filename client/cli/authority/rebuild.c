@@ -1,11 +1,13 @@
-/* Rebuilds the state of a lost directory from what setup installed on one node.
+/* Rebuilds the state of a lost CA directory from the files that `batond setup` installed on one node.
  *
- * The node has the cluster key, the receiver and the tokens' names and rights, but only the digests of their secrets. */
+ * Those files have the cluster key, the receiver of notifications, and the API tokens' names and rights. The tokens
+ * file has only digests of the tokens' secrets, so new secrets are needed. */
 #include <string.h>
 
 #include "cli/authority/authority_private.h"
 
-/* The nodes of a list in the syntax of BATON_CLUSTER, in an array. `list` may be NULL. */
+/* Parses a comma-separated list of NAME=HOST entries, as in BATON_CLUSTER, into an array of nodes. `list` may be
+ * NULL. */
 static json_t *nodes_parse(struct authority *authority, const char *list)
 {
     json_t *nodes = authority_keep(authority, system_require(json_array()));
@@ -23,7 +25,7 @@ static const char *node_url(struct authority *authority, const json_t *node)
                             (int)state_number(node, "http_port"));
 }
 
-/* The first node with this name or URL; NULL: there is none. */
+/* Returns the first of `nodes` whose name or URL is `key`, or NULL if there is none. */
 static const json_t *node_find(struct authority *authority, const json_t *nodes, const char *key)
 {
     for (size_t i = 0; i < json_array_size(nodes); i++) {
@@ -54,7 +56,9 @@ static bool node_restore(struct authority *authority, const char *entry, const j
     return true;
 }
 
-/* The node's endpoints say who the members are. Their names come from the command line, or else from the node's files. */
+/* Adds the cluster's members to the state. First come the NAME=HOST entries on the command line. The other members are
+ * taken from the list of endpoint URLs in the surviving node's files. A URL has no node name, so it is looked up among
+ * the NAME=HOST entries in those files, and the command fails if none matches. */
 static bool nodes_restore(struct authority *authority)
 {
     const struct authority_request *request = authority->request;
@@ -88,7 +92,8 @@ static bool nodes_restore(struct authority *authority)
     return true;
 }
 
-/* A certificate lists the node's name, its host, and then the names of --san. */
+/* Recovers the values of --san from the node's certificate, whose subject alternative names are the node's name, its
+ * host, and then those values. */
 static bool sans_restore(struct authority *authority)
 {
     char names[CRYPTO_PEM_BYTES];
@@ -119,7 +124,9 @@ bool authority_rebuild(struct authority *authority)
     if (!nodes_restore(authority)) {
         return false;
     }
-    /* A node that joined does not know the founders. Then all nodes join after a disk loss, unless there is only one. */
+    /* The files of a node that joined later don't name the cluster's founders, so record the first node as the only
+     * founder. If the cluster has several nodes, any node that loses its data then joins the others instead of founding
+     * a cluster (see `authority_is_grown_founder`). */
     if (state_text(origin, "founders") == NULL) {
         json_t *first = json_object_iter_value(json_object_iter(authority->nodes));
         state_set(authority->state, "founders", json_string(state_text(first, "entry")));

@@ -1,4 +1,4 @@
-/* The directory's lock and its state file. */
+/* Locks the directory, loads and saves state.json, and runs one command's change. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
@@ -68,7 +68,8 @@ const char *authority_read(struct authority *authority, const char *name)
     return text == NULL ? NULL : text_keep(authority, text);
 }
 
-/* After a command under sudo, the directory's owner can still read the files. */
+/* Writes the file `name` in the directory, with mode 600. If root writes into another user's directory, as under sudo,
+ * the file gets the directory's owner, so that this user can still read it. */
 bool authority_write(struct authority *authority, const char *name, const char *text)
 {
     struct stat model;
@@ -98,7 +99,8 @@ void state_set(json_t *object, const char *key, json_t *value)
     }
 }
 
-/* The serial follows the clock, so that it still rises after the directory is restored from a backup. */
+/* Increases the serial, by which `setup` recognizes an outdated bundle, and writes state.json. The serial is at least
+ * the Unix time, so that it still increases after the directory is restored from a backup. */
 bool authority_save(struct authority *authority)
 {
     json_int_t next = state_number(authority->state, "serial") + 1;

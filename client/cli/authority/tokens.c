@@ -1,4 +1,4 @@
-/* The cluster's secrets, and the nodes' tokens file. */
+/* Creates, rotates and revokes the cluster's secrets, and renders the nodes' tokens file. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -28,7 +28,9 @@ void authority_create_secrets(struct authority *authority)
     state_set(authority->tokens, "admin", token_create("admin", "admin"));
     state_set(authority->tokens, "nodes", token_create("lock", NULL));
     state_set(authority->tokens, "join", token_create("admin", NULL));
-    /* A node uses a rotated secret before the others are set up, so they get its digest one rotation ahead. */
+    /* The "nodes" token always has its next secret prepared, and the tokens file accepts that secret already. This is
+     * needed for a rotation: the first node that installs its new bundle uses the new secret, while the other nodes
+     * still have the old tokens file. */
     state_set(json_object_get(authority->tokens, "nodes"), "next", secret_create());
 }
 
@@ -74,7 +76,8 @@ const char *authority_render_tokens(struct authority *authority)
     return kept;
 }
 
-/* Drops expired secrets. False: the nodes would refuse the rest. */
+/* Deletes the old secrets whose grace period has ended. Then checks the tokens file against `batond`'s limits, and
+ * returns false after printing an error if it is too large. */
 static bool tokens_prune(struct authority *authority)
 {
     size_t lines = 0;
@@ -102,7 +105,7 @@ static bool tokens_prune(struct authority *authority)
            authority_fail(authority, EXIT_REFUSED, "a node accepts at most %d tokens: revoke one first", TOKEN_LINES);
 }
 
-/* Returns whether they have changed. */
+/* Sets the token's prefixes from --prefixes, if that was given. Returns whether they have changed. */
 static bool token_set_prefixes(struct authority *authority, json_t *token)
 {
     const char *given = authority->request->prefixes;
@@ -114,7 +117,8 @@ static bool token_set_prefixes(struct authority *authority, json_t *token)
     return true;
 }
 
-/* Without a holder, the token is a reader's. */
+/* Adds the token that the command line names: a host's token that is bound to `holder`, or a read-only token if
+ * `holder` is NULL. If that token exists already, only its prefixes are updated. */
 static bool token_add(struct authority *authority, const char *holder)
 {
     bool is_host = holder != NULL;
@@ -224,7 +228,9 @@ bool authority_rotate(struct authority *authority)
         }
     }
     state_set(retired, secret_digest(authority, state_text(token, "secret")), json_integer(end_s));
-    json_t *next = json_object_get(token, "next"); /* unused after a leak, which may include it */
+    /* The prepared next secret, if any, becomes the current one, except with --grace 0. That option is used after a
+     * leak, which may include the prepared secret, so a fresh one is created. */
+    json_t *next = json_object_get(token, "next");
     state_set(token, "secret", next != NULL && grace_s > 0 ? json_incref(next) : secret_create());
     state_set(token, "next", next != NULL ? secret_create() : NULL);
     authority->advice =
