@@ -1,4 +1,5 @@
-/* baton acquire: a lock for a shell script. The token goes to standard output, and nothing else. */
+/* baton acquire: acquires a lock for a shell script. Standard output gets only the fencing token, or with --json the
+ * lock. */
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +20,9 @@ struct wanted {
     const char *key;
 };
 
-/* Any other text after an @ is a name like any other. A word is probably a typo, and would name one firing for ever. */
+/* Returns the occurrence to send for `wanted`, the value of --occurrence. @minute, @hour and @day become the start of
+ * the current period, which is written into `instant`. Other values are sent as they are. An unknown @word gets a
+ * warning: it is probably a typo, and would give every run the same occurrence. */
 static const char *expand_occurrence(const char *wanted, char instant[CLOCK_TEXT_BYTES])
 {
     char warning[OCCURRENCE_WARNING_BYTES];
@@ -38,7 +41,7 @@ static const char *expand_occurrence(const char *wanted, char instant[CLOCK_TEXT
     return wanted;
 }
 
-/* NULL: it was said what is wrong. */
+/* Builds the body of the acquire request. Returns NULL after printing an error. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
     char instant[CLOCK_TEXT_BYTES];
@@ -67,7 +70,8 @@ static json_t *body_of(struct request *request, const struct wanted *wanted)
     return body;
 }
 
-/* Nobody got the token: the lock would be taken until its time is over, and no job would run. */
+/* Releases a lock whose token could not be passed to the calling script. Otherwise the lock would stay held until it
+ * expires, with no job running. */
 static void give_back(struct request *request, const char *schedule, const char *token)
 {
     char *path =
@@ -77,7 +81,8 @@ static void give_back(struct request *request, const char *schedule, const char 
     free(path);
 }
 
-/* Confirms a provisional grant. What was waited for may have been granted a while ago: this way its time counts from now. */
+/* Renews the new lock, for two reasons. A provisional grant lapses unless a renewal confirms it. And after a wait, the
+ * lock may have been granted a while ago, so the renewal makes its TTL count from now. */
 static json_t *renew(struct request *request, const char *schedule, json_t *lock)
 {
     json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));
@@ -104,7 +109,8 @@ static void warn(struct request *request, const struct baton_request *asked, str
     }
 }
 
-/* The grant, to be decref'd. NULL: the error was printed. */
+/* Sends the acquire request and prints any warnings. Returns the grant, which the caller releases with `json_decref`,
+ * or NULL after printing an error. */
 static json_t *ask(struct request *request, const struct baton_request *asked, json_t *body)
 {
     struct acquire_reply reply = {0};
@@ -122,7 +128,8 @@ static json_t *ask(struct request *request, const struct baton_request *asked, j
 
 static void acquire(struct request *request, const char *schedule, const struct wanted *wanted, json_t *body)
 {
-    char drawn[RANDOM_KEY_BYTES]; /* for all attempts, so that a lost response doesn't lose the lock */
+    /* The random idempotency key. All retries use it, so that a retry recovers a grant whose response was lost. */
+    char drawn[RANDOM_KEY_BYTES];
     if (wanted->key == NULL && !random_key(drawn)) {
         command_complain(RANDOM_KEY_FAILED);
         request_fail(request, EXIT_UNAVAILABLE);
@@ -156,7 +163,9 @@ static void acquire(struct request *request, const char *schedule, const struct 
         (void)fprintf(request->output.file, "%s\n", token);
     }
     bool is_told = output_flush(&request->output) && lock != NULL;
-    if (!is_told && wanted->key == NULL) { /* with his key the caller is given this very lock again */
+    /* Release the lock if the script did not get its token. With --key, the lock is kept instead, because the script
+     * can get it by repeating the command. */
+    if (!is_told && wanted->key == NULL) {
         give_back(request, schedule, token);
     }
     json_decref(lock);

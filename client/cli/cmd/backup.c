@@ -1,5 +1,6 @@
-/* baton backup: downloads into a temporary file beside FILE, checks each part as it arrives, and renames the file when it is
- * complete and on disk. After a bad download the next endpoint is asked. */
+/* baton backup: downloads a backup into a temporary file next to FILE, and checks each part as it arrives. Once the
+ * file is complete and on disk, it is renamed to FILE. After a damaged or truncated download, the next endpoint is
+ * tried. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -17,18 +18,20 @@
 #include "shared/backup/framing.h"
 #include "shared/system/system.h"
 
-enum { PART_BYTES_MAX = 16 << 20 }; /* leaves a newer server room for larger chunks; only pages in use cost memory */
+/* The largest part of a backup that is accepted. It leaves room for a newer server to send larger chunks. Only the used
+ * pages of the buffer cost memory. */
+enum { PART_BYTES_MAX = 16 << 20 };
 
 struct download {
     FILE *file;
     int write_error; /* an errno; 0: none */
     struct backup_checker checker;
-    const char *fault; /* what the checker found; NULL: nothing */
-    uint8_t *part;     /* PART_BYTES_MAX */
+    const char *fault; /* the checker's error message; NULL if it found no error */
+    uint8_t *part;     /* buffer of `PART_BYTES_MAX` that collects the next part for the checker */
     size_t part_len;
 };
 
-static char temporary[PATH_MAX + sizeof "/.baton-XXXXXX"]; /* static for the signal handler */
+static char temporary[PATH_MAX + sizeof "/.baton-XXXXXX"]; /* global, so that the signal handler can remove the file */
 
 static void remove_and_die(int number)
 {
@@ -37,13 +40,14 @@ static void remove_and_die(int number)
     (void)raise(number);
 }
 
-/* The file has mode 600. NULL: see errno. */
+/* Creates the temporary file in `directory`, with mode 600, and installs signal handlers that remove it. Returns NULL
+ * with `errno` set on failure. */
 static FILE *temporary_open(const char *directory)
 {
     static const int stops[] = {SIGHUP, SIGINT, SIGTERM};
     (void)snprintf(temporary, sizeof temporary, "%s/.baton-XXXXXX", directory);
     for (size_t i = 0; i < sizeof stops / sizeof stops[0]; i++) {
-        if (signal(stops[i], remove_and_die) == SIG_IGN) { /* as under nohup */
+        if (signal(stops[i], remove_and_die) == SIG_IGN) { /* an ignored signal stays ignored, as under nohup */
             (void)signal(stops[i], SIG_IGN);
         }
     }
@@ -74,7 +78,8 @@ static bool download_append(void *context, const char *bytes, size_t len)
     return download->fault == NULL;
 }
 
-/* Each endpoint is the first to be asked once. False: `write_error` is set, or the reason was reported. */
+/* Downloads until one backup is complete and valid. It makes at most one attempt per endpoint, and starts each attempt
+ * at a different one. Returns false if `write_error` is set, or after reporting another error. */
 static bool download_run(struct download *download, struct request *request, const char *route)
 {
     struct baton *client = request->client;
@@ -107,7 +112,8 @@ static bool download_run(struct download *download, struct request *request, con
     return false;
 }
 
-/* Makes the rename durable. Not every directory can be read or synced, and the file is in place either way. */
+/* Makes the rename durable. Errors are ignored: some directories can't be opened or synced, and the file is in place
+ * anyway. */
 static void directory_sync(const char *directory)
 {
     int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -178,7 +184,7 @@ int command_backup(int argc, char **argv)
         request_fail(&request, EXIT_USAGE);
         return request_close(&request);
     }
-    char target[PATH_MAX]; /* a symbolic link stays, and its target is replaced */
+    char target[PATH_MAX]; /* if FILE is a symbolic link, its target is replaced and the link stays */
     backup_save(&request, realpath(name, target) != NULL ? target : name,
                 is_stale ? "/cluster/backup?consistency=stale" : "/cluster/backup");
     return request_close(&request);

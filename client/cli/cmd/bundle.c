@@ -1,4 +1,4 @@
-/* baton init and baton bundle: the command lines of client/cli/authority. */
+/* baton init and baton bundle: their options and help. client/cli/authority does the work. */
 #include <stddef.h>
 
 #include "base/options.h"

@@ -1,4 +1,4 @@
-/* baton cluster and health: what the nodes say of themselves. */
+/* baton cluster and baton health: show the health that the nodes report about themselves. */
 #include <stdio.h>
 #include <string.h>
 
@@ -46,7 +46,8 @@ int command_health(int argc, char **argv)
     if (health == NULL) {
         request_report_error(&request, &result, NULL);
     }
-    (void)json_object_del(health, "certificate_expires_at"); /* for `baton notify`; scripts may compare this output */
+    /* This field is meant for `baton notify`. It is left out here because scripts may compare this command's output. */
+    (void)json_object_del(health, "certificate_expires_at");
     request_print(&request, health, health_fields);
     if (status != BATON_OK) {
         request_fail(&request, EXIT_UNAVAILABLE);
@@ -56,7 +57,8 @@ int command_health(int argc, char **argv)
 
 /* ---- cluster ---- */
 
-/* Whether an endpoint has reached this member, or has its address. */
+/* Whether `member` is among the queried endpoints in `nodes`. An endpoint that responded is matched by its node's name,
+ * and one that didn't by its address. */
 static bool nodes_include(const json_t *nodes, const json_t *member)
 {
     for (size_t i = 0; i < json_array_size(nodes); i++) {
@@ -72,7 +74,8 @@ static bool nodes_include(const json_t *nodes, const json_t *member)
     return false;
 }
 
-/* What the node that responded knows of another member. Only a leader knows its lag. */
+/* Builds the table row for a member that was not queried itself. `view` is another node's response to GET /cluster. It
+ * has the member's lag only if that node is the leader. */
 static json_t *member_row(const json_t *view, const json_t *member)
 {
     bool is_reachable = json_is_true(json_object_get(member, "reachable"));
@@ -90,8 +93,8 @@ static json_t *member_row(const json_t *view, const json_t *member)
                      "version", json_object_get(member, "version"), "endpoint", result_string(member, "http"));
 }
 
-/* Adds the members that no endpoint stands for, as behind a load balancer. Their addresses are not asked: they may be private,
- * and the token is only meant for the endpoints. */
+/* Adds as "other_members" the members that match no endpoint, as happens behind a load balancer. These members are not
+ * queried directly: their addresses may be private, and the API token is meant only for the configured endpoints. */
 static void cluster_add_other_members(json_t *cluster, const json_t *view)
 {
     const json_t *nodes = json_object_get(cluster, "nodes");
@@ -108,7 +111,7 @@ static void cluster_add_other_members(json_t *cluster, const json_t *view)
     json_decref(others);
 }
 
-/* The members whose hosts are known. */
+/* Adds as "hosts" an entry for each member whose host is known, with whether that host is rebooting. */
 static void cluster_add_hosts(json_t *cluster, const json_t *view)
 {
     const json_t *members = json_object_get(view, "nodes");
@@ -158,7 +161,7 @@ static void cluster_print(struct request *request, const json_t *cluster)
         {"UP", "uptime_ms", SHOW_TIME, false},     {"ENDPOINT", "endpoint", SHOW_TEXT, false},
         {"REASONS", "reasons", SHOW_WORDS, false}, {NULL, NULL, SHOW_TEXT, false},
     };
-    if (request->output.is_terminal) { /* in a pipe there are only lines of one kind */
+    if (request->output.is_terminal) { /* a pipe gets only the table's rows, so that all lines are alike */
         show_record(&request->output, head, cluster);
         (void)fputc('\n', request->output.file);
     }

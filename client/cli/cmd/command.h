@@ -4,11 +4,12 @@
 
 #include "shared/system/errors.h"
 
-/* argv[0] is the subcommand's name. Returns the exit code. */
+/* An entry in a table of subcommands. `run` gets the subcommand's name in argv[0], and returns the exit code. */
 struct command {
     const char *name;
-    const char *summary;               /* NULL: an alias, which --help omits */
-    int (*run)(int argc, char **argv); /* NULL: the name is empty, and the summary heads a group in --help */
+    const char *summary; /* NULL for an alias, which --help omits */
+    /* NULL if the entry is a heading in --help. `summary` then has the heading's text, and `name` is "". */
+    int (*run)(int argc, char **argv);
 };
 
 int command_acquire(int argc, char **argv);
@@ -40,8 +41,8 @@ int command_service(int argc, char **argv);
 int command_token(int argc, char **argv);
 int command_run(int argc, char **argv);
 
-/* Runs the one of `table` (ended by a NULL name) that argv[1] names, and knows help, --help and --version. `program` is what
- * stands before the name: "baton", "baton schedule". */
+/* Runs the subcommand in `table` that argv[1] names, and handles help, --help and --version. `table` ends with a NULL
+ * name. `program` is the part of the command line before the subcommand, such as "baton" or "baton schedule". */
 int command_dispatch(const char *program, const struct command *table, int argc, char **argv);
 
 #endif

@@ -1,4 +1,5 @@
-/* From a name to a subcommand; also for `baton schedule set` and the like. */
+/* Finds a subcommand by its name and runs it. Commands with their own subcommands, such as `baton schedule`, use this
+ * too. */
 #include <stdio.h>
 #include <string.h>
 
@@ -29,7 +30,7 @@ static void print_commands(const char *program, const struct command *table)
     }
 }
 
-/* Says what is wrong; the one that was probably meant is named. */
+/* Reports an unknown command or option, and suggests the most similar command. Returns the exit code. */
 static int complain_unknown(const char *program, const struct command *table, const char *name)
 {
     enum { MOST = 64 };
@@ -50,8 +51,8 @@ static int complain_unknown(const char *program, const struct command *table, co
     return EXIT_USAGE;
 }
 
-/* `baton --endpoint URL list` becomes `baton list --endpoint URL`: what stands in front of the name goes behind it. False:
- * there is no name. */
+/* Moves the subcommand's name in front of any common options, so that `baton --endpoint URL list` becomes `baton list
+ * --endpoint URL`. Returns false if the command line has no subcommand. */
 static bool name_to_front(int argc, char **argv)
 {
     int at = options_skip_common(argc, argv);

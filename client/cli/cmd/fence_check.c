@@ -1,4 +1,5 @@
-/* baton fence-check: may this job still write? Asks a file, not the service. */
+/* baton fence-check: decides by a job's fencing token whether the job may still write. It compares the token with a
+ * local file, and does not contact the service. */
 #include <inttypes.h>
 
 #include "base/options.h"

@@ -1,7 +1,10 @@
-/* The lock is flock on the file itself, so that nothing else lies around which somebody could tidy up. Since the file is
- * replaced, the lock counts only when the path still leads to what was locked. The new file is locked before it gets the
- * path; so whoever finds it waits until it is on the disk. When its writer was killed in between, the next one syncs for it:
- * every acceptance comes after a sync of file and directory, also when there was nothing to write. */
+/* Processes exclude each other with `flock` on the fence file itself, because somebody might delete a separate lock
+ * file. An update replaces the file, so after getting the lock, a process checks that the path still refers to the file
+ * that it has locked.
+ *
+ * A writer locks the new file before renaming it into place, so other processes wait until the change is on disk. If
+ * the writer is killed between the rename and the sync, the next process sees a token that may not be durable.
+ * Therefore the file and its directory are synced before any token is accepted, even if there was nothing to write. */
 #include "cli/cmd/fence_file.h"
 
 #include <errno.h>
@@ -24,13 +27,13 @@ enum { LINE_BYTES = 32, PATH_BYTES = PATH_MAX + 16, ATTEMPTS = 100000 };
 
 struct fence {
     char path[PATH_BYTES];      /* without symbolic links, so that rename replaces the file and not the link */
-    char temporary[PATH_BYTES]; /* only who has the lock uses it */
+    char temporary[PATH_BYTES]; /* PATH.next; only the process that holds the lock uses it */
     int directory;
-    int file; /* locked; -1: not open */
+    int file; /* the fence file, which `lock` opens and locks; -1 if not open */
     char *why;
 };
 
-/* Always false. */
+/* Writes an error message to `fence->why`, and returns false. */
 static bool __attribute__((format(printf, 2, 3))) trouble(struct fence *fence, const char *format, ...)
 {
     va_list values;
@@ -40,17 +43,18 @@ static bool __attribute__((format(printf, 2, 3))) trouble(struct fence *fence, c
     return false;
 }
 
-/* ---- the time that the lock may take ---- */
+/* ---- the timeout for locking ---- */
 
 static void ignore(int number)
 {
     (void)number;
 }
 
-/* From `ms` on every blocking call is interrupted, again and again, lest one begins just after a signal. 0: never again. */
+/* Makes SIGALRM interrupt blocking calls after `ms`. The signal then repeats every 20 ms, in case a call begins just
+ * after one signal. An `ms` of 0 cancels the timer. */
 static void alarm_set(uint64_t ms)
 {
-    struct sigaction action = {.sa_handler = ignore}; /* without SA_RESTART */
+    struct sigaction action = {.sa_handler = ignore}; /* no SA_RESTART, so that `flock` fails with EINTR */
     (void)sigaction(SIGALRM, &action, NULL);
     struct itimerval timer = {
         .it_value = {.tv_sec = (time_t)(ms / 1000), .tv_usec = (suseconds_t)(ms % 1000 * 1000)},
@@ -59,7 +63,7 @@ static void alarm_set(uint64_t ms)
     (void)setitimer(ITIMER_REAL, ms != 0 ? &timer : &(struct itimerval){0}, NULL);
 }
 
-/* ---- the file ---- */
+/* ---- the fence file ---- */
 
 static bool write_whole(int file, uint64_t token)
 {
@@ -72,7 +76,8 @@ static bool write_whole(int file, uint64_t token)
     return written == len && fsync(file) == 0;
 }
 
-/* Only when there is no file. It appears with its content: an empty one would be a damaged one. */
+/* Creates the missing fence file with the token 0. The content is written under a temporary name and then linked into
+ * place, because another process would take an empty file for a damaged one. */
 static bool create(struct fence *fence)
 {
     char name[PATH_BYTES + 16];
@@ -84,7 +89,7 @@ static bool create(struct fence *fence)
     mode_t mask = umask(0);
     (void)umask(mask);
     bool made = fchmod(file, 0666 & ~mask) == 0 && write_whole(file, 0) &&
-                (link(name, fence->path) == 0 || errno == EEXIST); /* somebody was faster */
+                (link(name, fence->path) == 0 || errno == EEXIST); /* EEXIST: another process created it first */
     int error = errno;
     (void)unlink(name);
     (void)close(file);
@@ -99,7 +104,8 @@ static bool is_current(const struct fence *fence)
            opened.st_ino == named.st_ino;
 }
 
-/* Opens and locks what the path leads to. */
+/* Opens and locks the fence file, and creates it if it is missing. Starts over if the file was replaced while this
+ * process waited for the lock. */
 static bool lock(struct fence *fence)
 {
     for (int i = 0; i < ATTEMPTS; i++) {
@@ -154,7 +160,8 @@ static bool read_token(struct fence *fence, uint64_t *token)
     return true;
 }
 
-/* Owner and mode stay what they were, as far as they can: root may run this once, and others go on. */
+/* Gives the new `file` the owner, group and mode of the fence file, as far as permitted. Other users can then still use
+ * the file after root has run a check. */
 static bool keep_rights(const struct fence *fence, int file)
 {
     struct stat about;

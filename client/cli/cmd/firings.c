@@ -1,4 +1,4 @@
-/* baton firings: a schedule's ledger, or the rounds of a rolling job. */
+/* baton firings: lists a schedule's firings with their results, or the rounds of a rolling job. */
 #include "cli/api/listing.h"
 #include "cli/api/rolling.h"
 #include "cli/api/suggest.h"
@@ -69,7 +69,8 @@ static const char firings_about[] =
     "count, first planned, marks, pending reason, token, started, ended, message. A rerun and its original\n"
     "have one more, which names the other.";
 
-/* Gives each firing that was rerun the occurrence of its newest rerun, as "rerun". */
+/* Adds the key "rerun" to each firing that was rerun. Its value is the occurrence of the newest rerun. `firings` is
+ * sorted newest first. */
 static void reruns_link(json_t *firings)
 {
     json_t *reruns = json_object();

@@ -1,4 +1,4 @@
-/* baton freeze, unfreeze and freezes: no new locks for a while. */
+/* baton freeze, unfreeze and freezes: set, end and list pauses, which block new locks for a period. */
 #include "cli/api/actor.h"
 #include "cli/api/listing.h"
 #include "cli/api/suggest.h"
@@ -99,7 +99,7 @@ static char *list_path(const struct request *request, const char *route)
     return request_query(request_path(route, "", ""), "prefix", request->arguments.list[0]);
 }
 
-/* For a terminal: the active pauses, and below them the planned ones if there are any. */
+/* Prints the list for a terminal: the active pauses, and below them the planned ones if there are any. */
 static void all_pauses_print(struct request *request)
 {
     json_t *first = request_peek(request->client, list_path(request, PLANNED_PAUSES "&limit=1"));

@@ -1,4 +1,4 @@
-/* baton show, list and runs: who holds what, and what ran. */
+/* baton show, list and runs: show the state of one lock, all held locks, and a job's recent runs. */
 #include <stdio.h>
 #include <string.h>
 
@@ -37,7 +37,9 @@ static void holders_print(struct request *request, struct table *table, const js
     }
 }
 
-/* A terminal learns that the holder reported no result, and is not shown the lock's length as that of the job. */
+/* Returns a new reference to the run as it should be displayed. If the holder let the lock expire without reporting a
+ * result, the version for a terminal says so. It also omits the duration, which is that of the lock and not of the
+ * job. */
 static json_t *run_summary(const struct output *output, json_t *run)
 {
     static const struct part parts[] = {
@@ -184,7 +186,7 @@ static json_t *runs_read(struct request *request, const char *id, uint64_t limit
                          NULL);
 }
 
-/* Both are sorted by descending token. Keeps the first `limit`. */
+/* Merges `more` into `runs`, and keeps the first `limit`. Both arrays are sorted by descending fencing token. */
 static void runs_merge(json_t *runs, const json_t *more, uint64_t limit)
 {
     size_t at = 0;
@@ -210,7 +212,8 @@ static void runs_print(struct request *request, const char *id, uint64_t limit, 
     json_t *response = runs_read(request, id, limit);
     json_t *runs = json_object_get(response, "runs");
     json_t *participants = rolling_participants(request, id);
-    if (json_array_size(participants) == 0 && json_array_size(runs) == 0) { /* it may be a removed rolling job */
+    /* `id` may be a rolling job that was removed, whose participants appear only in its retained rounds. */
+    if (json_array_size(participants) == 0 && json_array_size(runs) == 0) {
         rolling_add_former_participants(request, id, participants);
     }
     for (size_t i = 0; i < json_array_size(participants) && request->code == 0; i++) {

@@ -1,4 +1,4 @@
-/* baton renew, release and revoke: what is done to a lock that is held. */
+/* baton renew, release and revoke: the commands that act on a held lock. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 static const char lost_code[] = "76   the lock is no longer held with this token: stop the job";
 
-/* A token as `baton acquire` printed it; 0 after it was said that it is none. */
+/* Parses a fencing token as `baton acquire` prints it. If `text` is not one, prints an error and returns 0. */
 static json_int_t token_of(const char *text, const char *command)
 {
     uint64_t token = 0;
@@ -77,14 +77,16 @@ static bool is_ended(const struct release *release)
     return release->outcome != NULL && strcmp(release->outcome, "ended") == 0;
 }
 
-/* True if a 0.3.0 server rejected what it does not know. */
+/* Whether a 0.3.0 server has rejected the release because it doesn't know the exit code, the message or the outcome
+ * "ended". */
 static bool needs_fallback(const struct release *release, const struct baton_result *result, const json_t *problem)
 {
     return strcmp(result->code, "unknown_field") == 0 ||
            (is_ended(release) && result_has_string(problem, "field", "outcome"));
 }
 
-/* The lock must not stay held because the server cannot store the details. */
+/* Repeats the release in the form that a 0.3.0 server accepts. The lock must not stay held just because the server
+ * can't store the details. */
 static void release_without_details(struct request *request, const struct release *release)
 {
     command_complain("warning: the server is older than 0.4.0: it records no exit code or message%s",
@@ -161,7 +163,9 @@ static const struct show_field revoked_fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-/* Whether the occurrence of a revoked run has attempts left: by the ledger, or else by the policy. */
+/* Whether the occurrence of a revoked run has attempts left. If the service has a record of that firing, any state but
+ * "failed" means yes. Without a record, the number of this attempt is compared with the "max_attempts" of the job's
+ * policy. */
 static bool is_retried(const struct request *request, const char *id, const json_t *run)
 {
     const char *occurrence = result_nonempty(result_string(run, "occurrence"));
@@ -236,7 +240,8 @@ static void revoke(struct request *request, const char *schedule, json_int_t tok
         json_object_set_new(body, "token", json_integer(token));
     }
     char *path = request_path("/locks/", schedule, "/revoke");
-    /* Without a token a second one would hit whoever has the lock by then. */
+    /* The request may be retried only if it has a token. Without one, a retry could revoke the lock of the next
+     * holder. */
     revoked_print(request,
                   request_call(request, &(struct baton_call){
                                             .method = "POST", .path = path, .body = body, .may_repeat = token != 0}));

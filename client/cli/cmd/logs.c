@@ -1,4 +1,5 @@
-/* baton logs: prints a run's output from this host's archive. The service only says which run is meant, and where it ran. */
+/* baton logs: prints a run's output from this host's archive (`keep_output`). The service does not store the output. It
+ * is queried only to identify the run and the host that ran it. */
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -27,17 +28,19 @@ enum { FOLLOW_MS = 100, START_POLL_MS = 250, START_POLLS = 20, DIRECTORIES = 3, 
 struct search {
     struct request request;
     const char *job;
-    struct logs_time time; /* of --firing */
+    struct logs_time time; /* the value of --firing */
     bool follows;
-    bool is_exact; /* a schedule JOB@NAME is another job, not a participant of this one */
+    /* Whether to ignore the output files of schedules named JOB@NAME. They belong to this job only if it is a rolling
+     * job, which has a schedule JOB@HOST for each host. */
+    bool is_exact;
     char own_directory[PATH_MAX];
-    const char *kept_in; /* the state directory with the job's newest output; NULL: none */
-    /* Of the last look at the archives. */
-    uint64_t token;        /* the run that is wanted; 0: the newest within the span */
+    const char *kept_in; /* the state directory with the job's newest output; NULL if there is none */
+    /* The input and the results of the latest `find_file`. */
+    uint64_t token;        /* fencing token of the wanted run; 0 for the newest run planned within `time` */
     const char *visited;   /* the state directory that is being read */
-    const char *directory; /* that of `run`; NULL: none was found */
+    const char *directory; /* the state directory that contains `run`; NULL if no run was found */
     struct archive_run run;
-    const char *denied; /* a state directory that can't be read; NULL: none */
+    const char *denied; /* a state directory that can't be read; NULL if there is none */
 };
 
 /* ---- this host's files ---- */
@@ -58,7 +61,9 @@ static void consider(void *context, const struct archive_run *run)
     }
 }
 
-/* Looks where the environment says, and where the packaged unit and that of `baton adopt` keep their state. */
+/* Looks for the output of the run with `token`, or if that is 0, of the newest run planned within `search->time`.
+ * Searches $STATE_DIRECTORY, and the state directories of the packaged agent and of the agent of `baton adopt`. On
+ * success, sets `search->directory` and `search->run`. */
 static bool find_file(struct search *search, uint64_t token)
 {
     const char *const directories[DIRECTORIES] = {search->own_directory, AGENT_DIRECTORY, CRON_DIRECTORY};
@@ -73,7 +78,9 @@ static bool find_file(struct search *search, uint64_t token)
     return search->directory != NULL;
 }
 
-/* The lock follows the file's creation, so a run has ended only if it was unlocked twice in a row. */
+/* Prints the file of `search->run`, and with --follow continues until the run ends. The writer keeps the file locked
+ * during the run, but takes the lock only after creating the file. So the run counts as ended only when two polls in a
+ * row find the file unlocked. */
 static void print_file(struct search *search)
 {
     struct output *output = &search->request.output;
@@ -108,7 +115,8 @@ static void print_file(struct search *search)
 
 /* ---- the service's records ---- */
 
-/* Right after a trigger, the run to follow has yet to start, or to create its file. */
+/* Whether the newest of `firings` is the wanted one and is about to produce output: it has not started yet, or it runs
+ * on this host but has no output file yet. That is normal right after a trigger. */
 static bool is_about_to_start(struct search *search, const json_t *firings)
 {
     const json_t *newest = json_array_get(firings, 0);
@@ -119,7 +127,8 @@ static bool is_about_to_start(struct search *search, const json_t *firings)
              !find_file(search, logs_token_of(newest))));
 }
 
-/* The ledger of the job, or of this host's part in a rolling one. */
+/* Reads the firings of `schedule`, which is the job itself, or JOB@HOST for this host's part of a rolling job. With
+ * --follow, polls for a few seconds while the wanted run is about to start. */
 static json_t *read_ledger(struct search *search, const char *schedule, struct baton_result *result)
 {
     for (int polls = 1;; polls++) {
@@ -141,9 +150,10 @@ static json_t *read_ledger(struct search *search, const char *schedule, struct b
     }
 }
 
-/* ---- elsewhere ---- */
+/* ---- output that is not on this host ---- */
 
-/* A name that needs quotes would need them twice, and is no host's. */
+/* Returns `name` if it is safe in a shell command without quotes, and otherwise `placeholder`. Any other name would
+ * need two levels of quoting in the printed ssh or kubectl command, and is not a real host's name anyway. */
 static const char *as_word(const char *name, const char *placeholder)
 {
     return name_is_schedule(name) ? name : placeholder;
@@ -187,7 +197,8 @@ static void explain_not_kept(const struct search *search)
     }
 }
 
-/* The wanted turns of a rolling job, from the newest page of rounds that has any. Without --firing, from the newest such round. */
+/* Returns a new array of the started turns of a rolling job that match --firing. They come from the newest page of
+ * rounds that has a match. Without --firing, they come from the newest round in which a turn has started. */
 static json_t *read_turns(struct search *search)
 {
     json_t *wanted = json_array();
@@ -209,8 +220,9 @@ static json_t *read_turns(struct search *search)
     return wanted;
 }
 
-/* Names the hosts of a rolling job's wanted firings, and returns their number. None is named if this host is among them, since it
- * then has the same job. */
+/* For a rolling job: `firings` are the turns that the user asked for. Prints how to read the output on each of their
+ * hosts, and returns the number of hosts printed. If this host ran one of the turns, prints nothing and returns 0, so
+ * that the caller explains why the output is missing here. */
 static size_t print_participants(const struct search *search, const json_t *firings)
 {
     bool has_run_here = logs_time_select(&search->time, firings, baton_holder(search->request.client)) != NULL;
@@ -225,14 +237,16 @@ static size_t print_participants(const struct search *search, const json_t *firi
     return count;
 }
 
-/* False: that was reported, with similar names. */
+/* Whether the service knows the job. If not, reports an error that suggests similar names. */
 static bool job_is_known(struct search *search)
 {
     json_decref(lookup_call(&search->request, &collection_jobs, "GET", "", NULL));
     return search->request.code == 0;
 }
 
-/* `firing` is the wanted one in the job's own ledger, or NULL. The service does not know whether a job keeps its output. */
+/* Explains why this host does not have the wanted output. `firing` is the service's record of the wanted firing, or
+ * NULL if none was found, as for a rolling job that ran elsewhere. `has_answer` is false if the job's firings could not
+ * be read. The service does not know whether a job keeps its output, so another host may not have it either. */
 static void explain_absence(struct search *search, const json_t *firing, bool has_answer)
 {
     json_t *turns = firing == NULL && has_answer ? read_turns(search) : NULL;
@@ -248,7 +262,7 @@ static void explain_absence(struct search *search, const json_t *firing, bool ha
     json_decref(turns);
 }
 
-/* ---- other runs ---- */
+/* ---- suggestions of other runs ---- */
 
 static void print_choice(const char *instant, const json_t *record)
 {
@@ -261,7 +275,8 @@ static void print_choice(const char *instant, const json_t *record)
                   as_word(result_string(record, "state"), "planned"));
 }
 
-/* A start may be in the same second as another one, or as the planned time of a later attempt. */
+/* If --firing gave the start time of the run `shown` in local time, lists the other runs that match the same time. That
+ * can be a run that started in the same second, or a later attempt at a firing that was planned for that second. */
 static void name_other_runs(const struct search *search, const json_t *records, const json_t *shown)
 {
     if (logs_time_match(&search->time, shown) != MATCH_COPIED ||
@@ -280,7 +295,7 @@ static void name_other_runs(const struct search *search, const json_t *records, 
 struct kept_runs {
     const char *schedule;
     size_t count;
-    struct archive_run newest[RUNS_LISTED + 1]; /* sorted; the last place takes those that drop out */
+    struct archive_run newest[RUNS_LISTED + 1]; /* newest first; the extra slot takes a run that drops off the list */
 };
 
 static void kept_runs_add(void *context, const struct archive_run *run)
@@ -297,7 +312,8 @@ static void kept_runs_add(void *context, const struct archive_run *run)
     kept->count++;
 }
 
-/* By its start if the service has a record of the run, and else by its planned time. */
+/* Lists the runs whose output this host has, each as a --firing option. The option has the run's start time if the
+ * service has a record of the run, and otherwise its planned time. */
 static void list_kept(const struct search *search, const char *schedule, const json_t *records)
 {
     struct kept_runs kept = {.schedule = schedule};
@@ -316,7 +332,9 @@ static void list_kept(const struct search *search, const char *schedule, const j
 
 /* ---- the command ---- */
 
-/* Only a rolling job has participants. If the service doesn't say what the job is, its own files go first. */
+/* Sets `is_exact`, which decides whether the output files of JOB@HOST are ignored. They count only if the job's status
+ * says that it is a rolling job. If the status can't be read, they count only if this host has no file of JOB
+ * itself. */
 static void choose_schedules(struct search *search)
 {
     json_t *job = request_peek(search->request.client, request_path("/status/", search->job, ""));

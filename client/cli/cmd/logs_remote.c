@@ -10,7 +10,8 @@
 
 #define HEX4 "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
 
-/* An image other than baton's own gets the program in /baton. */
+/* The end of a `kubectl exec` command. It adds /baton to PATH, because the manifests copy the program there if the
+ * container does not use baton's own image. */
 #define IN_CONTAINER "-- sh -c 'PATH=/baton:$PATH %s'\n"
 
 static bool matches(const char *name, const char *pattern)
@@ -18,7 +19,8 @@ static bool matches(const char *name, const char *pattern)
     return fnmatch(pattern, name, 0) == 0;
 }
 
-/* False: the agent is not known to be in a pod. */
+/* Prints the `kubectl exec` line that runs `command` in the pod of `agent`. Prints nothing and returns false if the
+ * agent's name is not one that baton's manifests give to an agent in a pod. */
 static bool print_kubectl_exec(const char *host, const char *agent, const char *command)
 {
     bool is_named_after_file = matches(agent, "*-" HEX4 HEX4);

@@ -1,16 +1,19 @@
-/* logs_remote: the command that reads a run's output on another host, with ssh or kubectl.
+/* logs_remote: prints the ssh or kubectl command with which the user can read a run's output on another host.
  *
- * The service does not record what a host is. A pod is recognized by the names that baton's manifests give it:
+ * The service does not record whether a host is a machine or a Kubernetes pod. Pods are therefore recognized by the
+ * agent and host names that baton's Kubernetes manifests use:
  *
- *     the chart's DaemonSet   the agent is DAEMONSET.NAMESPACE, and the host is the Kubernetes node
- *     the guide's sidecar     the agent is sidecar or sidecar.NAMESPACE, and the host is the pod
- *     the sample CronJob      there is no agent, and the host is JOB.UID */
+ *     manifest                agent name                     host name
+ *     the chart's DaemonSet   DAEMONSET.NAMESPACE            the Kubernetes node
+ *     the guide's sidecar     sidecar or sidecar.NAMESPACE   the pod
+ *     the sample CronJob      (no agent)                     JOB.UID */
 #ifndef BATON_CLI_CMD_LOGS_REMOTE_H
 #define BATON_CLI_CMD_LOGS_REMOTE_H
 
 #include "baton.h"
 
-/* Prints an unwrapped line on standard error for each way to run `command` on `host`. Neither may need quotes. */
+/* Prints on standard error the ssh or kubectl commands that run `command` on `host`, each on one unwrapped line. For a
+ * CronJob's pod, prints `kubectl logs` instead. `host` and `command` must be safe in a shell without quoting. */
 void logs_remote_print(struct baton *client, const char *host, const char *command);
 
 #endif

@@ -10,7 +10,8 @@ bool logs_time_contains(const struct logs_time *time, int64_t at_s)
     return time->text == NULL || (at_s >= time->span.first_s && at_s <= time->span.last_s);
 }
 
-/* A local time is also compared as text, because it stands for two instants when the clocks go back. */
+/* Whether the value of --firing is exactly `instant`, either as the service writes it or formatted as local time. The
+ * local time is compared as text, because it stands for two instants when the clocks go back. */
 static bool is_copy_of(const struct logs_time *time, const char *instant)
 {
     char local[32];

@@ -1,4 +1,4 @@
-/* baton member: the nodes that the cluster counts on. */
+/* baton member: changes which nodes are members of the cluster. */
 #include "cli/api/request.h"
 #include "cli/cmd/command.h"
 

@@ -1,5 +1,7 @@
-/* baton member sync: keeps the membership equal to the replica count of a Kubernetes StatefulSet. New pods join by themselves, so
- * this only removes members. Each round starts from what the cluster and Kubernetes say, and any number may run at once. */
+/* baton member sync: keeps the cluster's membership in line with the replica count of a Kubernetes StatefulSet. New
+ * pods join by themselves, so this only removes "surplus" members: those whose ordinal, the N in the pod name NAME-N,
+ * is at or above the count. Each pass reads the current state from the cluster and from Kubernetes, so any number of
+ * instances may run at once. */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,12 +16,13 @@
 #include "lib/result.h"
 
 enum {
-    LEAST_VOTERS = 3, /* the service never goes below this once it has as many */
+    LEAST_VOTERS = 3, /* a cluster that has reached this many voters refuses to shrink below it */
     TIMEOUT_MS = 3000,
     IDLE_MS = 1000,
     BUSY_MS = 250,
     READ_ATTEMPTS = 3,
-    THROTTLED_MOST_MS = 30000, /* half of a pod's grace period */
+    /* The total time for which `stop_pod` obeys Kubernetes' Retry-After: half of a pod's termination grace period. */
+    THROTTLED_MOST_MS = 30000,
 };
 
 enum sync_state { SYNC_DONE, SYNC_SURPLUS, SYNC_UNKNOWN };
@@ -28,12 +31,12 @@ struct sync {
     struct request request;
     struct statefulset set;
     int voters;
-    int highest;             /* ordinal among the members and the one that is joining; -1: none */
-    uint64_t retry_after_ms; /* of the last call to the service; 0: none */
+    int highest;             /* the highest ordinal among the members and a joining node; -1 if there is none */
+    uint64_t retry_after_ms; /* the Retry-After of the service's last response; 0 if it had none */
     char said[1024];
 };
 
-/* Rounds repeat, and their messages should not. */
+/* Prints `text` unless it equals the previous message, so that repeated passes don't repeat their messages. */
 static void say(struct sync *sync, const char *text)
 {
     if (strcmp(text, sync->said) != 0) {
@@ -42,7 +45,7 @@ static void say(struct sync *sync, const char *text)
     }
 }
 
-/* Longer if the service or Kubernetes has asked for that since the last sleep. */
+/* Sleeps for `ms`, or longer if the service or Kubernetes has sent a longer Retry-After since the last sleep. */
 static void sleep_ms(struct sync *sync, uint64_t ms)
 {
     ms = MAX(ms, MAX(sync->retry_after_ms, sync->set.retry_after_ms));
@@ -77,11 +80,11 @@ static bool read_members(struct sync *sync)
     if (status != BATON_OK) {
         say(sync, result.text);
     }
-    return n_nodes > 0; /* a node that is starting or stopping lists none */
+    return n_nodes > 0; /* a node that is starting or stopping lists no members */
 }
 
-/* The members first: a count that is read afterwards includes every pod that had joined. A count of 0 stops the cluster, and
- * removes nobody. */
+/* Checks whether any member is surplus. The members are read before the replica count, so that the count includes every
+ * pod that had joined by then. A count of 0 stops the whole cluster, and makes no member surplus. */
 static enum sync_state compare(struct sync *sync)
 {
     if (!read_members(sync)) {
@@ -103,7 +106,8 @@ static void undo_scaling(struct sync *sync)
     say(sync, statefulset_scale(&sync->set, LEAST_VOTERS) ? text : sync->set.why);
 }
 
-/* A join in progress blocks every other change, and is the highest ordinal only sometimes: so each surplus pod is tried. */
+/* Removes one surplus member. A join in progress blocks every membership change except the removal of the joining pod,
+ * which need not have the highest ordinal. So this tries each surplus ordinal, from the highest down. */
 static void remove_surplus(struct sync *sync)
 {
     for (int ordinal = sync->highest; ordinal >= sync->set.replicas; ordinal--) {
@@ -151,7 +155,8 @@ static int check(struct sync *sync)
     return state == SYNC_DONE ? EXIT_DONE : state == SYNC_SURPLUS ? EXIT_REFUSED : EXIT_UNAVAILABLE;
 }
 
-/* A pod that is only restarted stops at once. A surplus pod keeps its vote available until no member is surplus. */
+/* The preStop hook (--stopping). If the pod is only being restarted, returns immediately. If the pod is surplus,
+ * returns only when no member is surplus any more, so that its node can still vote on the removals. */
 static int stop_pod(struct sync *sync, int ordinal)
 {
     uint64_t throttled_ms = 0;
@@ -181,7 +186,7 @@ static void exit_at_once(int number)
 
 static _Noreturn void follow(struct sync *sync)
 {
-    (void)signal(SIGTERM, exit_at_once); /* PID 1 has no default action */
+    (void)signal(SIGTERM, exit_at_once); /* as PID 1 of a container, the process would otherwise ignore SIGTERM */
     for (;;) {
         sleep_ms(sync, sync_once(sync) == SYNC_SURPLUS ? BUSY_MS : IDLE_MS);
     }

@@ -1,4 +1,4 @@
-/* baton run: its options and help, and the order of its steps. client/run has the steps. */
+/* baton run: its options, its help, and the order of its steps. client/run implements the steps. */
 #include "run/run.h"
 
 #include <signal.h>
@@ -54,7 +54,9 @@ static const char exits[] = "     COMMAND's exit code, or 128 + the signal that 
 
 static int parse(int argc, char **argv, struct run_options *options, struct common *common)
 {
-    /* Within a command or check of `baton run` it tells about that one. */
+    /* A command or check that `baton run` or the agent has started gets BATON_OCCURRENCE for its own firing. If it
+     * calls `baton run` in turn, that value must not become the default of --occurrence. BATON_TOKEN or
+     * BATON_PLANNED_AT shows that this process is nested in that way. */
     const char *occurrence_variable =
         getenv("BATON_TOKEN") == NULL && getenv("BATON_PLANNED_AT") == NULL ? "BATON_OCCURRENCE" : NULL;
     const struct option_entry entries[] = {
@@ -127,7 +129,9 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     return code;
 }
 
-/* An agent's process goes on without its user, since it has a grant to give back. */
+/* Reports that the job's user account is missing or has expired, and marks the run as invalid. Returns whether to
+ * continue anyway. A `baton run` that an agent has started must continue, to release the lock that the agent acquired
+ * for it. */
 static bool refuse_user(struct run *run, const char *why)
 {
     command_complain("--user: %s", why);
@@ -154,14 +158,14 @@ static bool accept_handover(struct run *run)
     }
     run->firing.rules.has_checks = spec_has_checks(&run->options.spec);
     run->firing.rules.reports_stage = run->options.spec.stage != NULL;
-    (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
+    (void)prctl(PR_SET_NAME, "baton"); /* the agent starts /proc/self/exe, so the name would be "exe" */
     known_addresses_import(run->client, run->handover.addresses);
     endpoints_follow(run->client, run->handover.endpoint);
     char why[256];
     return !run->handover.checks_expiry || !user_has_expired(run->user, why, sizeof why) || refuse_user(run, why);
 }
 
-/* OPTIONS_GO_ON, or the exit code. */
+/* Prepares everything that `run_loop` needs. Returns `OPTIONS_GO_ON` on success, and otherwise the exit code. */
 static int run_open(struct run *run)
 {
     if (run->options.status_file != NULL && !run_status_prepare(&run->options)) {
@@ -176,7 +180,7 @@ static int run_open(struct run *run)
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    (void)signal(SIGPIPE, SIG_IGN); /* a log that nobody reads is no reason to stop a job */
+    (void)signal(SIGPIPE, SIG_IGN); /* a closed log pipe must not kill this process and so stop the job */
     if (!control_open(&run->control, &run->options, &run->heritage)) {
         return 126;
     }
@@ -186,7 +190,8 @@ static int run_open(struct run *run)
     return is_ready ? OPTIONS_GO_ON : EXIT_USAGE;
 }
 
-/* So that the shell above sees ^C. It has no effect on PID 1. */
+/* Ends the process with the signal `number`, so that the calling shell sees that it was interrupted, as by ^C. In PID 1
+ * the signal has no effect, and the function returns. */
 static void die_of(int number)
 {
     sigset_t only;

@@ -1,4 +1,4 @@
-/* baton schedule: policies and timetables. */
+/* baton schedule: dispatches the subcommands that manage policies and timetables. */
 #include "cli/schedule/schedule.h"
 
 #include "cli/cmd/command.h"

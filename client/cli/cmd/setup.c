@@ -1,4 +1,4 @@
-/* baton setup and baton service: their command lines. */
+/* baton setup and baton service: their options and help. client/shared/setup does the work. */
 #include "shared/setup/setup.h"
 
 #include <string.h>

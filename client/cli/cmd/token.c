@@ -1,4 +1,5 @@
-/* baton token: secrets for clients of a `batond` with --tokens. Asks no service: whoever may change the file makes tokens. */
+/* baton token: creates API tokens for a `batond` that runs with --tokens. It does not contact the service, so anybody
+ * who may write the tokens file can create a token. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -16,8 +17,8 @@
 #include "shared/bundle/crypto.h"
 
 enum {
-    LINE_BYTES = 8192,  /* room for 16 of the longest prefixes, and all the rest */
-    TOKENS_MOST = 1000, /* in one file */
+    LINE_BYTES = 8192,  /* room for 16 prefixes of the maximum length, and the line's other fields */
+    TOKENS_MOST = 1000, /* the most tokens that `batond` accepts in one file */
     FILE_BYTES = 1024 * 1024,
 };
 
@@ -29,7 +30,7 @@ struct wish {
     const char *file;
 };
 
-/* ---- what the service takes ---- */
+/* ---- validation of the options, by the rules of `batond` ---- */
 
 static const char *holder_complaint(const char *holder)
 {
@@ -47,7 +48,7 @@ static const char *holder_complaint(const char *holder)
                : NULL;
 }
 
-/* NULL, or what is wrong. */
+/* Returns the error message if the requested token is invalid, and otherwise NULL. */
 static const char *wish_complaint(const struct wish *wish)
 {
     bool is_lock = strcmp(wish->role, "lock") == 0;
@@ -71,7 +72,7 @@ static const char *wish_complaint(const struct wish *wish)
     return wish->holder != NULL ? holder_complaint(wish->holder) : NULL;
 }
 
-/* ---- the secret and its line ---- */
+/* ---- the secret, and its line in the tokens file ---- */
 
 static bool line_render(const struct wish *wish, const char *hex, char line[LINE_BYTES])
 {
@@ -80,7 +81,8 @@ static bool line_render(const struct wish *wish, const char *hex, char line[LINE
     return len > 0 && len < LINE_BYTES;
 }
 
-/* What would make the service refuse the whole file; NULL: nothing. */
+/* Checks whether `batond` would reject the whole tokens file, whose content is `text`, once a token `name` is added.
+ * Returns the reason, or NULL if the file is fine. */
 static const char *file_complaint(const char *text, const struct stat *about, const char *name)
 {
     static const char bom[] = "\xef\xbb\xbf";
@@ -105,8 +107,9 @@ static const char *file_complaint(const char *text, const struct stat *about, co
     return n >= TOKENS_MOST ? "it has 1000 tokens, the maximum" : NULL;
 }
 
-/* Nobody else's line comes between the look and the write: all who make tokens wait for each other. False: `why` says why, or
- * else errno. */
+/* Checks the tokens file and appends `line`. The file is locked throughout, so that a concurrent `baton token new`
+ * can't add a line between the check and the write. On failure, returns false with the reason in `*why`, or in `errno`
+ * if `*why` is NULL. */
 static bool file_add(int file, const char *name, const char *line, const char **why)
 {
     struct stat about;
@@ -121,8 +124,7 @@ static bool file_add(int file, const char *name, const char *line, const char **
     char *text = calloc(1, len + 1);
     bool is_read = text != NULL && pread(file, text, len, 0) == about.st_size;
     *why = is_read ? file_complaint(text, &about, name) : "it can't be read";
-    bool is_open =
-        is_read && len > 0 && text[len - 1] != '\n'; /* somebody's editor left the last line without an end */
+    bool is_open = is_read && len > 0 && text[len - 1] != '\n'; /* the last line lacks its newline */
     free(text);
     if (*why == NULL && (dprintf(file, "%s%s", is_open ? "\n" : "", line) < 0 || fsync(file) != 0)) {
         *why = strerror(errno);
@@ -163,7 +165,7 @@ static int token_make(const struct wish *wish)
     } else if (line_append(wish, line)) {
         (void)fprintf(output.file, "%s\n", secret);
     } else {
-        output.error = EIO; /* it was said */
+        output.error = EIO; /* `line_append` has printed the error */
     }
     explicit_bzero(secret, sizeof secret);
     bool is_told = output.error == 0 && output_finish(&output);

@@ -1,4 +1,5 @@
-/* baton watch: what happens, a line for each event, through broken connections and other nodes. */
+/* baton watch: prints the service's events, one per line. If the connection breaks, it resumes, on another node if
+ * necessary. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,14 +18,14 @@ enum { PROBE_MS = 3000 };
 
 struct watch {
     struct request *request;
-    const char *only; /* kinds, comma-separated; NULL: all */
+    const char *only; /* the event kinds to print, comma-separated; NULL for all */
     struct event_stream stream;
     char header[EVENT_STREAM_WORD_MAX + 32]; /* "Last-Event-ID: …", or "" */
-    bool is_connected;                       /* something came since the last attempt began */
-    bool has_lost;                           /* it was said that the connection is gone */
-    bool was_held_back;                      /* it was said that a proxy may buffer the stream */
-    uint64_t heard_ns;                       /* when bytes last came */
-    bool is_over;                            /* nobody reads, or what comes is no stream of events */
+    bool is_connected;                       /* bytes have arrived since the latest connection attempt began */
+    bool has_lost;                           /* "connection lost" was printed, and no bytes have arrived since */
+    bool was_held_back;                      /* the warning that a proxy may buffer the stream was printed */
+    uint64_t heard_ns;                       /* when bytes last arrived */
+    bool is_over;                            /* the output can't be written, or the response is not an event stream */
 };
 
 static bool is_wanted(const char *list, const char *kind)
@@ -38,7 +39,8 @@ static bool is_wanted(const char *list, const char *kind)
     return list == NULL;
 }
 
-/* From now on a new connection begins behind this event. False: no id can look so, and in a header it would do harm. */
+/* Sets the Last-Event-ID header, so that the next connection resumes after the event `id`. Returns false if `id` is too
+ * long or not printable. The service never sends such an id, and it would corrupt the header. */
 static bool go_on_behind(struct watch *watch, const char *id)
 {
     if (!name_is_printable(id, sizeof watch->header)) {
@@ -94,12 +96,14 @@ static bool take_bytes(void *context, const char *bytes, size_t len)
         request_fail(watch->request, EXIT_UNAVAILABLE);
         watch->is_over = true;
     }
-    /* Comments come when nothing happens, too: so `| head` doesn't stay until the next event. */
+    /* An idle stream still delivers comment lines. Checking for a closed pipe here lets `baton watch | head` exit
+     * without waiting for the next event. */
     watch->is_over |= !output_is_read(&watch->request->output);
     return !watch->is_over;
 }
 
-/* True if the stream was neither refused nor delivering, although the same endpoints respond to other requests. */
+/* Whether a proxy seems to buffer the stream: the request was not refused, the stream was silent, and yet the same
+ * endpoints respond to a health request. */
 static bool is_held_back(const struct watch *watch, const struct baton_result *result)
 {
     bool was_silent = !watch->is_connected || deadline_now_ns() - watch->heard_ns > EVENT_STREAM_OVERDUE_MS * NS_PER_MS;
@@ -108,7 +112,7 @@ static bool is_held_back(const struct watch *watch, const struct baton_result *r
     return was_silent && !was_refused && baton_call(watch->request->client, &call, NULL, NULL) == BATON_OK;
 }
 
-/* One connection. False: there is to be no other. */
+/* Prints the events of one connection until it ends. Returns whether to reconnect. */
 static bool follow(struct watch *watch, const char *path, bool was_connected)
 {
     struct baton_result result;
@@ -132,11 +136,13 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
         command_complain("connection lost, reconnecting: %s", status == BATON_OK ? "the node closed it" : result.text);
         watch->has_lost = true;
     }
-    client_sleep_until(watch->request->client, deadline_now_ns() + result.remaining_ms * NS_PER_MS); /* Retry-After */
+    /* Wait for as long as the response's Retry-After asks, if it had one. */
+    client_sleep_until(watch->request->client, deadline_now_ns() + result.remaining_ms * NS_PER_MS);
     return true;
 }
 
-/* Frees `path`. An answer that ends at once shouldn't be asked for again at once. */
+/* Follows the stream and reconnects whenever it ends. It backs off between attempts, so that a stream that ends
+ * immediately does not cause a busy loop. Frees `path`. */
 static void follow_all(struct watch *watch, char *path)
 {
     enum { BACKOFF_FIRST_MS = 100, BACKOFF_MOST_MS = 2000 };
