@@ -1,4 +1,4 @@
-/* The `baton` program: finds the subcommand and hands over. */
+/* The `baton` program: looks up the subcommand and runs it. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -13,7 +13,7 @@
 #include "cli/fleet/fleet.h"
 #include "notify/command.h"
 
-/* In the order of --help. */
+/* The subcommands, in the order in which `--help` lists them. An entry with an empty name is a heading. */
 static const struct command commands[] = {
     {"", "everyday commands", NULL},
     {"status", "show the problems of jobs, hosts and the cluster, or one job", fleet_status},
@@ -65,8 +65,9 @@ static const struct command commands[] = {
     {NULL, NULL, NULL},
 };
 
-/* A descriptor that is closed would be given to the next file or connection, and what is printed would go there. To this one
- * nothing can be written, so that a closed standard output is still noticed. */
+/* Opens /dev/null in place of a closed standard input, output or error. Otherwise the next file or connection would get
+ * that descriptor, and receive what the program prints. /dev/null is opened read-only, so that writes to a closed
+ * standard output still fail and are noticed. */
 static void open_standard_files(void)
 {
     int file;
@@ -82,7 +83,8 @@ int main(int argc, char **argv)
     environment_trim();
     client_file_anchor_variable();
     int code = command_dispatch("baton", commands, argc, argv);
-    if (fflush(stdout) != 0 && code == EXIT_DONE) { /* of --help; the others have looked themselves */
+    /* Subcommands check their own output for write errors. This check covers the output of `--help`. */
+    if (fflush(stdout) != 0 && code == EXIT_DONE) {
         command_complain("can't write the output: %s", strerror(errno));
         code = EXIT_OUTPUT;
     }
