@@ -1,11 +1,12 @@
-/* baton ack and unack: a known problem no longer fails the status or raises an alert. */
+/* baton ack and unack. An acknowledged problem doesn't make `baton status` fail, and raises no alert. */
 #include "cli/api/actor.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/period.h"
 #include "shared/system/errors.h"
 
-/* An older node has no such route, which its 404 does not tell from an unknown job. */
+/* Checks that the cluster supports acknowledgements, and reports an error if not. An older node responds to the ack
+ * route with 404, which looks the same as an unknown job, so this probes GET /actions instead. */
 static bool cluster_takes_acks(struct request *request)
 {
     json_t *actions = request_try(request, "GET", request_path("/actions?limit=1", "", ""));
@@ -18,7 +19,8 @@ static bool cluster_takes_acks(struct request *request)
     return request->code == 0;
 }
 
-/* The response, or NULL after an error was reported. Unless `covered` is NULL, it gets what status says about the job's problem. */
+/* Sends `method` to the job's ack route. Returns the response, or NULL after reporting an error. If `covered` is not
+ * NULL, it receives the cause, hosts and round of the job's problem, as the job's status shows them. */
 static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
 {
     json_t *job = cluster_takes_acks(request) ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;

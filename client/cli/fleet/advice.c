@@ -36,9 +36,11 @@ void advice_resume_without(struct status_item *item, const char *job, const char
 
 void advice_waive_halt(struct status_item *item, const json_t *halt)
 {
-    if (result_string(halt, "agent")[0] != 0) { /* it has stopped or is down */
+    if (result_string(halt, "agent")[0] != 0) { /* the host's agent has stopped or is down */
         advice_resume_without(item, result_string(halt, "job"), result_string(halt, "host"));
-    } else if (result_has_string(halt, "reason", "host_down")) { /* of another team's job, or from a 0.5.0 node */
+    } else if (result_has_string(halt, "reason", "host_down")) {
+        /* The host is down, but the halt has no "agent" field. That happens if the API token doesn't cover the job that
+         * caused the halt, or if the node runs 0.5.0. */
         advice_set(item, "drain", result_string(halt, "host"), "");
     } else {
         advice_set(item, "resume", result_string(halt, "job"), " --halt");

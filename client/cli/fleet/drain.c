@@ -1,4 +1,4 @@
-/* baton drain and undrain: no new locks for one holder. */
+/* baton drain and undrain. A drained host gets no new locks. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,14 +18,16 @@ struct drain {
     bool waits;
 };
 
-/* NULL: the host has no drain and no agent, or an error was reported. */
+/* Sleeps for POLL_MS, and then reads the host's status. Returns NULL if the service doesn't know the host, because it
+ * has neither a drain nor an agent, or if an error was reported. */
 static json_t *host_poll(struct request *request)
 {
     char *path = request_path(collection_hosts.item_path, request->arguments.list[0], "");
     return lookup_poll(request, path, POLL_MS);
 }
 
-/* Takes the reference to `host`. */
+/* Polls until the host holds no lock, and fails the request if the drain ends meanwhile. `host` is the latest status of
+ * the host, and this function releases the reference to it. */
 static void locks_await(struct request *request, json_t *host)
 {
     const char *name = request->arguments.list[0];
@@ -48,7 +50,8 @@ static void locks_await(struct request *request, json_t *host)
     json_decref(host);
 }
 
-/* "will" or "may"; NULL: the lock leads to no reboot. */
+/* Returns "will" or "may" for the warning that the drained host still reboots for the job that holds `lock`. Returns
+ * NULL if that job will not reboot the host. */
 static const char *reboot_certainty(const struct request *request, const json_t *lock)
 {
     const char *id = result_string(lock, "schedule_id");

@@ -1,4 +1,5 @@
-/* firing_name: the value of --firing. Status and alerts name a planned firing by its instant, and a trigger as trigger-N. */
+/* firing_name: parses the value of --firing. `baton status` and alerts name a planned firing by its planned time, and a
+ * trigger as trigger-N, so both forms are accepted. */
 #ifndef BATON_CLI_FLEET_FIRING_NAME_H
 #define BATON_CLI_FLEET_FIRING_NAME_H
 
@@ -6,8 +7,8 @@
 
 bool firing_name_is_trigger(const char *text);
 
-/* `span` gets the day or time that `text` means. For the name of a trigger it is empty: only the service knows that time.
- * False: `text` is neither, and that was reported. */
+/* Sets `span` to the day or time that `text` names. For a trigger's name the span is empty, because only the service
+ * knows a trigger's time. Returns false after reporting an error if `text` is none of these. */
 bool firing_name_parse(const char *text, struct datetime_span *span);
 
 #endif

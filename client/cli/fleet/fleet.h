@@ -4,7 +4,7 @@
 
 struct request;
 
-/* argv[0] is the subcommand's name. They return the exit code. */
+/* The entry points of the subcommands. `argv[0]` is the subcommand's name, and each returns the exit code. */
 int fleet_status(int argc, char **argv);
 int fleet_next(int argc, char **argv);
 int fleet_hosts(int argc, char **argv);
@@ -20,7 +20,9 @@ int fleet_unack(int argc, char **argv);
 int fleet_history(int argc, char **argv);
 int fleet_report(int argc, char **argv);
 
-/* After a request has ended the pause that its argument names: says so if that was a restore's and a planned one remains. */
+/* Call this after ending a pause. If the command's argument is `*` and all jobs are still paused, it prints a warning.
+ * That can happen after a restore from a backup, which pauses all jobs: ending that pause brings back any planned pause
+ * of all jobs that covers the present time. */
 void fleet_warn_if_all_stay_paused(struct request *request);
 
 #endif

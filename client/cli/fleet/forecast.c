@@ -1,4 +1,7 @@
-/* A heap holds each listed job at its next firing. Meetings are computed from the timetables, so they include unlisted firings. */
+/* A min-heap holds the listed jobs, ordered by their next firing.
+ *
+ * A firing "meets" other jobs of its group if their runs overlap with it and take all of the group's slots. Meetings
+ * are computed from the timetables and not from the heap, so firings that are not listed count too. */
 #include "cli/fleet/forecast.h"
 
 #include <stdlib.h>
@@ -19,25 +22,26 @@ struct pause {
 };
 
 struct job {
-    json_t *row; /* the fields that all its firings share */
+    json_t *row; /* the output fields that are the same for all firings of the job */
     const char *id;
     const char *group;
     struct timetable timetable;
-    int64_t duration_s;   /* at least 1, so that firings at the same instant meet */
-    struct pause *pauses; /* the one in force and the planned ones, by start */
+    /* The duration of one run or round. It is at least 1, so that firings at the same instant overlap. */
+    int64_t duration_s;
+    struct pause *pauses; /* the pause in force (empty if none), then the planned ones by start time */
     size_t pause_count;
-    int64_t at_s;  /* its next firing to list */
+    int64_t at_s;  /* the time of the next firing to list */
     uint64_t left; /* firings still to list */
     uint64_t unlisted;
-    int64_t overlap_s;       /* scratch space of meetings_find */
-    struct job *overlapping; /* likewise */
+    int64_t overlap_s;       /* set by `overlaps`: the start of the first overlapping run */
+    struct job *overlapping; /* the link in the temporary list of `meetings_find` */
     struct job *next;
 };
 
 struct forecast {
     struct forecast_options options;
     struct zone_cache zones;
-    struct job *grouped; /* with `ungrouped`, owns the jobs */
+    struct job *grouped; /* the list of jobs that have a group; this list and `ungrouped` own the jobs */
     struct job *ungrouped;
     struct job **heap;
     size_t count;
@@ -98,12 +102,13 @@ struct forecast *forecast_open(const struct forecast_options *options)
     return forecast;
 }
 
-/* How long the hosts of a rolling job take in turn, if each takes `host_ms`. */
+/* Estimates how long a round of a rolling job takes if each host needs `host_ms`. The hosts run in batches of the job's
+ * `parallel`, but in at least `least_turns` batches. The job's `pause_ms` passes between two batches. */
 static int64_t round_duration_ms(const json_t *status, int64_t host_ms, int64_t least_turns)
 {
     const json_t *constraints = json_object_get(status, "constraints");
     int64_t hosts = field_number(json_object_get(status, "round"), "total");
-    int64_t parallel = field_number(constraints, "parallel"); /* 0: all */
+    int64_t parallel = field_number(constraints, "parallel"); /* 0 if the value is a string: "all" or a percentage */
     int64_t turns = hosts > 0 && parallel > 0 ? (hosts + parallel - 1) / parallel : 1;
     turns = turns > least_turns ? turns : least_turns;
     return turns * host_ms + (turns - 1) * field_number(constraints, "pause_ms");
@@ -128,7 +133,7 @@ static void job_read_pauses(struct job *job, const json_t *status)
     }
 }
 
-/* The first instant from `at_s` on at which the job is not paused. */
+/* Returns the first time at or after `at_s` at which the job is not paused. */
 static int64_t job_unpaused_s(const struct job *job, int64_t at_s)
 {
     for (size_t i = 0; i < job->pause_count && job->pauses[i].from_s <= at_s; i++) {
@@ -188,7 +193,7 @@ bool forecast_add(struct forecast *forecast, const json_t *status, int64_t least
     return true;
 }
 
-/* ---- meetings ---- */
+/* ---- competition for a group's slots ---- */
 
 /* Whether a run of `other` overlaps the next run of `job`. Sets other->overlap_s to the start of the first such run. */
 static bool overlaps(const struct job *job, struct job *other)
@@ -205,7 +210,11 @@ static bool overlaps(const struct job *job, struct job *other)
     return false;
 }
 
-/* The jobs that take all slots of the group at some moment of the next run of `job`. Most run at once when one of them starts. */
+/* Returns a new array with the ids of up to MEETS_NAMED other jobs of the group that overlap the next run of `job`. The
+ * array is empty unless these jobs take all of the group's slots at some moment of that run.
+ *
+ * The number of concurrent runs only rises when a run starts. So the slots are counted only at the moments when one of
+ * these jobs begins to overlap the run. */
 static json_t *meetings_find(const struct forecast *forecast, const struct job *job)
 {
     const json_t *known = json_object_get(forecast->options.slots, job->group);

@@ -1,4 +1,6 @@
-/* forecast: the coming firings of many jobs in order, and which of them compete for the slots of a group. No I/O but zone files. */
+/* forecast: lists the coming firings of many jobs in chronological order, and finds those that compete for the slots of
+ * a concurrency group. A group's slots limit how many of its jobs may run at once. The only I/O is reading time zone
+ * files. */
 #ifndef BATON_CLI_FLEET_FORECAST_H
 #define BATON_CLI_FLEET_FORECAST_H
 
@@ -7,28 +9,29 @@
 #include <stdint.h>
 
 enum {
-    FORECAST_FREQUENT = 100,    /* a job with more firings than this is frequent, */
-    FORECAST_FREQUENT_SHOWN = 3 /* and only so many of them are listed */
+    FORECAST_FREQUENT = 100,    /* a job with more firings than this in the period counts as frequent */
+    FORECAST_FREQUENT_SHOWN = 3 /* how many firings of a frequent job are listed */
 };
 
 struct forecast_options {
     int64_t now_s;
     int64_t until_s;
-    const char *prefix; /* other jobs are not listed, but take slots */
-    const char *id;     /* likewise; NULL: any */
-    bool lists_all;     /* also of frequent jobs */
-    json_t *slots;      /* borrowed: the number of each group, by its name. A missing group has one. */
+    const char *prefix; /* list only jobs with this prefix; the others still compete for slots */
+    const char *id;     /* list only this job; the others still compete for slots. NULL: any job */
+    bool lists_all;     /* list every firing, even of frequent jobs */
+    json_t *slots;      /* borrowed; maps a group's name to its number of slots, which defaults to 1 */
 };
 
 struct forecast;
 
 struct forecast *forecast_open(const struct forecast_options *options);
 
-/* `job` is an item of GET /status. The round of a rolling job takes at least `least_turns` turns in a row, whatever its `parallel`.
- * False: its timetable cannot be evaluated on this host, and `why` says why not. */
+/* Adds `job`, an item of GET /status, to the forecast. For a rolling job, `least_turns` is the number of turns that
+ * must run one after another because of its group's slots, even if the job's `parallel` allows more hosts at once.
+ * Returns false, with the reason in `why`, if the job's timetable cannot be evaluated on this host. */
 bool forecast_add(struct forecast *forecast, const json_t *job, int64_t least_turns, char *why, size_t why_size);
 
-/* After the last job was added: the next firing as a new object, or NULL at the end. */
+/* Returns the next firing as a new object, or NULL if none is left. Add all jobs before the first call. */
 json_t *forecast_next(struct forecast *forecast);
 
 void forecast_close(struct forecast *forecast);

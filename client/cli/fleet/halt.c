@@ -12,11 +12,12 @@
 
 enum { PARTICIPANT_BYTES = 2 * BATON_NAME_MAX + 2 };
 
-/* `host` NULL: those of all hosts. */
+/* Ends the job's halt that `host` has caused, or the halts of all hosts if `host` is NULL. Returns how many ended. */
 static int64_t halts_delete(struct request *request, const char *host)
 {
     char *path = request_query(request_path("/schedules/", request->arguments.list[0], "/halt"), "holder", host);
-    /* Without a host, a second request could end the halt that the next host has caused meanwhile. */
+    /* Without a host, the request must not be retried: the retry could end a new halt that the next host has caused in
+     * the meantime. */
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = host != NULL};
     json_t *response = lookup_send(request, &collection_jobs, "job", &call);
     int64_t count = field_number(response, "resumed");
@@ -25,10 +26,10 @@ static int64_t halts_delete(struct request *request, const char *host)
     return count;
 }
 
-/* ---- live locks ---- */
+/* ---- held locks ---- */
 
-/* The response that lists those of the job's participants, or NULL. For JOB@HOST, it also lists the locks of hosts
- * whose names begin with HOST. */
+/* Returns the response that lists the held locks of the job's participants (JOB@HOST), or NULL on any failure. If one
+ * host is named, the list also has the locks of other hosts whose names begin with that name. */
 static json_t *locks_peek(const struct request *request)
 {
     const char *id = request->arguments.list[0];
@@ -44,7 +45,7 @@ static bool lock_belongs_to(const json_t *lock, const char *id)
     return strncmp(schedule_id, id, len) == 0 && (schedule_id[len] == 0 || schedule_id[len] == '@');
 }
 
-/* "holds the lock of patch@db-2, which expires at …". */
+/* Writes a phrase such as "db-2 still holds the lock of patch@db-2, which expires at …". */
 static void lock_describe(const struct request *request, const json_t *lock, char *text, size_t size)
 {
     static const struct show_field end_field = {"", "expires_at", SHOW_INSTANT, false};
@@ -54,7 +55,8 @@ static void lock_describe(const struct request *request, const json_t *lock, cha
                    result_string(lock, "schedule_id"), end[0] != 0 ? end : "no time");
 }
 
-/* The service cannot tell a host that has just died from one that is running, so each lock is named. */
+/* Warns that `lock` will halt the job if its holder is dead. The service cannot distinguish a host that has just died
+ * from one that is still running the job, so every held lock gets this warning. */
 static void lock_warn_of_halt(const struct request *request, const json_t *lock)
 {
     char text[1024];
@@ -83,7 +85,7 @@ static void lock_warn_of_wait(const struct request *request, const json_t *lock)
 int64_t halt_end_all(struct request *request)
 {
     json_t *job = lookup_peek_job(request, request->arguments.list[0]);
-    /* Read first, since the next hosts get their locks at once. */
+    /* Read the locks before ending the halt, because the waiting hosts get new locks as soon as it ends. */
     json_t *held =
         result_has_string(json_object_get(job, "constraints"), "on_error", "stop") ? locks_peek(request) : NULL;
     int64_t count = halts_delete(request, NULL);
@@ -98,7 +100,7 @@ int64_t halt_end_all(struct request *request)
     return count;
 }
 
-/* ---- without one host ---- */
+/* ---- resume --without ---- */
 
 static void host_refuse(struct request *request, const char *host)
 {
@@ -123,7 +125,8 @@ static void host_refuse(struct request *request, const char *host)
     json_decref(participants);
 }
 
-/* A host that was forgotten may still have a halt. */
+/* Fails the request unless `host` is one of the rolling job's hosts, or has caused its halt. The second case is needed
+ * because a halt can remain after the cluster has forgotten the host. */
 static void host_require(struct request *request, const json_t *job, const char *host)
 {
     const json_t *halt = json_object_get(job, "halt");

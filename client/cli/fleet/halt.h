@@ -1,13 +1,16 @@
-/* halt: `baton resume --halt` and `--without`. The job is the command's argument. Both return how many halts they have ended. */
+/* halt: `baton resume --halt` and `--without`, which end the halt of a rolling job. The job is the command's argument.
+ * Both functions return how many halts they have ended. */
 #ifndef BATON_CLI_FLEET_HALT_H
 #define BATON_CLI_FLEET_HALT_H
 
 #include "cli/api/request.h"
 
-/* Also names the locks that will halt the job again if their hosts are dead. */
+/* Ends all halts that the job's hosts have caused. Also warns about each host that still holds its lock of the job: if
+ * that host is dead, the lock will expire and halt the job again. */
 int64_t halt_end_all(struct request *request);
 
-/* Drains the host, ends its halt, and waives the one that its live lock would cause. */
+/* Lets the job go on without `host`: drains the host, and ends the halt that it has caused. If the host still holds its
+ * lock of the job, the end of that lock will cause no halt either. */
 int64_t halt_leave_out(struct request *request, const char *host);
 
 #endif

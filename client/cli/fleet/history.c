@@ -12,7 +12,7 @@
 #include "shared/system/errors.h"
 
 struct selection {
-    const char *id; /* NULL: all jobs, hosts and settings */
+    const char *id; /* the job; NULL: the actions on all jobs, hosts and settings */
     int64_t since_ms;
     uint64_t limit;
     bool only_actions;
@@ -52,7 +52,7 @@ static int compare_newest_first(const void *a, const void *b)
     return first->position > second->position ? -1 : 1;
 }
 
-/* A new array. */
+/* Returns a new array of the rows that are within the selection's time range and limit, newest first. */
 static json_t *rows_select(const json_t *rows, const struct selection *selection)
 {
     size_t n = json_array_size(rows);
@@ -72,7 +72,8 @@ static json_t *rows_select(const json_t *rows, const struct selection *selection
     return selected;
 }
 
-/* A terminal gets the lines of a run's output divided by bars. */
+/* Returns the row to print, as a new reference. A note can contain several lines of a run's output. For a terminal,
+ * they are joined with " | ". */
 static json_t *row_summarize(const struct output *output, json_t *row)
 {
     const char *note = result_string(row, "note");
@@ -104,7 +105,9 @@ static void history_print(struct request *request, const struct selection *selec
     json_t *job = id != NULL ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : NULL;
     history_add_actions(request, id, rows);
     bool is_known = id == NULL || job != NULL;
-    for (size_t i = 0; i < json_array_size(rows); i++) { /* a removed job, but not any name under a wide pause */
+    /* A job that was removed has no status, but still counts as known if an admin's action names exactly this job.
+     * Other actions in `rows` prove nothing, because a pause of a prefix is listed for any name with that prefix. */
+    for (size_t i = 0; i < json_array_size(rows); i++) {
         is_known |= result_has_string(json_array_get(rows, i), "subject", id);
     }
     size_t n_actions = json_array_size(rows);
@@ -115,7 +118,7 @@ static void history_print(struct request *request, const struct selection *selec
         history_add_runs(request, id, rows);
     }
     if (request->code == 0 && !is_known && json_array_size(rows) == n_actions) {
-        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* reports that it is unknown */
+        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* reports the unknown job */
     }
     if (request->code == 0) {
         listing_print_response(

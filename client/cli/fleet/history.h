@@ -1,7 +1,8 @@
-/* history: what the files of `baton history` share.
+/* history: the functions that the files of `baton history` share.
  *
- * A row is a firing, a run or an admin's action as the service shows it, with these fields added: `kind` ("firing", "run" or
- * "action"), `at`, `host`, `result`, `note`, and where they are known `lateness_ms` and `duration_ms`. */
+ * A row is the service's JSON object for a firing, a run or an admin's action, with these fields added: `kind`
+ * ("firing", "run" or "action"), `at`, `host`, `result`, `note`, and where they are known `lateness_ms` and
+ * `duration_ms`. */
 #ifndef BATON_CLI_FLEET_HISTORY_H
 #define BATON_CLI_FLEET_HISTORY_H
 
@@ -10,19 +11,26 @@
 
 struct history_range {
     int64_t since_ms;
-    uint64_t limit;                   /* the newest rows; OPTION_ABSENT: all */
-    const struct show_field *columns; /* the rows of rounds need only these; NULL: all their fields */
+    uint64_t limit; /* how many of the newest rows are needed; OPTION_ABSENT: all */
+    /* If not NULL, the rows of a rolling job keep only these fields, to save memory. */
+    const struct show_field *columns;
 };
 
-/* ---- history_rows.c: each appends to the array `rows`; an error sets request->code ---- */
+/* ---- history_rows.c ---- */
 
-/* `job` is its status, or NULL. A rolling job has a row for each host of a round. It may add more than `range`. */
+/* The `history_add_` functions append rows to the array `rows`, and set `request->code` on an error.
+ *
+ * This one adds the firings of the job `id`. A rolling job gets one row for each host of each round. `job` is the job's
+ * status, or NULL. `range` only limits how much is read, so rows outside it may be added too. */
 void history_add_firings(struct request *request, const char *id, const json_t *job, struct history_range range,
                          json_t *rows);
-void history_add_runs(struct request *request, const char *id, json_t *rows);    /* those that `rows` lack */
-void history_add_actions(struct request *request, const char *id, json_t *rows); /* `id` NULL: all */
+/* Adds the job's runs, except those whose fencing token is already in `rows`, and abandoned runs without a message. */
+void history_add_runs(struct request *request, const char *id, json_t *rows);
+/* Adds the admins' actions that concern the job `id`, or all actions if `id` is NULL. */
+void history_add_actions(struct request *request, const char *id, json_t *rows);
 
-int64_t history_instant_ms(const json_t *row, const char *key); /* 0: it has none */
+/* Returns the timestamp in the field `key` as Unix time in milliseconds, or 0 if it is missing or invalid. */
+int64_t history_instant_ms(const json_t *row, const char *key);
 
 /* ---- history_summary.c ---- */
 

@@ -30,7 +30,8 @@ static void row_set_span(json_t *row, const char *key, const char *from, const c
     }
 }
 
-/* Appends "LABEL VALUE" after a comma, unless the row has no such value. Underscores in a code become spaces. */
+/* Appends the field's title and its value in `row` to the comma-separated `note`, unless the row has no such value. A
+ * field without a title holds a code, whose underscores become spaces. */
 static void note_add(char *note, const struct output *output, const struct show_field *field, const json_t *row)
 {
     char value[NOTE_BYTES];
@@ -44,7 +45,8 @@ static void note_add(char *note, const struct output *output, const struct show_
     }
 }
 
-/* `text` ends the note, and may be empty. */
+/* Sets the row's `result` and `note`, and appends the row to `rows`. `text`, which may be empty, is first appended to
+ * `note`. */
 static void row_add(json_t *rows, json_t *row, const char *result, char *note, const char *text)
 {
     size_t len = strlen(note);
@@ -116,7 +118,8 @@ static bool rows_are_before(const json_t *rows, size_t first, int64_t at_ms)
     return true;
 }
 
-/* Saves memory, since a large fleet has over 100,000 rows. The token stays for history_add_runs. */
+/* Strips the rows from index `first` on down to the fields in `columns`. This saves memory, since a large fleet has
+ * over 100,000 rows. The fencing token is kept too, because `history_add_runs` matches runs by it. */
 static void rows_keep_columns(json_t *rows, size_t first, const struct show_field *columns)
 {
     for (size_t i = first; i < json_array_size(rows); i++) {
@@ -129,7 +132,8 @@ static void rows_keep_columns(json_t *rows, size_t first, const struct show_fiel
     }
 }
 
-/* Rounds can overlap, so it reads one page beyond the range. False: the job has no rounds. */
+/* Adds a row for each host of each round of the job, newest round first. Rounds can overlap in time, so this reads one
+ * more page of rounds than `range` seems to need. Returns false if the job has no rounds. */
 static bool rounds_add(struct request *request, const char *id, struct history_range range, json_t *rows)
 {
     struct round_pages pages = {.request = request, .job = id};
@@ -154,7 +158,8 @@ void history_add_firings(struct request *request, const char *id, const json_t *
                          json_t *rows)
 {
     bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") != 0;
-    bool may_have_rounds = rolling_is_job(job) || !has_timetable; /* it may have been removed */
+    /* A job without a timetable may be a rolling job that was removed, whose rounds are still recorded. */
+    bool may_have_rounds = rolling_is_job(job) || !has_timetable;
     if (!may_have_rounds || !rounds_add(request, id, range, rows)) {
         json_t *response = request_try(request, "GET", request_path("/schedules/", id, "/firings"));
         firings_add(rows, json_object_get(response, "firings"), &request->output);
@@ -162,7 +167,7 @@ void history_add_firings(struct request *request, const char *id, const json_t *
     }
 }
 
-/* NULL: no row has the run's fencing token. */
+/* Returns the row that has the same fencing token as `run`, or NULL. */
 static json_t *rows_find_run(const json_t *rows, const json_t *run)
 {
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -173,7 +178,9 @@ static json_t *rows_find_run(const json_t *rows, const json_t *run)
     return NULL;
 }
 
-/* A lock that was left to expire has the outcome `ended`, and counts as a success until its holder reports otherwise. */
+/* Returns the text for a run's RESULT column. A client can acquire a lock with "release": false, and let it expire on
+ * purpose. Such a run has the outcome `ended`, and counts as a success unless its holder reports another outcome
+ * later. */
 static const char *run_result(const json_t *run)
 {
     const char *late = result_string(run, "late_outcome");
@@ -193,7 +200,10 @@ void history_add_runs(struct request *request, const char *id, json_t *rows)
         const char *message = result_string(run, "message");
         char note[NOTE_BYTES] = "";
         json_t *firing = rows_find_run(rows, run);
-        if (firing != NULL && show_was_left_to_expire(run)) { /* after a late report, only the run tells */
+        /* If the holder let the lock expire on purpose, the firing's duration is that of the lock and not of the job,
+         * so hide it. `firing_add` can't always do that: once the holder has reported a result afterwards, only the
+         * run's record still shows that the lock expired. */
+        if (firing != NULL && show_was_left_to_expire(run)) {
             (void)json_object_del(firing, "duration_ms");
         }
         if (firing != NULL || (strcmp(result, "abandoned") == 0 && message[0] == 0)) {

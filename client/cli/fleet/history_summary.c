@@ -18,7 +18,8 @@ static const struct show_field fields[] = {
 
 static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
 
-/* How many of the row's firings since then are problems. A range of misses may begin earlier. */
+/* Returns how many of the row's firings since `since_ms` are problems. One row can stand for a series of missed
+ * firings. If the series began before `since_ms`, its count is reduced in proportion. */
 static int64_t row_count_problems(const json_t *row, bool is_rolling, int64_t since_ms)
 {
     bool is_excused =
@@ -40,7 +41,8 @@ static int compare_durations(const void *a, const void *b)
     return (*(const int64_t *)a > *(const int64_t *)b) - (*(const int64_t *)a < *(const int64_t *)b);
 }
 
-/* `oldest_ms` is 0 without any record. */
+/* If the job's records don't reach back to `since_ms`, says so in the summary's `data_since` and `note`. `oldest_ms` is
+ * the time of the oldest record, or 0 if there is none. */
 static void summary_set_reach(json_t *summary, const struct output *output, int64_t oldest_ms, int64_t since_ms)
 {
     char instant[64];
@@ -87,7 +89,8 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
     return summary;
 }
 
-/* A terminal has the column's title, so the instant is enough, and the row fits on one line. */
+/* Returns a copy of `summary` to print. For a terminal, the note "data only since TIME" is shortened to the time: the
+ * column's title explains it, and the row then fits on one line. */
 static json_t *summary_shorten(const struct output *output, json_t *summary)
 {
     char instant[64];

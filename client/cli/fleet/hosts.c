@@ -11,7 +11,7 @@
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
 
-enum { NAMES_SHOWN = 2 }; /* in a cell of a terminal's table */
+enum { NAMES_SHOWN = 2 }; /* the most names in one table cell on a terminal */
 enum { PIPED_COLUMNS = 9 };
 
 /* ---- the list ---- */
@@ -30,7 +30,8 @@ static const struct show_field list_fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-/* Replaces the array at `key` by the comma-separated names of its items; only of those in `state`, unless that is NULL. */
+/* Replaces the host's array `key` by a string with the comma-separated names of its items. If `state` is not NULL, only
+ * the items in that state are included. */
 static void names_flatten(const struct output *output, json_t *host, const char *key, const char *name_key,
                           const char *state)
 {
@@ -57,7 +58,8 @@ static void names_flatten(const struct output *output, json_t *host, const char 
     free(text);
 }
 
-/* An age is narrower than an instant. A host that is up needs neither. */
+/* Replaces `last_seen_at` by an age such as "5m ago", which needs a narrower column than a timestamp. For a host that
+ * is up, the cell stays empty. */
 static void last_seen_shorten(json_t *host)
 {
     char age[32] = "";
@@ -68,7 +70,8 @@ static void last_seen_shorten(json_t *host)
     json_object_set_new(host, "last_seen_at", age[0] != 0 ? json_sprintf("%s ago", age) : json_null());
 }
 
-/* Adds "rebooting since …" or "verifying since …" as "reboot". */
+/* If the host is in a phase of a reboot, adds the field "reboot" with a text such as "rebooting since …" or "verifying
+ * since …". */
 static void reboot_describe(const struct output *output, json_t *host)
 {
     static const struct show_field since_field = {"", "phase_since", SHOW_INSTANT, false};
@@ -102,7 +105,9 @@ static json_t *host_summary(const struct output *output, json_t *host)
     names_flatten(output, summary, "running", "schedule_id", NULL);
     names_flatten(output, summary, "cannot_start", "id", NULL);
     names_flatten(output, summary, "agents", "name", "down");
-    if (output->is_terminal) { /* what the state already says gets no room */
+    /* A terminal gets a shorter row: an age instead of a timestamp, and no list of down agents if the whole host is
+     * down. Its STATE column also notes an agent that has rejected a file or is over a limit. */
+    if (output->is_terminal) {
         last_seen_shorten(summary);
         state_add_rejection(summary, host);
         (void)json_object_del(summary, result_has_string(host, "state", "down") ? "agents" : "");
@@ -147,7 +152,7 @@ static void host_print(const struct output *output, const json_t *host)
     };
     static const struct {
         const char *title;
-        const char *key; /* of an object, or of an array of objects or names */
+        const char *key; /* the host's field, which holds an object or an array of objects or names */
         struct part parts[7];
     } sections[] = {
         {"drain",
@@ -231,7 +236,8 @@ int fleet_hosts(int argc, char **argv)
     return request_close(&request);
 }
 
-/* The service succeeds if it forgets any agent, such as the stopped one that a change of the agent's user leaves behind. */
+/* Warns if the host is still up after `host rm`. The request succeeds if the service forgets any of the host's agents,
+ * even while another one is up. For example, changing the agent's user leaves a stopped agent behind. */
 static void host_warn_if_up(const struct request *request)
 {
     const char *name = request->arguments.list[0];

@@ -50,7 +50,7 @@ static const struct show_field facts[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-/* The record has a line for each line of `text`, and so none for "". */
+/* Adds a table row with `title` for each non-empty line of `text`. An empty text adds no row. */
 static void lines_add(struct table *table, const char *title, const char *text)
 {
     while (*text != 0) {
@@ -65,7 +65,8 @@ static void lines_add(struct table *table, const char *title, const char *text)
     }
 }
 
-/* `value` is an object, or an array of them. */
+/* Formats `value` with `parts`, and adds the result to the table under `title`. If `value` is an array, each of its
+ * objects gets its own row. */
 static void phrases_add(struct table *table, const struct output *output, const char *title, const struct part *parts,
                         const json_t *value)
 {
@@ -119,8 +120,9 @@ static void round_add(struct table *table, const struct output *output, const js
         } else if (result_has_string(record, "pending_reason", "group_full") ||
                    result_has_string(record, "pending_reason", "stage")) {
             json_object_set_new(record, "pending_reason", json_string("waiting for its turn"));
-        } else if (field_number(record, "attempts") > 0 ||
-                   result_has_string(record, "pending_reason", "halted")) { /* output and halt have their own lines */
+        } else if (field_number(record, "attempts") > 0 || result_has_string(record, "pending_reason", "halted")) {
+            /* Drop the message, which is the run's output or describes the halt. The table has separate rows for
+             * both. */
             (void)json_object_del(record, "message");
         }
         phrases_add(table, output, "turn", turn, record);
@@ -128,7 +130,8 @@ static void round_add(struct table *table, const struct output *output, const js
     }
 }
 
-/* Those of a rolling job are the turns of its round. */
+/* Adds a row for each open firing, with what it waits for. The firings of a rolling job have a `host` and are left out,
+ * because `round_add` shows them as turns. */
 static void open_firings_add(struct table *table, const struct output *output, const json_t *recent)
 {
     static const struct part parts[] = {{"", "planned_at", SHOW_INSTANT, ""},
@@ -142,7 +145,7 @@ static void open_firings_add(struct table *table, const struct output *output, c
             const char *reason =
                 field_flag(record, "awaits_reboot") ? "rebooting" : result_string(record, "pending_reason");
             json_object_set_new(record, "waits_for", json_string(status_item_describe_wait(reason)));
-            if (output->is_terminal) { /* waits_for has it in words */
+            if (output->is_terminal) { /* `waits_for` gives the same reason in words */
                 (void)json_object_del(record, "pending_reason");
             }
             if (field_number(record, "attempts") > 0) {
@@ -154,7 +157,7 @@ static void open_firings_add(struct table *table, const struct output *output, c
     }
 }
 
-/* Replaces the job's round by one with its hosts. */
+/* Replaces the summary in the job's field "round" by the full round, which includes each host's turn. */
 static void round_expand(const struct request *request, json_t *job)
 {
     const json_t *round = json_object_get(job, "round");
@@ -174,7 +177,8 @@ static void job_print(const struct output *output, const json_t *job)
     table_cell(table, TABLE_FAINT, "state");
     table_cell(table, status_item_is_problem(job) ? TABLE_BAD : TABLE_PLAIN, item.state);
     lines_add(table, "since", item.since);
-    bool is_cause_repeated = output->is_terminal && result_has_string(job, "state", "paused"); /* by the pause's line */
+    /* On a terminal, the "pause" row of a paused job already gives the cause. */
+    bool is_cause_repeated = output->is_terminal && result_has_string(job, "state", "paused");
     lines_add(table, "cause", is_cause_repeated ? "" : item.cause);
     lines_add(table, "also", item.hosts);
     lines_add(table, "ack", item.ack);

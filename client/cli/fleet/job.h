@@ -4,7 +4,8 @@
 
 #include "cli/api/request.h"
 
-/* Prints the job that the command's argument names. Sets exit code 1 if it has a problem. */
+/* Prints the status of the job that the command's argument names. Sets exit code 1 if the job has an unacknowledged
+ * problem, or if `is_strict` is set and the job has a note. */
 void fleet_job_show(struct request *request, bool is_strict);
 
 #endif

@@ -7,7 +7,8 @@
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 
-/* The job may have taken that host down, so the command that goes on without it is only the alternative. */
+/* Advises the user to inspect the host that caused the halt. The job itself may have taken that host down, and could do
+ * the same to the others. So the command that ends the halt is offered only as the alternative. */
 static void advise_look_at_halt(struct status_item *item, const json_t *halt)
 {
     advice_waive_halt(item, halt);
@@ -16,7 +17,8 @@ static void advise_look_at_halt(struct status_item *item, const json_t *halt)
     advice_set(item, "hosts", result_string(halt, "host"), "");
 }
 
-/* Somebody has set the pause on purpose, so ending it is only the alternative. */
+/* Advises no next command for a paused job, because somebody has set the pause on purpose. The command that ends the
+ * pause is offered only as the alternative. */
 static void offer_end_of_pause(struct status_item *item, const json_t *freeze)
 {
     advice_set(item, "resume", result_string(freeze, "scope"), "");
@@ -47,7 +49,9 @@ void legacy_status_advise(struct status_item *item, const json_t *job)
         advise_look_at_halt(item, halt);
     } else if (is_failing && result_has_string(cause, "code", "host_down")) {
         advice_set(item, "hosts", host, "");
-    } else if (is_failing && result_string(job, "source")[0] != 0) { /* only agents declare one, and run triggers */
+    } else if (is_failing && result_string(job, "source")[0] != 0) {
+        /* Only agents report a job's `source`, the file that defines it. So this job has an agent, which can run a
+         * trigger. */
         advice_set(item, "trigger", culprit, "");
     } else if (is_failing) {
         advice_set(item, has_timetable ? "firings" : "runs", item->name, "");

@@ -40,7 +40,8 @@ static json_t *firing_with_note(const struct output *output, json_t *firing)
     return json_incref(firing);
 }
 
-/* `round` is that of the first firing, or NULL. */
+/* Prints up to `limit` firings of the forecast. If the user named a rolling job, `round` is the prediction of its next
+ * round, and is printed too. Otherwise `round` is NULL. */
 static void firings_print(struct request *request, struct forecast *forecast, uint64_t limit, json_t *round)
 {
     static const struct list_layout layout = {.fields = fields, .none = "no job is due", .summarize = firing_with_note};
@@ -84,7 +85,9 @@ static void job_add(struct request *request, struct forecast *forecast, const js
     }
 }
 
-/* Without --for, a named job shows its next firing however far away, and a rolling one no other. */
+/* Returns the end of the listed period when --for is not given. That is 24 hours from now by default. If the user named
+ * a `job`, the period is extended to include its next firing. For a rolling job, the period always ends at that
+ * firing. */
 static int64_t default_until_s(const json_t *job, int64_t now_s)
 {
     int64_t until_s = now_s + DAY_MS / 1000;
@@ -95,7 +98,8 @@ static int64_t default_until_s(const json_t *job, int64_t now_s)
     return until_s;
 }
 
-/* Reads all jobs that have a timetable, because those outside the prefix compete for slots too. */
+/* Builds and prints the forecast. It reads all jobs that have a timetable, because the jobs that are not selected also
+ * compete for the slots of groups. */
 static void next_show(struct request *request, struct forecast_options options, uint64_t span_ms, uint64_t limit)
 {
     json_t *named = options.id != NULL ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
@@ -117,7 +121,8 @@ static void next_show(struct request *request, struct forecast_options options, 
             job_add(request, forecast, job, options.slots);
         }
     }
-    if (named != NULL) { /* the list lacks JOB@HOST */
+    /* The named job is added separately, because it may be a JOB@HOST, which the list of jobs doesn't contain. */
+    if (named != NULL) {
         job_add(request, forecast, named, options.slots);
     }
     pages_close(&pages);

@@ -1,4 +1,6 @@
-/* The service supplies each host's stage and rank. This file only looks ahead at pauses and drains, and has the turns timed. */
+/* The hosts of a round run in stages, lowest first, and by rank within a stage. The service supplies each host's stage
+ * and rank. This file works out how pauses and drains will affect each host, and passes the turns to round_timing.c,
+ * which computes their start times. */
 #include "cli/fleet/next_round.h"
 
 #include <stdlib.h>
@@ -21,38 +23,40 @@
 
 struct turn {
     const struct plan *plan;
-    json_t *host; /* its part of the result */
+    json_t *host; /* the host's object in the result */
     char participant[BATON_NAME_MAX + 1];
     const char *exclusion; /* why the host gets no turn; NULL: it gets one */
     bool has_agent;
     int64_t rank;
     int64_t drain_end_s;
-    int64_t free_ms; /* when its pause and drain are over, from the round's beginning */
+    /* When the host is first neither paused nor drained, counted from the beginning of the round. */
+    int64_t free_ms;
     struct round_turn timing;
 };
 
 struct group {
     const char *name;
     struct round_slots slots;
-    int64_t n_hosts; /* that get a turn */
+    int64_t n_hosts; /* how many of the group's hosts get a turn */
 };
 
 struct plan {
     struct request *request;
     const json_t *job;
-    const json_t *slots; /* of each group, by its name */
-    int64_t planned_s;   /* NEVER_S: only a trigger starts it */
+    const json_t *slots; /* maps a group's name to its number of slots */
+    int64_t planned_s;   /* the next firing; NEVER_S: there is none, so only a trigger starts a round */
     int64_t begin_s;
-    json_t *pauses;     /* those in force, then the planned ones by start */
-    json_t *timetables; /* by the participant's id */
+    json_t *pauses;     /* the pauses in force, then the planned ones by start time */
+    json_t *timetables; /* maps a participant's id (JOB@HOST) to its timetable */
     struct turn *turns;
     size_t n_turns;
-    struct group *groups; /* with room for one per host */
+    struct group *groups; /* allocated for one group per host */
     size_t n_groups;
-    int64_t n_ungrouped; /* of the hosts that get a turn */
+    int64_t n_ungrouped; /* how many hosts without a group get a turn */
     int64_t n_undrained;
-    int64_t window_ms; /* the longest that a host has set; 0: none */
-    bool is_skipped;   /* a pause of the whole job outlasts an agent's wait, which ends the round for all agents */
+    int64_t window_ms; /* the longest window among the hosts that get a turn; 0: none has set one */
+    /* All agents will skip this round, because a pause of the whole job lasts longer than one of them waits. */
+    bool is_skipped;
 };
 
 static void *checked_calloc(size_t count, size_t size)
@@ -70,7 +74,7 @@ static int64_t instant_or(const json_t *object, const char *key, int64_t otherwi
     return datetime_parse(result_string(object, key), &at_s) ? at_s : otherwise_s;
 }
 
-/* ---- who takes part ---- */
+/* ---- participants and exclusions ---- */
 
 static bool scope_covers(const char *scope, const char *id)
 {
@@ -78,7 +82,8 @@ static bool scope_covers(const char *scope, const char *id)
     return strncmp(scope, id, len) == 0 && (scope[len] == '*' || id[len] == 0);
 }
 
-/* The first instant from `at_s` on at which the participant is not paused. */
+/* Returns the first time at or after `at_s` at which no pause covers the schedule `participant` (JOB@HOST) or its
+ * job. */
 static int64_t pause_end_s(const struct plan *plan, const char *participant, int64_t at_s)
 {
     for (size_t i = 0; i < json_array_size(plan->pauses); i++) {
@@ -111,7 +116,8 @@ static int64_t turn_find_free_ms(const void *context, int64_t at_ms)
     return free_s == NEVER_S ? ROUND_NEVER_MS : MAX(at_ms, (free_s - begin_s) * 1000);
 }
 
-/* The window of a host that has not set one. */
+/* Returns the window for a host that has not set one: the time from this round to the job's following firing, or
+ * TIMETABLE_AT_WINDOW_MS if there is no such firing. */
 static int64_t default_window_ms(const struct plan *plan)
 {
     const json_t *following = json_array_get(json_object_get(plan->job, "upcoming"), 1);
@@ -120,7 +126,9 @@ static int64_t default_window_ms(const struct plan *plan)
                                                                       : TIMETABLE_AT_WINDOW_MS;
 }
 
-/* A job's `margin` is not declared. It is taken for the default, unless the window is too short for that. */
+/* Returns how long after the round's beginning the host may still start. With an explicit window, that is the window
+ * minus the job's estimated duration and its safety `margin`. Hosts don't send their `margin` to the service, so the
+ * default is assumed, or 0 if the default does not fit into the window. */
 static int64_t last_start_ms(const struct plan *plan, const json_t *timetable)
 {
     int64_t window_ms = field_number(timetable, "window_ms");
@@ -131,8 +139,9 @@ static int64_t last_start_ms(const struct plan *plan, const json_t *timetable)
     return spare_ms >= RUN_MARGIN_MS ? spare_ms - RUN_MARGIN_MS : spare_ms;
 }
 
-/* What the host's timetable tells of its settings. An agent that does not wait for a window declares `last_request_within_ms`: the
- * time for which a firing is on time, including the job's delays. */
+/* Reconstructs the settings that decide how long a host waits for its turn, from the timetable that the host has sent
+ * to the service. If an agent does not wait for the whole window, its timetable has a non-zero
+ * `last_request_within_ms`. That value is FIRING_ON_TIME_MS plus the job's own delays, such as `jitter` and `wait`. */
 static struct firing_rules turn_infer_rules(const struct turn *turn, const json_t *timetable)
 {
     int64_t within_ms = field_number(timetable, "last_request_within_ms");
@@ -147,7 +156,7 @@ static struct firing_rules turn_infer_rules(const struct turn *turn, const json_
                                  .pause_wait_ms = delays_ms};
 }
 
-/* Whether the host gives the round up before an obstacle ends at `end_s`. */
+/* Whether the host stops waiting for its turn before `obstacle` ends at `end_s`. */
 static bool turn_gives_up(const struct turn *turn, const json_t *timetable, enum wait_obstacle obstacle, int64_t end_s)
 {
     const struct firing_rules rules = turn_infer_rules(turn, timetable);
@@ -156,7 +165,9 @@ static bool turn_gives_up(const struct turn *turn, const json_t *timetable, enum
     return end_s > turn->plan->begin_s + (int64_t)(wait_ms / 1000);
 }
 
-/* Only the turn of an agent that waits for less than its window is closed early by the service. */
+/* Whether this host's turn makes all agents skip the round. That happens if the whole job is paused for longer than
+ * this host waits: the service then closes the turn early, and the other agents' turns with it. It does so only for an
+ * agent that does not wait for its whole window, which a non-zero `last_request_within_ms` shows. */
 static bool turn_ends_round(const struct turn *turn, const json_t *timetable)
 {
     const struct plan *plan = turn->plan;
@@ -169,7 +180,8 @@ static const char *turn_find_exclusion(const struct turn *turn, const json_t *ro
 {
     const struct plan *plan = turn->plan;
     const char *agent = result_string(row, "agent");
-    /* `baton run` takes a drain for a pause. */
+    /* A host without an agent uses `baton run`, which waits as long for the end of a drain as for the end of a
+     * pause. */
     if (turn_gives_up(turn, timetable, turn->has_agent ? WAIT_FOR_DRAIN : WAIT_FOR_PAUSE, turn->drain_end_s)) {
         return "drained";
     }
@@ -190,7 +202,7 @@ static json_t *end_new(const struct plan *plan, int64_t end_s)
     return end_s > plan->begin_s && end_s != NEVER_S ? field_instant_new(end_s) : json_null();
 }
 
-/* `row` is from GET /report. */
+/* Adds the turn of the host that `row`, an item of GET /report, describes. */
 static void plan_add_host(struct plan *plan, const json_t *row)
 {
     struct turn *turn = &plan->turns[plan->n_turns++];
@@ -214,7 +226,8 @@ static void plan_add_host(struct plan *plan, const json_t *row)
     plan->is_skipped = plan->is_skipped || turn_ends_round(turn, timetable);
 }
 
-/* A host without a group of its own is bound by the job's. "": there is none. */
+/* Returns the name of the group whose slots a host uses: the group in the host's `timetable`, or else the job's.
+ * Returns "" if there is neither. */
 static const char *group_name_of(const json_t *job, const json_t *timetable)
 {
     const char *own = result_string(json_object_get(timetable, "constraints"), "group");
@@ -226,7 +239,8 @@ static int64_t group_count_slots(const json_t *slots, const char *name)
     return MAX(field_number(slots, name), 1);
 }
 
-/* NULL for "". */
+/* Counts a host as a member of the group `name`, and returns the group's slots. For "", it counts the host as
+ * ungrouped, and returns NULL. */
 static struct round_slots *plan_join_group(struct plan *plan, const char *name)
 {
     if (name[0] == 0) {
@@ -245,7 +259,8 @@ static struct round_slots *plan_join_group(struct plan *plan, const char *name)
     return &group->slots;
 }
 
-/* After all hosts were added. */
+/* Makes the final decision on which hosts get a turn, and assigns those to their groups. Call it after all hosts were
+ * added, because any of them can set `is_skipped`. */
 static void plan_admit_hosts(struct plan *plan)
 {
     for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns; turn++) {
@@ -262,9 +277,10 @@ static void plan_admit_hosts(struct plan *plan)
     }
 }
 
-/* ---- order and length ---- */
+/* ---- order and duration of the round ---- */
 
-/* Before the turns are timed, all starts are 0. */
+/* Orders turns by start time, stage, rank and host name, with the excluded hosts last. Until the start times are
+ * computed they are all 0, so the same function also gives the order that `round_timing_run` needs. */
 static int turn_compare(const void *left, const void *right)
 {
     const struct turn *a = left;
@@ -284,13 +300,14 @@ static int turn_compare(const void *left, const void *right)
     return strcmp(result_string(a->host, "host"), result_string(b->host, "host"));
 }
 
-/* Of two such hosts, the first to ask goes first. */
+/* Whether two turns are tied. Their order can't be predicted then: the host whose request reaches the service first
+ * goes first. */
 static bool turns_are_tied(const struct turn *a, const struct turn *b)
 {
     return a->timing.stage == b->timing.stage && a->rank == b->rank && a->free_ms == b->free_ms;
 }
 
-/* Sorts the timed turns by their starts. Tied hosts share a number. */
+/* Sorts the turns by their computed start times, and sets each host's "order". Tied hosts share a number. */
 static void plan_number_turns(struct plan *plan)
 {
     struct turn *turns = plan->turns;
@@ -319,7 +336,8 @@ static int64_t plan_parallel(const struct plan *plan)
     return MAX(count, 1);
 }
 
-/* How many hosts the groups let run at a time. INT64_MAX: no group has fewer slots than hosts. */
+/* Returns how many hosts can run at a time within the slots of their groups, or INT64_MAX if every group has enough
+ * slots for all its hosts. */
 static int64_t plan_count_group_slots(const struct plan *plan)
 {
     int64_t count = plan->n_ungrouped;
@@ -331,7 +349,8 @@ static int64_t plan_count_group_slots(const struct plan *plan)
     return is_limited ? count : INT64_MAX;
 }
 
-/* Sets each turn's start, and returns the length of the round; 0: unknown. */
+/* Computes each turn's start time, assuming that each host takes `host_ms`. Returns the duration of the round, or 0 if
+ * it is unknown. */
 static int64_t plan_time_turns(struct plan *plan, int64_t host_ms)
 {
     struct round_timing timing = {.turns = checked_calloc(plan->n_turns, sizeof(struct round_turn *)),
@@ -354,7 +373,8 @@ static json_t *duration_new(int64_t ms)
     return ms > 0 ? json_integer(ms) : json_null();
 }
 
-/* Takes over the hosts of the turns. */
+/* Computes the start times and the order of the turns, and returns the round as a new JSON object. That object takes
+ * over the reference in each turn's `host`. */
 static json_t *plan_render(struct plan *plan)
 {
     int64_t estimate_ms = field_number(plan->job, "estimated_duration_ms");
@@ -378,7 +398,8 @@ static json_t *plan_render(struct plan *plan)
 
 /* ---- reading ---- */
 
-/* A new array, or NULL if the node lacks the route. Frees `path`. */
+/* Reads all pages of the list at `path`, which it frees. Returns the rows as a new array, or NULL if the node lacks the
+ * route or the first page fails. */
 static json_t *list_read(struct request *request, char *path, const char *key)
 {
     struct pages pages = {.request = request, .path = path, .key = key, .is_optional = true};
@@ -463,7 +484,7 @@ static json_t *exclusion_describe(const struct output *output, json_t *host)
                                        SHOW_INSTANT, false};
         char until[64];
         (void)show_value(output, &end, host, until, sizeof until);
-        (void)json_object_del(host, end.key); /* so that the note has it once */
+        (void)json_object_del(host, end.key); /* so that the note doesn't show the time twice */
         return json_sprintf("%s%s%s", reason, until[0] != 0 ? " until " : "", until);
     }
     if (strcmp(reason, "not_due") == 0) {

@@ -18,7 +18,8 @@ static bool is_pattern(const char *id)
     return strchr(id, '*') != NULL;
 }
 
-/* Fails the request if the job is unknown. A cluster without job status cannot tell, so every name passes there. */
+/* Fails the request if the job is unknown. A prefix pattern is not checked. On an older cluster without GET /status,
+ * names can't be checked, so every name is accepted. */
 static void job_require(struct request *request, const char *id)
 {
     if (is_pattern(id)) {
@@ -36,7 +37,7 @@ static void job_require(struct request *request, const char *id)
     json_decref(job);
 }
 
-/* False: it was reported that one is invalid. */
+/* Checks that each argument is a valid job id or a prefix pattern. Returns false after reporting one that is not. */
 static bool ids_check(struct request *request)
 {
     for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
@@ -49,7 +50,8 @@ static bool ids_check(struct request *request)
     return request->code == 0;
 }
 
-/* In `--until monday 06:00`, the time arrives as an argument. False: that was reported. */
+/* Detects missing quotes, as in `--until monday 06:00`, where "06:00" becomes a separate argument. Returns false after
+ * reporting that mistake. */
 static bool time_check_quotes(const struct arguments *arguments, const char *option, const char *value)
 {
     for (int i = 0; value != NULL && i < arguments->count; i++) {
@@ -78,8 +80,9 @@ static const char *start_choose(const char *const starts[OPTIONS_ARGUMENTS], con
 
 /* ---- pause ---- */
 
-/* Repeating a plan does not undo a resume, so that a list of holidays can be applied at any time. The response looks like a
- * success, though, and the user must learn that jobs start. */
+/* `plan` is the response to `baton pause --from`. This warns if the same pause was planned before, has begun, and was
+ * ended early by a resume. Planning it again does not undo the resume, so that a list of holidays can be reapplied at
+ * any time. But the response looks like a success, so the user has to be told that the jobs are not paused. */
 static void plan_warn_if_resumed(struct request *request, const json_t *plan)
 {
     const char *scope = result_string(plan, "scope");
@@ -219,7 +222,8 @@ static bool freeze_end(struct request *request, const char *scope)
     return has_ended;
 }
 
-/* Returns how many it has ended. */
+/* Ends the pause of `id`. For a rolling job, also ends the pauses of individual hosts (JOB@HOST). Returns how many
+ * pauses ended. */
 static int64_t pauses_end(struct request *request, const char *id)
 {
     int64_t count = freeze_end(request, id);
@@ -349,7 +353,7 @@ static void job_stop(struct request *request, const char *id, const json_t *body
         {NULL, NULL, SHOW_TEXT, false},
     };
     char *path = request_path("/schedules/", id, "/stop");
-    /* A second request could stop the next firing. */
+    /* `may_repeat` is not set, because a retry could stop the job's next firing. */
     json_t *response = lookup_send(request, &collection_jobs, "job",
                                    &(struct baton_call){.method = "POST", .path = path, .body = body});
     free(path);

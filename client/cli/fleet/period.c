@@ -22,7 +22,9 @@ void period_warn_of_zone(const char *text)
     }
 }
 
-/* A plan in the wrong zone would go unnoticed until its day, so it gets an error instead of the warning. */
+/* Checks the time zone for a pause that is planned with --from. If --from or --until is a local time and TZ is invalid,
+ * reports an error and returns false. Other commands only warn of that, but a pause that is planned in the wrong time
+ * zone would go unnoticed until its day. */
 static bool plan_check_zone(const struct period *period)
 {
     if ((datetime_is_local(period->from) || datetime_is_local(period->until)) && !tz_variable_is_valid()) {
@@ -44,8 +46,9 @@ bool period_resolve_start(struct period *period, int64_t now_s)
     return true;
 }
 
-/* A day without a time means 00:00. If --until names the day of --from, a date is therefore not after the start, and a weekday is
- * that of the next week. False: the error was reported. */
+/* Catches an --until that names the same day as --from and has no time of day, so that it means 00:00. If it is a date,
+ * the pause would not end after its start: this reports an error and returns false. If it is a weekday, it means that
+ * day of the next week: this prints a warning and returns true. */
 static bool plan_check_same_day(const struct period *period, int64_t now_s, int64_t until_s)
 {
     if (!datetime_names_day_of(period->until, now_s, period->from_s)) {
@@ -64,7 +67,7 @@ static bool plan_check_same_day(const struct period *period, int64_t now_s, int6
     return true;
 }
 
-/* Sets `ttl_ms` from `until`. False: the error was reported. */
+/* Sets `ttl_ms` from `until`. Returns false after reporting an error. */
 static bool period_resolve_until(struct period *period, struct timespec now)
 {
     struct timespec start = now;
@@ -81,7 +84,8 @@ static bool period_resolve_until(struct period *period, struct timespec now)
     return period->from == NULL || plan_check_same_day(period, now.tv_sec, until_s);
 }
 
-/* A day on which the clocks change has 23 or 25 hours. */
+/* If --for was given in days or weeks, adjusts `ttl_ms` so that the pause ends at the same local time of day as it
+ * starts. This matters when daylight saving time begins or ends, because that day has 23 or 25 hours. */
 static void plan_keep_time_of_day(struct period *period, int64_t now_s)
 {
     bool is_in_days = period->ttl_text != NULL && strpbrk(period->ttl_text, "hms") == NULL;

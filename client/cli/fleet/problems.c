@@ -27,7 +27,8 @@ static bool page_is_old(const json_t *page)
     return json_object_get(page, "problems") == NULL;
 }
 
-/* Gives each entry from `first` on the job whose cause it is. */
+/* Links the entries from index `first` on to their jobs. If an entry names a job in `jobs` and has the same code as
+ * that job's "cause", the job is stored in the entry's field "job". */
 static void entries_attach_jobs(json_t *entries, size_t first, const json_t *jobs)
 {
     json_t *by_id = json_object();
@@ -72,8 +73,10 @@ static void problems_add_health(struct problems *list, struct baton *client, con
     }
 }
 
-/* An endpoint that does not respond is no problem by itself: the list has each member that cannot be reached. But
- * the members keep their connections after a certificate has expired. */
+/* An endpoint that does not respond adds no problem here, because the service already lists each unreachable member.
+ * There are two exceptions. One is that no endpoint responds. The other is an endpoint whose certificate this client
+ * rejects: the service may not notice that, since members keep their existing connections after a certificate has
+ * expired. */
 void problems_add_nodes(struct problems *list, const struct request *request, const json_t *hosts,
                         const json_t *cluster)
 {

@@ -1,11 +1,14 @@
-/* problems: collects and prints the problems and notes of `baton status`. The service derives them; this adds only the
- * endpoints that fail, and the health of the nodes that the list lacks. */
+/* problems: collects and prints the problems and notes of `baton status`. The service computes almost all of them. This
+ * module adds only what the client finds with its own health checks: endpoints that fail, and the health of any node
+ * that the service's list doesn't cover. */
 #ifndef BATON_CLI_FLEET_PROBLEMS_H
 #define BATON_CLI_FLEET_PROBLEMS_H
 
 #include "cli/api/request.h"
 
-/* Arrays of entries as in GET /status. That of a job gets the field "job", if its page has that job. */
+/* `problems` and `notes` are arrays of entries in the format of GET /status. If a problem is the cause of a job's
+ * state, and the same page of GET /status lists that job, the entry gets the extra field "job" with the job's
+ * status. */
 struct problems {
     json_t *problems;
     json_t *notes;
@@ -16,13 +19,16 @@ void problems_open(struct problems *list);
 void problems_close(struct problems *list);
 
 void problems_add_page(struct problems *list, json_t *page);
-/* After the pages. `hosts` are those that are down, and `cluster` is from health_of_cluster. */
+/* Adds the problems of nodes and endpoints. Call it after all pages were added. `hosts` lists the hosts that are down
+ * or have an agent that is down, and `cluster` is the result of `health_of_cluster`. */
 void problems_add_nodes(struct problems *list, const struct request *request, const json_t *hosts,
                         const json_t *cluster);
 
-size_t problems_count(const struct problems *list, const char *kind); /* the unacknowledged ones; NULL: of any kind */
+/* Counts the unacknowledged problems of `kind`, or of every kind if it is NULL. */
+size_t problems_count(const struct problems *list, const char *kind);
 
-/* A paragraph on a terminal. In a pipe a line, unless the entry's job has its own. */
+/* Prints an entry as a paragraph on a terminal, or as one line in a pipe. In a pipe, an entry that has the field "job"
+ * is skipped, because the caller prints a line for each job. */
 void problems_print_entry(const json_t *entry, bool is_note, const struct output *output);
 
 #endif

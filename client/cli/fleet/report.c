@@ -32,16 +32,18 @@ static const struct show_field fields[] = {
 struct report {
     struct request request;
     uint64_t older_than_ms;     /* OPTION_ABSENT: any age */
-    const char *rebooted_since; /* NULL: with or without a reboot */
+    const char *rebooted_since; /* the value of --rebooted-since; NULL: don't filter by reboot */
     int64_t rebooted_since_ms;
-    int64_t now_ms; /* by the cluster's clock, which has dated the rows */
+    /* The current time. Once a page is read, it is the cluster's time, because the rows' timestamps come from that
+     * clock. */
+    int64_t now_ms;
     size_t n_read;
-    json_t *rows; /* the selected ones */
+    json_t *rows; /* the rows that pass the filters */
 };
 
 /* ---- reading ---- */
 
-/* False: the error was reported. */
+/* Sets the current time, and resolves --rebooted-since relative to it. Returns false if an error was reported. */
 static bool report_set_time(struct report *report, int64_t now_ms)
 {
     report->now_ms = now_ms;
@@ -81,7 +83,7 @@ static void explain_empty_job(struct request *request, const char *id)
     json_decref(job);
 }
 
-/* Loads the first page. False: the error was reported. */
+/* Loads the first page, and takes the current time from it. Returns false after reporting an error. */
 static bool report_begin(struct report *report, struct pages *pages)
 {
     struct request *request = &report->request;
@@ -100,7 +102,7 @@ static bool report_begin(struct report *report, struct pages *pages)
     return request->code == 0 && report_set_time(report, now_ms);
 }
 
-/* `job` NULL: all. */
+/* Reads the rows of `job`, or of all rolling jobs if it is NULL, and keeps those that pass the filters. */
 static void report_read(struct report *report, const char *job)
 {
     struct pages pages = {.request = &report->request,
@@ -130,7 +132,8 @@ static bool is_repeated(const struct arguments *arguments, int position)
 
 /* ---- printing ---- */
 
-/* Why the last turn has its result; "" if the rest of the row says it. */
+/* Writes the reason for the result of the host's last turn into `text`. Leaves `text` empty if the rest of the row
+ * already shows the reason. */
 static void describe_result(const json_t *row, char *text, size_t size)
 {
     const json_t *result = json_object_get(row, "last_result");

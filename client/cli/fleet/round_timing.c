@@ -1,14 +1,15 @@
-/* Plays the round through. At each moment at which something changes, every host that may start does. */
+/* Simulates the round. Time jumps from one change to the next: the end of a turn, of the delay after a turn
+ * (`pause_ms`), of a pause or of a drain. At each such moment, every host that is allowed to start does so. */
 #include "cli/fleet/round_timing.h"
 
 #include <stdbool.h>
 #include <sys/param.h>
 
-/* One moment of the round. */
+/* The state of the simulation at one moment. */
 struct moment_state {
     int64_t now_ms;
-    int64_t next_ms; /* the next change */
-    int64_t stage;   /* the lowest of a host that runs or waits for a slot: later ones may not start */
+    int64_t next_ms; /* the time of the next change */
+    int64_t stage;   /* the lowest stage with a host that runs or waits for a slot; later stages may not start */
 };
 
 static bool has_started(const struct round_turn *turn)
@@ -54,7 +55,7 @@ static void count_started_turns(struct round_timing *timing, struct moment_state
     }
 }
 
-/* A paused or drained host holds up no later stage. */
+/* Starts every turn that may start at this moment. A paused or drained host does not hold up later stages. */
 static void start_turns(struct round_timing *timing, struct moment_state *state)
 {
     for (size_t i = 0; i < timing->n_turns && !is_full(&timing->parallel); i++) {

@@ -1,4 +1,4 @@
-/* baton status: the summary, the problems, the notes, and the other jobs. */
+/* baton status: prints a summary line, the problems, the notes, and then the jobs without problems. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,8 +12,11 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
-enum { SHOWN = 50 };      /* of each list, without --all */
-enum { SEARCHED = 2000 }; /* jobs without problems, for those that cannot start */
+/* How many entries of each list are shown without --all. */
+enum { SHOWN = 50 };
+/* After the first SHOWN jobs without problems, a job is still shown if no host can start it or if it waits to reboot.
+ * This limits how many jobs are searched for such cases. */
+enum { SEARCHED = 2000 };
 
 struct overview {
     struct request *request;
@@ -21,10 +24,10 @@ struct overview {
     bool shows_all;
     bool is_strict;
 
-    json_t *jobs; /* those with a problem */
+    json_t *jobs; /* the jobs that have a problem */
     json_t *counts;
     bool is_restored;
-    json_t *hosts; /* those that are down or have an agent that is, unless they are drained or rebooting */
+    json_t *hosts; /* the hosts that are down or have an agent down, except drained and rebooting ones */
     int64_t drained_count;
     json_t *cluster; /* from health_of_cluster */
     struct problems list;
@@ -138,7 +141,8 @@ static void summary_print(const struct overview *overview)
     status_item_print_line(&overview->request->output, "", line);
 }
 
-/* A pipe gets the note on standard error, so that its lines stay of one kind. */
+/* Says that `count` entries were omitted. If the output is a pipe, this goes to standard error, so that the output
+ * contains only lines of data. */
 static void omission_print(const struct overview *overview, int64_t count, const char *what)
 {
     const struct output *output = &overview->request->output;
@@ -150,7 +154,9 @@ static void omission_print(const struct overview *overview, int64_t count, const
     }
 }
 
-/* Prints the problems of jobs, or the others; up to SHOWN on a terminal. Returns how many jobs or hosts are left out. */
+/* Prints the problems of jobs if `of_jobs` is set, and otherwise those of hosts and the cluster. `is_acknowledged`
+ * selects the acknowledged or the unacknowledged ones. Without --all, a terminal gets at most SHOWN entries, plus all
+ * problems of the cluster. Returns how many jobs or hosts were omitted. */
 static int64_t problems_print_kind(const struct overview *overview, bool of_jobs, bool is_acknowledged)
 {
     const json_t *entries = overview->list.problems;
@@ -171,7 +177,8 @@ static int64_t problems_print_kind(const struct overview *overview, bool of_jobs
     return left;
 }
 
-/* A terminal gets each cause once, and a pipe a line for each job. */
+/* Prints the problems, and then the notes. On a terminal, a cause that affects several jobs appears once. In a pipe,
+ * each job has its own line. */
 static void problems_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;
@@ -230,8 +237,10 @@ static void other_add(struct table *table, const struct output *output, json_t *
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_ZONED, ""},
                                          {NULL, NULL, SHOW_TEXT, NULL}};
-    /* A job that is halted or that no host can start is about to fail, and the reason for a wait needs more room than a cell.
-     * Such a paragraph comes before the table, which is printed last. */
+    /* On a terminal, some jobs get a paragraph instead of a table row. A job that is halted or that no host can start
+     * gets one because it is about to fail. A job that waits to reboot gets one because the reason doesn't fit into a
+     * cell. The paragraphs appear above the table, which is only printed when it is closed. In a pipe, every job is
+     * printed by `status_item_print`, as one line. */
     if (!output->is_terminal || cannot_start(job) || waits_to_reboot(job) ||
         (json_is_object(json_object_get(job, "halt")) && !result_has_string(job, "state", "paused"))) {
         struct status_item item;
@@ -285,7 +294,8 @@ static void others_print(const struct overview *overview)
                    "jobs without problems");
 }
 
-/* The response to GET /status with the problems and jobs of all pages, and the hosts and the cluster. */
+/* Prints the document for --json. It has the form of a response to GET /status, with the problems and jobs of all
+ * pages, and the extra fields "hosts_down" and "cluster". */
 static void document_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;

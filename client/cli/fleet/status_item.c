@@ -99,7 +99,9 @@ bool status_item_is_problem(const json_t *job)
            result_has_string(job, "state", "no_host");
 }
 
-/* If a job was stopped, got a signal or left processes behind, the first line of the message is baton's own. */
+/* Whether the message of `problem` contains any output of the job. baton puts a line of its own first if the job did
+ * not simply exit, for example if it was stopped, got a signal or left processes behind. That line doesn't count as
+ * output. */
 static bool status_item_has_output(const json_t *problem)
 {
     const char *message = result_string(problem, "message");
@@ -142,7 +144,7 @@ void status_item_set_commands(struct status_item *item, const struct output *out
         const char *command = json_string_value(json_array_get(commands, i));
         const char *separator = i > 0 ? " && " : "";
         if (command == NULL || length + strlen(separator) + strlen(command) >= sizeof item->command) {
-            break; /* part of a command is another command */
+            break; /* never print a truncated command, which would do something else */
         }
         length += (size_t)snprintf(item->command + length, sizeof item->command - length, "%s%s", separator, command);
     }
@@ -248,7 +250,7 @@ static void row_print(const struct status_item *item, const struct output *outpu
 static void affected_print(const struct status_item *item, const struct output *output)
 {
     size_t count = json_array_size(item->affected);
-    size_t first = strcmp(item->kind, "job") == 0 ? 1 : 0; /* the job itself */
+    size_t first = strcmp(item->kind, "job") == 0 ? 1 : 0; /* a job's list starts with the job itself */
     char text[AFFECTED_SHOWN * (BATON_NAME_MAX + 2) + 64] = "";
     size_t len = 0;
     for (size_t i = first; i < count && i < first + AFFECTED_SHOWN; i++) {
@@ -262,7 +264,7 @@ static void affected_print(const struct status_item *item, const struct output *
     status_item_print_line(output, "  ", text);
 }
 
-/* Not wrapped, so that it can be copied. */
+/* Prints the advised command on one line, without wrapping, so that the user can copy it. */
 static void command_print(const char *command, const struct output *output)
 {
     char *escaped = text_escape(command);

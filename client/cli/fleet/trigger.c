@@ -1,4 +1,4 @@
-/* baton trigger: opens an extra firing, and says what it has to wait for. */
+/* baton trigger: opens an extra firing, and warns about anything that keeps it from starting. */
 #include "cli/fleet/trigger.h"
 
 #include <stdlib.h>
@@ -46,7 +46,9 @@ static bool job_shows_run(const json_t *job)
     return result_string(job, "last_success_at")[0] != 0;
 }
 
-/* Until a job without an agent has run, nothing tells whether it belongs to a script or to baton run --cron. */
+/* Warns that the rerun may never start. A script that takes the job's lock over HTTP gets a rerun only if it sends
+ * "reruns": true. If a job has no agent and has never run, it is unknown whether it uses such a script or `baton run
+ * --cron`, so the warning is then worded with an "if". */
 static void rerun_warn(const json_t *job, const char *id)
 {
     bool is_scripted = field_flag(job, "scripted");
@@ -86,14 +88,16 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
         command_complain(
             "the trigger waits, because the job's hosts are down, stopped or drained: see baton hosts --prefix %s", id);
     }
-    if (trigger->firing == NULL) { /* a rerun depends on its parents' past, not on their state */
+    /* A job with `after` waits for other jobs, its parents. For a rerun, their past firings count and not their present
+     * state, so there is no warning about them. */
+    if (trigger->firing == NULL) {
         parents_warn(request, job);
     } else {
         rerun_warn(job, id);
     }
 }
 
-/* Its success would end the halt. */
+/* Whether the host that caused the halt is running the job again. If that run succeeds, the halt ends. */
 static bool halting_host_runs(const json_t *job)
 {
     const char *host = result_string(json_object_get(job, "halt"), "host");
@@ -106,7 +110,9 @@ static bool halting_host_runs(const json_t *job)
     return false;
 }
 
-/* The hosts that have not succeeded, if there are any, are running or still wait in the newest round. */
+/* Handles the error `none_remaining`, with which the service refuses --remaining if every host has succeeded in the
+ * newest round, or is still running or waiting in it. If that round is still open, --wait follows it instead of a new
+ * one. */
 static void none_remaining_report(struct request *request, const struct trigger *trigger)
 {
     json_t *job = lookup_peek_job(request, request->arguments.list[0]);
@@ -154,10 +160,10 @@ static json_t *trigger_send(struct request *request, const struct trigger *trigg
     return NULL;
 }
 
-/* NULL: none was opened, and the reason was reported. */
+/* Sends the trigger, and returns the firing that it opened. Returns NULL after reporting why none was opened. */
 static json_t *firing_open(struct request *request, const struct trigger *trigger)
 {
-    char key[RANDOM_KEY_BYTES]; /* so that a retry opens no second firing */
+    char key[RANDOM_KEY_BYTES]; /* the idempotency key, so that a retry opens no second firing */
     if (!random_key(key)) {
         command_complain(RANDOM_KEY_FAILED);
         request_fail(request, EXIT_UNAVAILABLE);
@@ -168,7 +174,9 @@ static json_t *firing_open(struct request *request, const struct trigger *trigge
         (void)json_object_set_new(body, "rerun_of", trigger_find_original(request, trigger->firing));
     }
     if (request->code == 0 && trigger->is_forced) {
-        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* explains an older cluster */
+        /* A cluster without GET /status doesn't support --force either. Reading the job's status first reports such a
+         * cluster as too old. */
+        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL));
         json_object_set_new(body, "force", json_true());
     }
     if (trigger->is_for_remaining) {

@@ -4,10 +4,12 @@
 
 #include "cli/api/request.h"
 
-/* The instant of the past firing that the value of --firing names, as a new RFC 3339 string. NULL: the error was reported. */
+/* Finds the past firing that `text`, the value of --firing, names. Returns its planned time as a new RFC 3339 string,
+ * or NULL after reporting an error. */
 json_t *trigger_find_original(struct request *request, const char *text);
 
-/* Waits for the result of the firing `opened`, prints it, and sets the exit code. `job` is its status, or NULL. */
+/* Waits for the result of the firing `opened`, prints it, and sets the exit code. `job` is the job's status, or
+ * NULL. */
 void trigger_follow(struct request *request, const json_t *opened, const json_t *job);
 
 #endif

@@ -1,4 +1,6 @@
-/* trigger --firing. The ledger knows the firings of earlier timetables, and the timetable those that the ledger has dropped. */
+/* trigger --firing: finds the past firing to rerun. It searches two sources, because neither is complete. The ledger,
+ * which is the service's record of the job's firings, drops old entries. The present timetable gives any planned time,
+ * but not those of the job's earlier timetables. */
 #include <sys/param.h>
 #include <time.h>
 
@@ -12,7 +14,8 @@
 #include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 
-/* The number of single records within the span. `at_s` gets the instant of one. */
+/* Counts the records in `firings` whose planned time is within `span`, and sets `at_s` to the planned time of one of
+ * them. A record of several missed firings counts once. */
 static uint64_t records_count(const json_t *firings, struct datetime_span span, bool counts_triggers, int64_t *at_s)
 {
     uint64_t count = 0;
@@ -28,7 +31,8 @@ static uint64_t records_count(const json_t *firings, struct datetime_span span, 
     return count;
 }
 
-/* The instant whose work the firing with this name did: a rerun stands for the firing that it repeats. False: none is recorded. */
+/* Finds the firing with the occurrence `name`, and sets `at_s` to its planned time. If that firing is itself a rerun,
+ * `at_s` is the planned time of the original. Returns false if `firings` has no such record. */
 static bool named_find(const json_t *firings, const char *name, int64_t *at_s)
 {
     for (size_t i = 0; i < json_array_size(firings); i++) {
@@ -41,7 +45,8 @@ static bool named_find(const json_t *firings, const char *name, int64_t *at_s)
     return false;
 }
 
-/* The same for the firing that baton history shows with this START, or that was triggered then. */
+/* Like `named_find`, but finds the firing whose START in `baton history` is `start_s`, or that was triggered at that
+ * time. */
 static bool started_find(struct request *request, const json_t *job, const json_t *firings, int64_t start_s,
                          int64_t *at_s)
 {
@@ -104,7 +109,8 @@ static json_t *original_find(struct request *request, const char *text, struct d
     char why[512];
     int64_t at_s = span.first_s;
     bool is_exact = span.first_s == span.last_s;
-    if (!lookup_timetable(job, &zones, now_s, &timetable, why, sizeof why)) { /* then only the ledger can tell */
+    /* Without a usable timetable, treat the job as @manual, so that only the ledger is searched. */
+    if (!lookup_timetable(job, &zones, now_s, &timetable, why, sizeof why)) {
         timetable =
             (struct timetable){.cron.kind = CRON_MANUAL, .zone = zone_cache_get(&zones, "UTC", now_s, why, sizeof why)};
     }
@@ -114,7 +120,8 @@ static json_t *original_find(struct request *request, const char *text, struct d
     uint64_t planned = span.first_s > 0 ? timetable_count(&timetable, span.first_s - 1, span.last_s) : 0;
     uint64_t count = MAX(recorded, planned);
     bool is_found;
-    if (is_exact) { /* a planned time goes before a start in the same second */
+    /* If one firing was planned for this second and another one started in it, choose the planned one. */
+    if (is_exact) {
         is_found = planned > 0 || records_count(firings, span, false, &at_s) > 0 ||
                    started_find(request, job, firings, span.first_s, &at_s) || recorded > 0 || is_manual;
     } else {

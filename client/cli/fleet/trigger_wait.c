@@ -1,4 +1,4 @@
-/* trigger --wait. It polls the ledger, which unlike the event stream has no gaps after a failover. */
+/* trigger --wait. It polls the job's recorded firings, because the event stream can have gaps after a failover. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -14,12 +14,15 @@
 enum {
     POLL_STEP_MS = 50,
     POLL_MAX_MS = 1000,
-    OTHER_HOSTS_MS = 30000,      /* after one host has given up, another may still be in its check */
-    DEFAULT_WINDOW_MS = 3600000, /* of a trigger, in the service */
+    /* How long to keep waiting after one host has skipped the trigger or could not start it. Another host may still be
+     * running its `only_if` or `skip_if` check. */
+    OTHER_HOSTS_MS = 30000,
+    DEFAULT_WINDOW_MS = 3600000, /* the service's default window for a trigger */
     PROGRESS_BYTES = 2048,
 };
 
-/* The firing or round, as a new reference. NULL: the error was reported. */
+/* Sleeps for `delay_ms`, and then reads the present state of the firing or round `opened`. Returns a new reference, or
+ * NULL after reporting an error. */
 static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
 {
     const char *id = request->arguments.list[0];
@@ -48,14 +51,14 @@ static bool is_closed(const json_t *firing)
     return !result_has_string(firing, "state", "open") && !result_has_string(firing, "state", "running");
 }
 
-/* Such a firing stays open until its window ends. */
+/* Whether a host has skipped the firing or could not start it. Such a firing stays open until its window ends. */
 static bool is_given_up(const json_t *firing)
 {
     return result_has_string(firing, "pending_reason", "skipped") ||
            result_has_string(firing, "pending_reason", "could_not_start");
 }
 
-/* The first host of a round that waits for `reason`, or NULL. */
+/* Returns the first host of `round` whose pending reason is `reason`, or NULL. */
 static const json_t *host_waiting_for(const json_t *round, const char *reason)
 {
     const json_t *hosts = json_object_get(round, "hosts");
@@ -67,7 +70,8 @@ static const json_t *host_waiting_for(const json_t *round, const char *reason)
     return NULL;
 }
 
-/* A host that waits for something other than its turn, or NULL. A drained one counts only if no other host takes part. */
+/* Returns a host of `round` that waits for something other than its turn, or NULL. A drained host counts only if no
+ * other host takes part in the round. */
 static const json_t *host_blocked(const json_t *round)
 {
     static const char *const reasons[] = {"frozen",     "halted",    "dependency",     "declined",
@@ -81,7 +85,9 @@ static const json_t *host_blocked(const json_t *round)
                : host;
 }
 
-/* Skipped and halted hosts keep a round open until its window ends, although its result is known. */
+/* Whether the result of the round is known: no host is running, and either none is waiting or a failure has halted the
+ * job. In the second case, this also prints a warning about the halt. Waiting for all turns to close would take too
+ * long, because those of skipped and halted hosts stay open until the window ends. */
 static bool round_is_decided(const struct request *request, const json_t *round)
 {
     if (field_number(round, "running") > 0) {
@@ -104,7 +110,8 @@ static const char *obstacle_text(const json_t *host)
     return message != NULL ? message : result_string(host, "pending_reason");
 }
 
-/* Reports changes on standard error: all of them on a terminal, and otherwise only why the firing waits. */
+/* Prints the firing's progress on standard error if it differs from the previous text in `last`. A terminal gets every
+ * change, and a pipe only the reasons why the firing waits. */
 static void progress_report(const struct output *output, const json_t *firing, char last[PROGRESS_BYTES])
 {
     static const struct part running[] = {{"running on ", "holder", SHOW_TEXT, ""},
@@ -140,7 +147,8 @@ static void progress_report(const struct output *output, const json_t *firing, c
     memcpy(last, text, sizeof text);
 }
 
-/* If only_if holds the firing back, says how long that can last, and returns true. */
+/* If a host has declined the firing because the job's `only_if` check failed, tells the user how long the trigger stays
+ * open. Returns whether it printed that. */
 static bool decline_explain(const struct request *request, const json_t *firing, const json_t *job)
 {
     static const struct show_field end_field = {"", "ends_at", SHOW_INSTANT, false};
