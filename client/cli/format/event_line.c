@@ -8,10 +8,10 @@
 
 enum { REST_BYTES = 4096 };
 
-/* What is said of each kind, and where its subject stands. */
+/* How to print one kind of event. `parts` are the fields that make up the details in the last column. */
 struct kind {
     const char *name;
-    const char *subject; /* NULL: none */
+    const char *subject; /* the key of the field that names the event's subject; NULL: none */
     enum table_colour colour;
     const struct part *parts;
 };
@@ -146,7 +146,8 @@ bool event_kinds_check(const char *list)
     return true;
 }
 
-/* Each is escaped on its own, so that a tab in a reason doesn't make a column. */
+/* Prints one column, and ends the line if `width` is 0. Each column is escaped separately, so that a tab in a text such
+ * as a reason can't be taken for a column separator. */
 static void cell(const struct output *output, const char *text, enum table_colour colour, int width)
 {
     char *escaped = text_escape(text != NULL && text[0] != 0 ? text : "-");

@@ -1,4 +1,4 @@
-/* event_line: one event as one line for people: when, what, which, and the rest. */
+/* event_line: prints an event as one readable line with four columns: time, kind, subject and details. */
 #ifndef BATON_CLI_FORMAT_EVENT_LINE_H
 #define BATON_CLI_FORMAT_EVENT_LINE_H
 
@@ -6,7 +6,8 @@
 
 #include "base/format/output.h"
 
-/* In a pipe the four are divided by tabs. An event of a kind that this version doesn't know is shown as its JSON. */
+/* In a pipe, the columns are separated by tabs. If this version doesn't know the event's kind, the details are the
+ * event's JSON. */
 void event_line_print(const struct output *output, const char *kind, const json_t *data);
 
 /* Whether all words of a comma-separated list are kinds of events. */

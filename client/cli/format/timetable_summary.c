@@ -4,7 +4,7 @@
 
 #include "base/format/phrase.h"
 
-enum { TEXT_BYTES = 8192 }; /* 16 declarers with the longest names fit */
+enum { TEXT_BYTES = 8192 }; /* enough to list 16 hosts with names of the maximum length */
 
 const struct show_field timetable_record_fields[] = {
     {"timetable", "expression", SHOW_TEXT, false},
@@ -43,7 +43,8 @@ const struct part constraints_parts[] = {
     {NULL, NULL, SHOW_TEXT, NULL},
 };
 
-/* The text may have been cut inside a character; it is escaped when it is printed. */
+/* Sets a string field without checking that it is UTF-8, because `text` may have been truncated inside a character. The
+ * text is escaped when it is printed. */
 static void text_set(json_t *object, const char *key, const char *text)
 {
     json_object_set_new(object, key, json_string_nocheck(text));
@@ -56,7 +57,7 @@ static void word_append(char text[TEXT_BYTES], size_t *len, const char *word)
     }
 }
 
-/* Replaces the object at `key` by its phrase. */
+/* Replaces the object in the field `key` by a text that is formatted with `parts`. */
 static void flatten_object(const struct output *output, json_t *summary, const char *key, const struct part *parts)
 {
     char text[TEXT_BYTES];
@@ -64,7 +65,8 @@ static void flatten_object(const struct output *output, json_t *summary, const c
     text_set(summary, key, text);
 }
 
-/* Replaces the array at `key` by its names, or by the occurrences of its firings. */
+/* Replaces the array in the field `key` by a comma-separated list. Its items are names, or firings, which are listed by
+ * their occurrence. */
 static void flatten_array(json_t *summary, const char *key)
 {
     char text[TEXT_BYTES] = "";
@@ -107,7 +109,8 @@ json_t *timetable_summary(const struct output *output, json_t *timetable)
     flatten_array(summary, "triggers");
     static const char *const optional[] = {"estimated_duration_ms", "description", "source"};
     for (size_t i = 0; i < sizeof optional / sizeof optional[0]; i++) {
-        if (json_is_null(json_object_get(summary, optional[i]))) { /* the record then has no such line */
+        /* Remove a null field, so that the printed record has no line for it. */
+        if (json_is_null(json_object_get(summary, optional[i]))) {
             (void)json_object_del(summary, optional[i]);
         }
     }
@@ -141,7 +144,7 @@ json_t *firing_summary(const struct output *output, json_t *firing)
     text_set(summary, "link", text);
     phrase(output, note, summary, text, sizeof text);
     text_set(summary, "note", text);
-    if (!output->is_terminal && json_is_string(json_object_get(firing, "text"))) { /* a round */
+    if (!output->is_terminal && json_is_string(json_object_get(firing, "text"))) { /* only a round has "text" */
         static const struct part round[] = {
             {"", "text", SHOW_TEXT, ""}, {"", "message", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
         phrase(output, round, firing, text, sizeof text);

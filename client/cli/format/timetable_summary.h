@@ -1,20 +1,22 @@
-/* timetable_summary: timetables and firings, which are nested objects, flattened for the fields of show.h. */
+/* timetable_summary: flattens the nested JSON objects of timetables and firings into text fields that show.h can
+ * print. */
 #ifndef BATON_CLI_FORMAT_TIMETABLE_SUMMARY_H
 #define BATON_CLI_FORMAT_TIMETABLE_SUMMARY_H
 
 #include "base/format/phrase.h"
 
-/* The lines of a record for the result of timetable_summary. */
+/* The fields for printing the result of `timetable_summary` as a record, one line each. */
 extern const struct show_field timetable_record_fields[];
 
-/* A copy of `timetable` with the text fields "expression", "last_firing", "last_problem", "last_unplanned", "declarers",
- * "conflicts" and "triggers". Returns a new reference. */
+/* Returns a new copy of `timetable` in which these fields are printable text: "expression", "last_firing",
+ * "last_problem", "last_unplanned", "constraints", "declarers", "conflicts" and "triggers". */
 json_t *timetable_summary(const struct output *output, json_t *timetable);
 
-/* A copy of `firing` with the text fields "marks" and "note". Returns a new reference. */
+/* Returns a new copy of `firing` with three added text fields: "marks" lists flags such as trigger and forced, "link"
+ * names the firing's rerun or original, and "note" combines these with other details. */
 json_t *firing_summary(const struct output *output, json_t *firing);
 
-/* For the constraints of a timetable or of a job's status. */
+/* The format, for `phrase`, of the "constraints" object of a timetable or of a job's status. */
 extern const struct part constraints_parts[];
 
 #endif
