@@ -1,4 +1,4 @@
-/* baton schedule get, and the record that `set` prints as well. */
+/* baton schedule get, and the printing of a schedule, which `baton schedule set` also uses. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "cli/schedule/schedule.h"
 #include "lib/result.h"
 
-/* The fields after the description are only in the response to GET. */
+/* The fields after "description" are statistics, which the response to GET has and the response to PUT lacks. */
 static const struct show_field policy_fields[] = {
     {"schedule", "schedule_id", SHOW_TEXT, false},
     {"estimate", "estimated_duration_ms", SHOW_DURATION, false},
@@ -75,7 +75,9 @@ static void newer_keep(json_t *merged, const json_t *participant, const char *ke
     }
 }
 
-/* The timetable of a rolling job's first host, with the others as declarers, and as conflicts if theirs differs. NULL: it has none. */
+/* Merges the timetables of a rolling job's hosts into one for display. It starts from the first host's timetable, and
+ * adds the other hosts to "declarers", the list of hosts that have sent a timetable. Hosts whose timetable differs are
+ * also added to "conflicts". Returns NULL if `job` is not a rolling job with hosts, or after an error. */
 static json_t *participants_merge(struct request *request, const char *job)
 {
     json_t *participants = rolling_participants(request, job);

@@ -31,7 +31,8 @@ static json_int_t attempts_of(const json_t *object)
     return json_integer_value(json_object_get(object, "max_attempts"));
 }
 
-/* Either part may be NULL. The row shows the number of attempts that applies. */
+/* Adds the row of one schedule. Either `policy` or `timetable` may be NULL. Both can set a number of attempts, and the
+ * row shows the one that applies: the timetable's if an admin has set it with --enforced, and otherwise the larger. */
 static void row_add(struct listing *listing, json_t *policy, json_t *timetable)
 {
     json_t *row = timetable_summary(&listing->request->output, timetable);
@@ -43,7 +44,7 @@ static void row_add(struct listing *listing, json_t *policy, json_t *timetable)
     json_decref(row);
 }
 
-/* Both lists are sorted by schedule id. */
+/* Merges the two lists, which are both sorted by schedule id, and prints one row for each schedule. */
 static void print_table(struct pages *policies, struct pages *timetables)
 {
     static const struct list_layout layout = {
@@ -71,7 +72,8 @@ static void print_table(struct pages *policies, struct pages *timetables)
     listing_close(&listing);
 }
 
-/* "schedules" has only policies, because programs rely on their fields. */
+/* Prints the document for --json. Timetables go into a separate array, because programs rely on every item of
+ * "schedules" having the fields of a policy. */
 static void print_document(struct pages *policies, struct pages *timetables)
 {
     const struct request *request = policies->request;

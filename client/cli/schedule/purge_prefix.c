@@ -1,7 +1,8 @@
 /* baton schedule rm 'PREFIX*' --purge: purges the unused jobs under a prefix, one by one.
  *
- * The list of jobs is paged by id, so purging the rows of one page does not shift the next page. The service refuses to purge a
- * held lock, but has no other condition. A page can be many seconds old, so each job is read again just before its purge. */
+ * The list of jobs is paged by id, so purging the rows of one page does not shift the next page. The service only
+ * refuses to purge a job whose lock is held, so this file has to check that a job is unused. A page can be many seconds
+ * old, so each job is read again just before its purge. */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +21,8 @@ struct tally {
 
 /* ---- one job ---- */
 
-/* `job` is an entry of GET /status. Only the response about a single job has "hosts", which are those of its agents. */
+/* Whether `job`, an entry of GET /status, is in use: it has a timetable, a held lock or an agent, or is a rolling job.
+ * Agents appear in the field "hosts", which GET /status/JOB has but the list of jobs lacks. */
 static bool status_shows_use(const json_t *job)
 {
     return json_is_string(json_object_get(job, "cron")) || json_is_integer(json_object_get(job, "every_ms")) ||
@@ -28,7 +30,8 @@ static bool status_shows_use(const json_t *job)
            rolling_is_job(job);
 }
 
-/* The policy of a JOB@HOST counts too, because a purge includes the former hosts of a job that once was rolling. */
+/* Whether the job `id` has a policy. The policy of a JOB@HOST counts too, because purging a job that once was a rolling
+ * job also purges the schedules of its former hosts. */
 static bool has_policy(struct request *request, const char *id)
 {
     struct pages pages = {.request = request, .path = request_path("/schedules?prefix=", id, ""), .key = "schedules"};
@@ -52,7 +55,9 @@ static void purge_send(struct request *request, const char *id, struct tally *ta
     if (strcmp(result.code, "lock_held") == 0) {
         tally->kept++;
     } else if (request_is_not_found(&result) || request_check(request, &result, response)) {
-        tally->purged++; /* the job existed a moment ago, so a 404 is most likely the response to a retry */
+        /* A 404 counts as purged. The job existed a moment ago, so most likely the first attempt purged it, and this is
+         * the response to a retry. */
+        tally->purged++;
     }
     json_decref(response);
     free(path);
@@ -91,7 +96,7 @@ static void signal_note(int number)
 static void stop_signals_handle(void (*handler)(int))
 {
     for (size_t i = 0; i < sizeof stop_signals / sizeof stop_signals[0]; i++) {
-        if (signal(stop_signals[i], handler) == SIG_IGN) { /* as under nohup */
+        if (signal(stop_signals[i], handler) == SIG_IGN) { /* an ignored signal stays ignored, as under nohup */
             (void)signal(stop_signals[i], SIG_IGN);
         }
     }

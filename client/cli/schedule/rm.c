@@ -14,7 +14,8 @@ struct removal {
     bool purge;
 };
 
-/* Removes the part from each host of a rolling job. Returns the last response; NULL: there was none. */
+/* Sends DELETE to `route` of each participant (JOB@HOST) of a rolling job. Returns the last successful response, or
+ * NULL if there was none. */
 static json_t *participants_remove(struct request *request, const json_t *participants, const char *route,
                                    bool is_timetable)
 {
@@ -22,7 +23,9 @@ static json_t *participants_remove(struct request *request, const json_t *partic
     for (size_t i = 0; i < json_array_size(participants); i++) {
         const json_t *participant = json_array_get(participants, i);
         if (is_timetable && json_is_true(json_object_get(participant, "enforced"))) {
-            continue; /* removing the job's own timetable hands this one back to its host */
+            /* An enforced timetable of a host is only a copy of the job's, so skip it. When the caller removes the
+             * job's timetable, the copy stays but ceases to be enforced, and the host controls it again. */
+            continue;
         }
         json_t *response = request_try(request, "DELETE",
                                        request_path("/schedules/", result_string(participant, "schedule_id"), route));
@@ -34,7 +37,8 @@ static json_t *participants_remove(struct request *request, const json_t *partic
     return last;
 }
 
-/* Before feature version 7, a purge would otherwise remove some hosts before it is refused for the one that runs. */
+/* Fails the request if a host of the rolling job `id` holds its lock. Before feature version 7, the hosts are purged
+ * one by one. Without this check, some could already be gone when the purge is refused for the running host. */
 static void idle_require(struct request *request, const char *id)
 {
     json_t *job = request_try(request, "GET", request_path("/status/", id, ""));
@@ -45,7 +49,8 @@ static void idle_require(struct request *request, const char *id)
     json_decref(job);
 }
 
-/* Before feature version 7, the service purges one schedule at a time. Returns the last response; NULL: there was none. */
+/* Purges the job and its participants. Before feature version 7, the service purges only the named schedule, so each
+ * participant then needs its own request. Returns the last successful response, or NULL if there was none. */
 static json_t *job_purge(struct request *request, const char *job, json_t *participants)
 {
     json_t *response = request_try(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE));

@@ -1,5 +1,5 @@
-/* schedule: the subcommands of `baton schedule`. A schedule has a policy, a timetable, both or neither; the service keeps
- * them at separate routes. */
+/* schedule: the subcommands of `baton schedule`. A schedule can have a policy (an admin's settings for its lock, such
+ * as the number of slots), a timetable, both or neither. The service has separate routes for the two. */
 #ifndef BATON_CLI_SCHEDULE_SCHEDULE_H
 #define BATON_CLI_SCHEDULE_SCHEDULE_H
 
@@ -12,10 +12,11 @@ int schedule_get(int argc, char **argv);
 int schedule_list(int argc, char **argv);
 int schedule_rm(int argc, char **argv);
 
-/* baton schedule rm 'PREFIX*' --purge. `prefix` is not empty, and lacks the star. */
+/* baton schedule rm 'PREFIX*' --purge. `prefix` is the text before the `*`, and must not be empty. */
 void schedule_purge_prefix(struct request *request, const char *prefix);
 
-/* Prints a schedule as one record or JSON object. Either part may be NULL. Releases both references. */
+/* Prints a schedule as one record or JSON object. Either `policy` or `timetable` may be NULL. Releases both
+ * references. */
 void schedule_print(struct request *request, json_t *policy, json_t *timetable);
 
 #endif

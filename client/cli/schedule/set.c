@@ -27,13 +27,13 @@ struct timetable_options {
 
 /* ---- request bodies: an option that is not given is left out, and gets the service's default ---- */
 
-/* False: the text is not UTF-8. */
+/* Sets the field `key`, unless `text` is NULL. Returns false if the text is not UTF-8. */
 static bool text_set(json_t *body, const char *key, const char *text)
 {
     return text == NULL || json_object_set_new(body, key, json_string(text)) == 0;
 }
 
-/* False: the error was reported. */
+/* Adds the given policy options to `body`. Returns false after reporting an error. */
 static bool policy_fill(json_t *body, const struct policy_options *policy)
 {
     if (!text_set(body, "group", policy->group) || !text_set(body, "description", policy->description)) {
@@ -66,7 +66,8 @@ static bool every_fill(json_t *body, const char *every)
     return true;
 }
 
-/* Leaves `body` empty if no timetable option is given. False: the error was reported. */
+/* Adds the given timetable options to `body`, which stays empty if there are none. Returns false after reporting an
+ * error. */
 static bool timetable_fill(json_t *body, const struct timetable_options *timetable)
 {
     if (!text_set(body, "cron", timetable->cron) || !text_set(body, "timezone", timetable->timezone)) {
@@ -89,7 +90,7 @@ static bool timetable_fill(json_t *body, const struct timetable_options *timetab
     return true;
 }
 
-/* ---- checks: the policy is written first, so an invalid timetable must be found before that ---- */
+/* ---- timetable checks: done before any write, so that an invalid timetable leaves the policy unchanged ---- */
 
 static bool cron_check(const struct timetable_options *options, const char *cron)
 {
@@ -177,7 +178,8 @@ static bool has_timetable_routes(struct request *request)
     return request->code == 0;
 }
 
-/* Names the options that `body` omits and whose values have changed. */
+/* Warns about settings that the PUT has reset: those that `body` omits, and whose value differs between `before` and
+ * `after`. */
 static void resets_warn(const struct output *output, const struct show_field *options, const json_t *body,
                         const json_t *before, const json_t *after)
 {
@@ -197,7 +199,8 @@ static void resets_warn(const struct output *output, const struct show_field *op
     }
 }
 
-/* Returns the new policy or timetable. NULL: the error was reported. */
+/* Replaces the policy or the timetable, as `route` selects, with `body`. Returns the new one, or NULL after reporting
+ * an error. */
 static json_t *part_replace(struct request *request, const char *route, const json_t *body,
                             const struct show_field *options)
 {
@@ -212,7 +215,9 @@ static json_t *part_replace(struct request *request, const char *route, const js
     return after;
 }
 
-/* A node before 0.8.0 does not say whether it serves FleetLock, so the name alone decides. */
+/* Warns that a timetable has no effect on a schedule that is used through FleetLock, the protocol with which Fedora
+ * CoreOS machines coordinate reboots. A node before 0.8.0 doesn't report whether it serves FleetLock, so with such a
+ * node the name's prefix alone causes the warning. */
 static void fleetlock_warn(const char *schedule, const json_t *timetable)
 {
     if (strncmp(schedule, FLEETLOCK_PREFIX, strlen(FLEETLOCK_PREFIX)) == 0 &&
@@ -223,7 +228,8 @@ static void fleetlock_warn(const char *schedule, const json_t *timetable)
     }
 }
 
-/* Without any option, the policy is reset to the defaults. */
+/* Writes the policy and then the timetable, each only if its body is not empty. If both are empty, the policy is reset
+ * to the defaults. */
 static void write_parts(struct request *request, const json_t *policy, const json_t *timetable)
 {
     bool sets_timetable = json_object_size(timetable) > 0;
@@ -254,7 +260,9 @@ static void set(struct request *request, const struct policy_options *policy, co
     json_t *timetable_body = json_object();
     if (policy_fill(policy_body, policy) && timetable_fill(timetable_body, timetable) &&
         timetable_check(timetable_body, timetable, policy)) {
-        if (timetable->enforced && timetable->attempts == OPTION_ABSENT) { /* it would override the policy's with 1 */
+        /* With --enforced, the timetable's number of attempts overrides the policy's, and defaults to 1. So unless
+         * --attempts was given, copy --max-attempts into the timetable, or it would have no effect. */
+        if (timetable->enforced && timetable->attempts == OPTION_ABSENT) {
             request_set_number(timetable_body, "max_attempts", policy->attempts);
         }
         write_parts(request, policy_body, timetable_body);
