@@ -4,7 +4,7 @@
     tests/checks/modules.py [BUILD]
 
 Every product folder has a row, the table has no cycle, includes follow it, and folders and private headers stay small.
-Every `FILE:FUNCTION` that the page names is defined in that file below server/.
+Every `FILE:FUNCTION` that the page names is defined in that file below server/, and those of docs/internals/client.md below client/.
 With BUILD, a directory in which batond and baton are built, the calls between object files must follow the table too.
 """
 
@@ -91,12 +91,12 @@ def check_table(table: Table, files: Files) -> Iterator[str]:
             break
 
 
-def check_locations(page: str, files: Files) -> Iterator[str]:
+def check_locations(page: str, side: str, files: Files) -> Iterator[str]:
     """A definition starts in the first column and has a body, unlike a call or a declaration."""
     for name, function in LOCATION.findall(page):
         definition = rf"^(?:\w[\w *]*[ *])?{function}\([^;{{]*\)\n\{{"
-        if not re.search(definition, files.get(f"server/{name}", ""), re.MULTILINE):
-            yield f"ARCHITECTURE.md names {function}, which server/{name} does not define"
+        if not re.search(definition, files.get(f"{side}/{name}", ""), re.MULTILINE):
+            yield f"the docs name {function}, which {side}/{name} does not define"
 
 
 def check_includes(table: Table, files: Files) -> Iterator[str]:
@@ -187,9 +187,9 @@ def self_test() -> None:
     assert "cycle" in "".join(check_table(table | {"server/a/b": {"server/c"}}, tree))
     assert "no source files" in "".join(check_table(table | {"server/c": {"server/d"}}, tree))
     source = {"server/a/x.c": "void g(void);\nstatic int *do_f(int a,\n    int b)\n{\n    h();\n}\n"}
-    assert not list(check_locations("`a/x.c:do_f`", source))
+    assert not list(check_locations("`a/x.c:do_f`", "server", source))
     for location in ("`a/x.c:f`", "`a/x.c:g`", "`a/x.c:h`", "`a/y.c:do_f`"):
-        assert list(check_locations(location, source)), location
+        assert list(check_locations(location, "server", source)), location
     assert not list(check_calls(table, {"server/a/b/x.c": {"f"}}, {"server/c/x.c": {"f"}}))
     assert list(check_calls(table, {"server/a/x.c": {"f"}}, {"server/a/b/x.c": {"f"}}))
     client = read_table("| `client/a` | | `c` |\n| `client/a/b` | | |\n| `client/c` | | |\n| `client/c/d` | | |\n")
@@ -209,8 +209,10 @@ def main() -> int:
     table = read_table(page)
     paths = sorted(path for side in SIDES for path in (root / side).rglob("*.[ch]"))
     files = {path.relative_to(root).as_posix(): path.read_text(encoding="utf-8") for path in paths}
-    problems = [*check_sources(table, files), *check_locations(page, files)]
-    checked = f"{len(LOCATION.findall(page))} functions and the includes"
+    client_page = (root / "docs/internals/client.md").read_text(encoding="utf-8")
+    problems = [*check_sources(table, files), *check_locations(page, "server", files)]
+    problems += check_locations(client_page, "client", files)
+    checked = f"{len(LOCATION.findall(page + client_page))} functions and the includes"
     if len(sys.argv) == 2:
         build = Path(sys.argv[1])
         defined = read_symbols(root, build, files, "--defined-only")
