@@ -2,8 +2,21 @@
 # Fails when a C or C++ file isn't as .clang-format says. Releases of clang-format differ in details, and the files are written
 # with 14, Debian 12's. Where there is no 14 (Debian 13 has 19) this says so and ends with 77: not checked. `--fix`
 # rewrites the files instead.
+#
+# clang-format leaves comments as they are, since reflowing would break the diagrams. So this also fails for a line in server/ or
+# client/ that is over the column limit, unless it holds only one string or one URL.
 set -eu
 cd "$(dirname "$0")/../.."
+
+check_line_lengths() {
+    limit=$(sed -n 's/^ColumnLimit: //p' .clang-format)
+    long=$(LC_ALL=C.UTF-8 grep -rnE --include='*.[ch]' --include='*.[ch]pp' "^.{$limit}." server client |
+        grep -vE ':[0-9]+: *"([^"\\]|\\.)*"[,;)} ]*$|:[0-9]+:[ /*]*https?://[^ ]*( \*/)?$' || true)
+    [ -z "$long" ] || {
+        printf '%s\nwrap these lines to %s columns\n' "$long" "$limit"
+        exit 1
+    }
+}
 
 formatter=
 for name in clang-format-14 clang-format; do
@@ -25,3 +38,4 @@ fi
 for folder in server client tests deploy; do
     [ ! -d "$folder" ] || find "$folder" \( -name '*.[ch]' -o -name '*.[ch]pp' \) -print0
 done | xargs -0 "$formatter" "$@"
+check_line_lengths
