@@ -40,8 +40,9 @@
  * open one client for each thread. The library uses no signals.
  *
  * fork: a child process may call the baton_lock_* functions on an inherited lock, and the deadline that it sees follows
- * the parent's renewals and release. It may also open a client of its own. Any other operation on an inherited client
- * or lock does nothing, and returns BATON_INVALID if it returns a status. Connections are closed on exec.
+ * the parent's renewals and release. It may also open a client of its own. Except for baton_holder, any other operation
+ * on an inherited client or lock does nothing, and returns BATON_INVALID if it returns a status. Connections are closed
+ * on exec.
  *
  * Failover: a call tries the endpoints in turn. It begins with the cluster's leader if an earlier response has named
  * one of the endpoints as the leader, and otherwise with the endpoint that responded last. If a request gets no
@@ -82,7 +83,7 @@ enum baton_status {
     BATON_OK = 0,   /* the call succeeded */
     BATON_HELD = 1, /* the lock is already held; `holder` in the result names the holder */
     /* The service refused the request. `code` in the result is the reason, such as "occurrence_done" (this firing has
-     * already succeeded) or "frozen" (the job is paused or held back). */
+     * already succeeded) or "frozen" (the job is paused, or held back by the constraint in `blocked_by`). */
     BATON_REFUSED = 2,
     /* No node responded in time, or no response settled the request; `text` in the result says why. If an acquire
      * returns this, the job must not run. */
@@ -122,8 +123,9 @@ struct baton_result {
     char holder[BATON_NAME_MAX + 1]; /* with BATON_HELD: the holder of the lock */
     char text[1024];                 /* an error message for people; always set unless the status is BATON_OK */
     uint64_t minimum_ms;             /* with the code "ttl_too_short": the smallest TTL that is accepted */
-    /* How long the cause of the refusal still lasts: the other holder's lock, an operator's pause, a cool-down, or the
-     * delay in a Retry-After header. 0 if unknown. Ignore it if `code` is "frozen" and `blocked_by` is set. */
+    /* How long the cause of the refusal still lasts: the other holder's lock, an operator's pause, a cool-down (a wait
+     * that the service imposes after a run), or the delay in a Retry-After header. 0 if unknown. Ignore it if `code` is
+     * "frozen" and `blocked_by` is set. */
     uint64_t remaining_ms;
     uint64_t facts;         /* bits of `enum baton_fact` */
     uint64_t attempts_left; /* with BATON_ATTEMPTS_KNOWN: the attempts that remain if the current one fails */
@@ -256,8 +258,9 @@ struct baton_constraints {
     const char *const *after;
     /* How many hosts may have failed or be absent without halting the others: a number or BATON_PERCENT(n). */
     uint64_t max_failures;
-    /* This host's stage, a number that orders the hosts: in each round, a host starts only after all hosts with a lower
-     * stage have finished. Needs BATON_FIXED_STAGE or BATON_REPORTED_STAGE in `flags`, and a timetable. */
+    /* This host's stage, a number that orders the hosts: in each round, a host normally waits until the hosts with a
+     * lower stage have finished. See docs/reference/edge-cases.md for the exceptions. Needs BATON_FIXED_STAGE or
+     * BATON_REPORTED_STAGE in `flags`, and a timetable. */
     uint64_t stage;
     uint64_t flags; /* bits of `enum baton_constraint_flag` */
     uint64_t reserved[5];
@@ -266,15 +269,16 @@ struct baton_constraints {
 /* Bits of `baton_request.flags`. */
 enum baton_flag {
     /* With `wait_ms`: wait as a standby, to take over if the host that runs this occurrence fails. The service lets at
-     * most 8 standbys wait for one firing, and refuses further ones at once (see BATON_ENOUGH_STANDBYS). */
+     * most 8 standbys wait for one firing, and refuses further ones at once unless the lock is available (see
+     * BATON_ENOUGH_STANDBYS). */
     BATON_STANDBY = 1 << 0,
     /* If the schedule already has a different timetable, keep it instead of replacing it with the request's. */
     BATON_KEEP_TIMETABLE = 1 << 1,
     /* Make the job a rolling job, which runs on every host, by default on one at a time. The request's `schedule` names
      * the job, and this host's lock gets the id SCHEDULE@HOLDER. */
     BATON_EACH_HOST = 1 << 2,
-    /* The caller can repeat a past firing: it reads that firing's time from baton_lock_planned_at. The service grants a
-     * rerun, which an operator orders, only to a request with this flag. */
+    /* The caller can repeat a past firing: it reads that firing's time from baton_lock_planned_at. The service grants
+     * such a repeat (a rerun, which an operator orders) only to a request with this flag. */
     BATON_RERUNS = 1 << 3,
     /* The lock may be granted while other grants with this flag are active, so runs may overlap. If the service is too
      * old for that, the flag has no effect. */
@@ -364,7 +368,8 @@ enum baton_outcome {
 };
 
 /* Releases the lock, and reports how the job ended. `lock` is freed whatever the status, and must not be used again.
- * - BATON_REFUSED with the code "lock_lost": the lock had already ended. A reported success still counts.
+ * - BATON_REFUSED with the code "lock_lost": the lock had already ended. A reported success still counts, as long as
+ *   the service retains the run in its history.
  * - BATON_UNAVAILABLE: the release may not have arrived, in which case the lock expires at the end of its TTL. */
 BATON_PUBLIC enum baton_status baton_release(struct baton_lock *lock, enum baton_outcome outcome,
                                              struct baton_result *result);
@@ -393,13 +398,13 @@ struct baton_ending {
 };
 
 /* Like baton_release, but sends the details in `ending`, and retries for longer. While the service is unavailable, the
- * call blocks until the lock expires (its deadline plus the request's `grace_ms`) and then for `overtime_ms`. It always
- * retries for at least the client's timeout. */
+ * call blocks until the lock expires (its deadline plus the request's `grace_ms`) and then for `overtime_ms`. If that
+ * is shorter than the client's timeout, the timeout applies. `gives_up` can end the retries earlier. */
 BATON_PUBLIC enum baton_status baton_report(struct baton_lock *lock, const struct baton_ending *ending,
                                             struct baton_result *result);
 
 /* Stops the lock's background thread, if any, and frees `lock`, which may be NULL. The service is not contacted, so the
- * lock stays held until it expires. */
+ * lock stays held until it expires or is revoked. */
 BATON_PUBLIC void baton_forget(struct baton_lock *lock);
 
 /* What baton_keep and baton_observe report about a lock. */
@@ -428,8 +433,9 @@ typedef void baton_watch(void *context, struct baton_lock *lock, enum baton_even
                          const struct baton_result *result);
 
 /* Starts a background thread that renews the lock until it is released or forgotten. The thread has its own
- * connections. It renews after about a third of the TTL, with jitter, and retries soon after a failure. It notices a
- * revocation within a second. `watch` receives the lock's events together with `context`, and may be NULL.
+ * connections. It renews after about a third of the TTL, with jitter, and retries soon after a failure. While the
+ * service is reachable, it normally notices within a second if an operator revokes the lock. `watch` receives the
+ * lock's events together with `context`, and may be NULL.
  *
  * While the thread exists, baton_renew returns BATON_INVALID. baton_keep itself returns BATON_INVALID if the lock
  * already has such a thread, or if the process has run out of memory, threads or file descriptors. */
