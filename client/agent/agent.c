@@ -1,7 +1,7 @@
 /* The command line, startup and shutdown of `baton agent`.
  *
  * The agent requests locks, but a `baton run` process confirms each grant and runs the job. So every job has all the
- * guarantees of `baton run`, and a running job continues to its end under its lock, whatever happens to the agent. */
+ * guarantees of `baton run`, and a running job continues under its lock even if the agent's process dies. */
 #include "agent/agent.h"
 
 #include <errno.h>

@@ -1,8 +1,10 @@
 /* agent: the state of `baton agent`, and the functions that its source files share.
  *
- * One event loop (loop.c) owns all of this state. It wakes for a signal, a step of the clock, a monitoring request, an
- * event from a child `baton run`, a notice from the sync thread, a response from the link, the end of a task, or a
- * timeout. A *pending* is a firing that this host has not finished with (pending.h).
+ * One event loop (loop.c) owns all of this state. Other threads serve it: the *link* sends lock requests, the *sync
+ * thread* declares timetables and follows the service's events, and *tasks* access the disk. A *pending* is a firing (a
+ * due time of a job) that this host has not finished with. Its *checks* are the job's `only_if`, `skip_if` and `stage`
+ * commands. The host *declines* a firing if a check rules it out or its `limit` is full. A *turn* is one host's part of
+ * a firing of a rolling job (one that runs on every host). A turn is stored on disk to outlast a reboot.
  *
  * The functions are grouped by file, and each file calls only the files listed before it. Details are at the
  * definitions. A function that returns a `uint64_t` returns the milliseconds until the loop must call it again, or
@@ -91,7 +93,7 @@ struct agent {
     uint64_t stop_ms; /* when the last stop signal arrived, on CLOCK_BOOTTIME */
 };
 
-/* Returns the configuration that owns `job_state->job`. For a retiring crontab line, that is an older one. */
+/* Returns the configuration that owns `job_state->job`: an older one for the old id of an edited crontab line. */
 static inline struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state)
 {
     return job_state->former != NULL ? job_state->former : agent->config;
@@ -110,10 +112,10 @@ static inline struct job_state *agent_find_job_state(const struct agent *agent, 
 void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
                      enum outcome_skip reason, const char *text);
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
-/* Stores a refusal or an outage as the firing's latest refusal, and logs it unless it repeats the previous one. */
+/* Stores a refusal or an outage as the firing's latest refusal. Most kinds are also logged, except for repeats. */
 void firing_record_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal);
 void firing_record_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
-/* Logs a warning about a firing. `code` is a warning code of `acquire_warn` (lib/acquire.h), or "". */
+/* Logs a warning about a firing, unless it is redundant. `code` is from `acquire_warn` (lib/acquire.h), or "". */
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text);
 /* Logs `output`, the end of what the check command named `check` has printed, unless it is empty. */
 void firing_log_output(struct agent *agent, const struct pending *pending, enum log_level level, const char *check,
@@ -172,20 +174,20 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
 void request_return_grant(struct agent *agent, struct pending *pending);
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending); /* borrows from the reply */
 void request_log_refusal(struct agent *agent, struct pending *pending);
-/* After a reload: switches the firing to the reloaded job, or makes it start over if its request would differ. */
+/* After a reload: moves a firing without a process to the new job, or restarts it if its request would differ. */
 void request_compare(const struct agent *agent, struct pending *pending);
 
 /* declaration.c: declares the jobs and timetables of the active configuration to the service. */
 void agent_declare(struct agent *agent);
 void agent_declare_rejection(struct agent *agent, const char *rejection); /* reports a failed reload */
 void agent_set_rejection_support(struct agent *agent, enum rejection_support support);
-/* Reports to the service that the agent could not start, because its configuration is invalid. */
+/* Tries to report to the service that the agent could not start, because its configuration is invalid. */
 void agent_declare_failed_start(const struct agent *agent, const char *rejection);
 
-/* survivors.c: tracks the `baton run` processes that an earlier agent has left running. */
+/* survivors.c: tracks the `baton run` processes that an earlier agent has left running, for jobs with a `limit`. */
 void survivors_find(struct agent *agent); /* call once, at startup */
 int survivors_count(const struct agent *agent, const char *limit);
-uint64_t survivors_prune(struct agent *agent); /* forgets the processes that have exited */
+uint64_t survivors_prune(struct agent *agent); /* forgets the processes that have exited, or all during a stop */
 
 /* slots.c: enforces `limit`, which caps how many commands run at once on this host. */
 void slots_assign(struct agent *agent);                                     /* sets each pending firing's `slot` */
@@ -216,7 +218,7 @@ bool agent_take_config(struct agent *agent, struct config *config);
 void agent_reload(struct agent *agent, struct load *load);
 /* Opens, moves or closes the monitoring server to match `listen`. On failure, returns false and fills `why`. */
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size);
-/* Removes the former job of each edited crontab line, once the firings that were due before the edit are over. */
+/* Removes the old job of each edited crontab line, once its firings are over or its next one is about to be due. */
 void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
 /* Returns the schedule's state, and adds one without a job if there is none. Returns NULL without memory. */
@@ -230,7 +232,8 @@ void legacy_ids_apply(struct agent *agent, struct load *load); /* `load` is a fi
 /* At startup: returns `config`, or closes it and returns one with the legacy ids that the previous agent used. */
 struct config *legacy_ids_restore(struct agent *agent, struct config *config);
 
-/* resume.c: resumes a turn that was stored for a reboot. `record` is a file name in the directory of lock records. */
+/* resume.c: after a reboot, continues this host's part of a rolling job (its turn), which `baton run` saved to disk
+ * before the reboot. `record` is the name of the saved file, in the directory of lock records. */
 void agent_resume_turn(struct agent *agent, const char *record);
 
 /* notice.c: handles the notices that the sync thread sends to the loop. */

@@ -1,5 +1,9 @@
 /* The agent's side of a `baton run` process: starts it, handles the events that it sends over its socket (the
- * *channel*), and evaluates its exit. */
+ * *channel*), and evaluates its exit.
+ *
+ * A *turn* is one host's part of a firing of a rolling job (a job that runs on every host), including any reboot.
+ * `baton run` *stores* its turn on disk before a reboot, and a new process *resumes* it afterwards. The *sync
+ * thread* (sync/sync.h) finds stored turns, and releases the locks of dead processes. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,7 +17,8 @@
 
 /* A host that ran a job's last firings delays its next request, to give other hosts a chance. After this many runs in a
  * row without losing a firing to another host, the agent assumes that no other host competes, and drops that extra
- * delay. The delay would only leave this host idle, and then start all its jobs late. */
+ * delay, except for a job that has recently lost a firing. The delay would only leave this host idle, and then start
+ * all its jobs late. */
 enum { UNRIVALLED_RUNS = 64 };
 
 /* ---- start ---- */
@@ -68,8 +73,9 @@ static void handle_phase(struct agent *agent, struct pending *pending, const cha
               pending->firing.name, "phase", phase, NULL);
 }
 
-/* Logs and counts an attempt that has ended, and starts `on_failure` if it failed. `*output` is a descriptor of a file
- * with the end of the command's output, or -1. The hook may take it over, as in `hook_start`. */
+/* Logs and counts an attempt that has ended. If it failed, starts the job's `on_failure` command, unless this is the
+ * firing's second or later failure to start. `*output` is a descriptor of a file with the end of the command's output,
+ * or -1. `hook_start` may take that descriptor over. */
 static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int *output)
 {
     pending->child.attempt = *outcome;

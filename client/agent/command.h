@@ -1,4 +1,4 @@
-/* command: the entry point of `baton agent`. Other modules use nothing else of the agent. */
+/* command: the entry point of `baton agent`. Other modules use no other header in this folder. */
 #ifndef BATON_AGENT_COMMAND_H
 #define BATON_AGENT_COMMAND_H
 

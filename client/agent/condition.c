@@ -1,6 +1,7 @@
-/* Runs a firing's checks (`only_if`, `skip_if` and the stage command) before its lock request, and *declines* the
- * firing on this host if they fail or its `limit` is full. If the checks must be repeated after the grant, `baton run`
- * does that. */
+/* Runs a firing's *checks* before its lock request: the job's `only_if` and `skip_if` commands, and its `stage`
+ * command, whose output orders the hosts of a rolling job. The host *declines* the firing (does not run it for now) if
+ * a check rules it out, or if the job's `limit` of concurrent commands is full. If the checks must be repeated once the
+ * lock is granted, `baton run` does that. */
 #include <stdio.h>
 #include <sys/epoll.h>
 

@@ -1,6 +1,10 @@
 /* Carries out the step that each pending firing's state calls for (run/firing/firing.h), without blocking. condition.c
  * runs the checks, the link sends the requests, and a `baton run` process takes over each grant. Their results go back
- * into the state machine as events. */
+ * into the state machine as events.
+ *
+ * A *pending* firing is a due time of a job that this host has not finished with. Its *checks* are the job's
+ * `only_if`, `skip_if` and `stage` commands. The *link* (link.h) sends lock requests on background threads, and the
+ * *sync thread* (sync/sync.h) declares the jobs' timetables to the service. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -111,8 +115,9 @@ static void cancel_if_given_up(struct agent *agent, struct pending *pending)
     }
 }
 
-/* Logs, counts and frees a firing that has reached FIRING_DONE. If it was refused, the last refusal is given as the
- * reason for the skip, which is more useful than the fact that the window has ended since. */
+/* Frees a firing that has reached FIRING_DONE. If it did not run here, it is normally counted as a skip, and the skip
+ * may be logged. If it was refused, the last refusal is given as the reason, which is more useful than the fact that
+ * the window has ended since. */
 static void give_up(struct agent *agent, struct pending *pending)
 {
     const struct job_state *job_state = pending->job_state;
@@ -147,7 +152,7 @@ static void abort_step(struct agent *agent, struct pending *pending)
 }
 
 /* Aborts the firing's current step if it is no longer wanted. The process of a running command is left alone unless the
- * agent is stopping, since `child_drain` would also cancel the command's remaining `retry` runs. */
+ * agent is stopping, since `child_drain` would also keep it from rerunning a failed command (the job's `retry` key). */
 static void tend_step(struct agent *agent, struct pending *pending)
 {
     pending_tell(pending, FIRING_NOTHING, &agent->now);
@@ -180,8 +185,8 @@ static uint64_t begin_step(struct agent *agent, struct pending *pending)
     return pending->firing.state == FIRING_WAITING ? 0 : UINT64_MAX;
 }
 
-/* If this firing is due while an older one of the job is blocked, makes the older one request the lock too. Its request
- * is sent first, so that the service grants the older firing. */
+/* If this firing is due but has to wait for an older, blocked one (`pending_predecessor`), makes the older one request
+ * the lock again. That request is sent first, so that the service grants the older firing. */
 static void prompt_predecessor(const struct agent *agent, const struct pending *pending)
 {
     struct pending *predecessor = pending_predecessor(pending, &agent->now);

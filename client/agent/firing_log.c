@@ -1,5 +1,9 @@
-/* Logs what happens to a firing. A refusal is normal on all hosts but one, so it gets a low log level. If a firing is
- * at risk of running on no host at all, that is logged as a warning. */
+/* Logs what happens to a firing (one due time of a job). A refusal is normal on all hosts but one, so it gets a low log
+ * level. If a firing is at risk of running on no host at all, that is normally logged as a warning.
+ *
+ * A *decline* is this host's own decision not to run a firing: a *check* (a command such as `only_if` or `skip_if`) has
+ * ruled it out, or the job's `limit` of concurrent commands is full. A *declaration* is the request in which the sync
+ * thread, a background thread, sends a job's timetable to the service. */
 #include <stdio.h>
 #include <string.h>
 
@@ -31,8 +35,9 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
               outcome_skip_names[reason], NULL);
 }
 
-/* Whether the skip is a decline, such as by a check or a `limit`. A decline is not logged as a warning, since another
- * host may run the firing. If none does, the service's record of the firing reports that. */
+/* Whether the skip is a decline, such as by a check or a `limit`. Such a skip is logged below warning level, since
+ * another host may run the firing. If none does, the service's record of the firing reports that. A check that is
+ * itself broken gets a separate warning from `firing_record_decline`. */
 static bool is_decline(enum outcome_skip reason)
 {
     return reason == SKIP_SKIPPED || reason == SKIP_DECLINED || reason == SKIP_HOSTS_BUSY;

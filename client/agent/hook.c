@@ -1,5 +1,6 @@
-/* Runs a job's `on_failure` command (a *hook*) for each attempt that failed on this host. A hook holds no lock, and
- * only a stopping agent waits for it. */
+/* Runs a job's `on_failure` command (a *hook*) after an attempt has failed on this host. At most HOOKS_PER_SCHEDULE run
+ * at once for a job, and further ones are dropped with a warning. A hook holds no lock, and only a stopping agent waits
+ * for it. */
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>

@@ -1,5 +1,11 @@
 /* Decides which firings of a job this host handles. The job's *plan* is its position in the timetable. When a firing
- * comes due, the host either drops it or *takes it up*, which means that it creates a `struct pending` for it. */
+ * comes due, the host either drops it or *takes it up*, which means that it creates a `struct pending` for it.
+ *
+ * A firing is one due time of a job, and its *window* is how late it may start. A *declaration* sends a job's
+ * timetable to the service. A *rolling* job runs on every host: one of its firings is a *round*, and one host's part
+ * of a round is a *turn*. A *constraint* is a condition that the service enforces, such as a free slot in a group,
+ * or the success of a *parent* job. A `limit` caps how many commands run at once on this host. A *pause* is an
+ * operator's order that a job starts on no host, and a *drain* is one that a host starts no new runs. */
 #include "agent/job_state.h"
 
 #include <stdio.h>

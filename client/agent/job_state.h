@@ -1,7 +1,13 @@
 /* job_state: the agent's runtime state of one job: when it is due next, its pending firings, and its counters.
  *
  * This module decides which firings this host takes up, that is, creates a `struct pending` for. It starts no process,
- * logs nothing, and gets the time from its caller. */
+ * logs nothing, and gets the time from its caller.
+ *
+ * A firing is one due time of a job, and its *window* is how late it may start. A *trigger* is an extra firing,
+ * opened by `baton trigger`. A *declaration* sends a job's timetable to the service. A *rolling* job runs on every
+ * host, and a *turn* is one host's part of one of its firings. A *constraint* is a condition that the service
+ * enforces, such as a free slot in a group, or the success of a *parent* job. A `limit` caps how many commands run
+ * at once on this host. */
 #ifndef BATON_AGENT_JOB_STATE_H
 #define BATON_AGENT_JOB_STATE_H
 
@@ -11,7 +17,7 @@
 #include "agent/pending.h"
 
 enum {
-    JOB_STATE_STEP_MS = 3 * 3600 * 1000, /* a forward step of the clock up to this size makes no firing late */
+    JOB_STATE_STEP_MS = 3 * 3600 * 1000, /* a forward step of the clock up to this size is not counted as lateness */
     JOB_STATE_PENDING_MAX = 16,          /* limit on a job's firings that are not running; the oldest are cancelled */
     JOB_STATE_TRIGGERS = 16,             /* remembered triggers: twice as many as the service keeps open */
     JOB_STATE_TRIGGER_BYTES = 64,
@@ -49,7 +55,9 @@ struct job_state {
     int64_t known_since_s; /* since when the cluster has known this id */
     int64_t changed_ms;    /* when the cron expression or time zone last changed in the service; 0: never */
     bool is_accepted;      /* the service has accepted a declaration of the timetable, or does not store timetables */
-    bool is_declared;      /* the service has accepted or refused the latest declaration */
+    /* The wait for a response to the latest declaration is over: the service has accepted or refused it, or the agent
+     * has given up waiting. */
+    bool is_declared;
     bool was_ever_declared;
     /* Until this time on CLOCK_BOOTTIME, a refusal that names an unknown group or parent does not make the agent
      * declare the timetable again (request.c). */
@@ -78,8 +86,9 @@ struct job_state {
 };
 
 /* Makes the first plan for a job that is new to this agent. The job's latest past firing is still due if it is *on
- * time*, that is, late by no more than a minute plus the job's `jitter` and `wait`. With `misfire: run`, it is due for
- * as long as its window is open. */
+ * time*, that is, late by no more than a minute plus the job's `jitter` and `wait` (or plus its `window`, if that is
+ * shorter). With `misfire: run`, it is due for as long as its window is open. For a crontab line, a firing up to
+ * `since_s` is not due. */
 void job_state_begin(struct job_state *job_state, const struct moment *now);
 /* Call after `job_state_begin` if the job had another schedule id on this host, because `hosts` or the holder has
  * changed. Of the past firings, the new schedule takes over only those that `previous`, the old id's state, was still
@@ -88,8 +97,9 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
 /* Restarts the plan with the first firing after `now`, and keeps the pending firings. Used when the timetable has
  * changed, or the clock was set far back. */
 void job_state_plan(struct job_state *job_state, const struct moment *now);
-/* Adjusts the plan after the wall clock was stepped by `by_ms`. A firing that a forward step has jumped over is still
- * due. After a backward step of up to JOB_STATE_STEP_MS, the firings just handled do not come due again. */
+/* Adjusts the plan after the wall clock was stepped by `by_ms`. Firings that a forward step has jumped over come due,
+ * though `job_state_advance` may drop them as missed. After a backward step of up to JOB_STATE_STEP_MS, the firings
+ * just handled do not come due again. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now);
 /* Corrects the plan for a host clock that is `early_ms` ahead of the cluster's. This applies only to rolling jobs and
  * jobs with a `window`. Returns whether the correction has changed. */
@@ -121,9 +131,10 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 
 /* ---- notices from the service ---- */
 
-/* Records that the service has responded to the timetable's declaration, and lets the firings proceed that were held
- * back until then (`is_catch_up`). Such a firing is removed instead if it was planned before the cluster knew the
- * schedule id, or over a minute before `changed_ms`, the timetable's last change. */
+/* Ends the wait for the response to the timetable's declaration, and releases the firings that were held back for it
+ * (`is_catch_up`). Such a firing is removed instead in two cases:
+ * - It was planned over a minute before `changed_ms`, the timetable's last change.
+ * - It was planned no later than `new_until_s`, and before the cluster knew the schedule id. */
 void job_state_declared(struct job_state *job_state, int64_t changed_ms);
 
 /* The progress of a firing that the ledger (the service's record of firings) shows as open or running. */
@@ -139,11 +150,11 @@ enum job_state_progress {
     JOB_STATE_ATTEMPTED
 };
 
-/* Takes up an open firing from before the agent's start, if an agent that had stayed up would still be requesting
- * it. */
+/* Takes up an open firing from before the agent's start, if an agent that had stayed up would still be requesting its
+ * lock. Adds no firing that the plan has already handled, or that belongs to the job's previous schedule. */
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now);
-/* Takes up a trigger, unless it was taken up before. `planned_at_s` becomes the command's BATON_PLANNED_AT. */
+/* Takes up a trigger, unless it is pending or in `triggers`. `planned_at_s` becomes the command's BATON_PLANNED_AT. */
 void job_state_trigger(struct job_state *job_state, const char *occurrence, int64_t planned_at_s, bool is_rerun,
                        const struct moment *now);
 
@@ -157,8 +168,8 @@ int job_state_count(const struct job_state *job_state, bool (*matches)(const str
 struct pending *job_state_adopt(const struct pending *model);
 void job_state_started(struct pending *pending);
 void job_state_lost(struct job_state *job_state); /* records that another host got the newest firing */
-/* Clears `recent_runs`, which lengthens the delay of the job's next request. Does nothing if another host got one of
- * the job's last 32 firings. */
+/* Clears `recent_runs`, so that this host's recent runs don't lengthen the delay before its next lock request. Does
+ * nothing if another host got one of the job's last 32 firings. */
 void job_state_drop_handicap(struct job_state *job_state);
 void job_state_attempt_ended(struct pending *pending, const struct outcome *outcome, const struct moment *now);
 /* Removes and frees `pending`. Counts it as skipped for `reason`, unless `is_accounted` is set. */

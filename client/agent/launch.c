@@ -1,5 +1,9 @@
 /* Builds the command line, environment and descriptors of a `baton run` process, and starts it by executing the agent's
- * own binary again. */
+ * own binary again.
+ *
+ * The agent hands the process either a lock that was just granted, or a stored turn to resume. A *turn* is one
+ * host's part of a firing of a rolling job (a job that runs on every host), including any reboot. It is stored on
+ * disk before the reboot. A firing's *checks* are the job's `only_if`, `skip_if` and `stage` commands. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

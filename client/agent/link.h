@@ -34,7 +34,8 @@ void link_close(struct link *link); /* call once all requests are taken; NULL is
 void link_configure(struct link *link, struct baton *client, const struct baton_result *failure);
 
 /* Submits a request. A waiter (`item.wait_ms` > 0) is sent at once, and any other request is queued until `link_flush`.
- * While descriptors are scarce, a waiter is turned into a request that does not wait. */
+ * A waiter is turned into a request that does not wait if descriptors or threads are scarce, or while
+ * `link_suspend_waiting` is in effect. */
 void link_ask(struct link *link, struct link_request *request);
 
 /* Releases the unused grant with fencing token `token`, which `request` has received. Takes ownership of `client`,

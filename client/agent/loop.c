@@ -1,5 +1,5 @@
 /* The agent's event loop. Each iteration waits for an event, reads the clocks, the signals and the children's events,
- * and then lets each module do its work. Anything that may block on a disk runs as a task on another thread
+ * and then lets each module do its work. Work that may block on a disk normally runs as a task on another thread
  * (tasks/task.h). */
 #include <poll.h>
 #include <signal.h>

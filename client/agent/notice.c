@@ -1,5 +1,6 @@
-/* Applies the sync thread's notices (sync/sync.h) to the jobs: results of declarations, open and closed firings, and
- * triggers. */
+/* Applies the *notices* of the sync thread, which talks to the service in the background (sync/sync.h). Most concern
+ * one job: the result of declaring its timetable to the service, a firing that is still open or that the service has
+ * closed, or a *trigger*, which is an extra firing that `baton trigger` has opened. */
 #include <string.h>
 
 #include "agent/agent.h"
@@ -54,8 +55,8 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
-    /* The reason `frozen` may also mean that a parent job is paused. The record then has a message that names the
-     * parent. */
+    /* The reason `frozen` may also mean that a parent job (one in this job's `after`) is paused. The service's record
+     * of the firing then has a message that names the parent. */
     if (strcmp(notice->reason, "frozen") == 0 && !notice->has_message) {
         return JOB_STATE_PAUSED;
     }

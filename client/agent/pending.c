@@ -1,3 +1,11 @@
+/* The timing rules of a *pending*: a firing (one due time of a job) that this host has not finished with
+ * (pending.h).
+ *
+ * A firing's *window* is how late it may start. A *trigger* is an extra firing, opened by `baton trigger`. A
+ * firing's *checks* are the job's `only_if`, `skip_if` and `stage` commands. A *rolling* job runs on every host: one
+ * of its firings is a *round*, and one host's part of a round is a *turn*. A *constraint* is a condition that the
+ * service enforces, such as the success of a *parent* job. A *declaration* sends a job's timetable to the service.
+ * It includes the constraints. */
 #include "agent/pending.h"
 
 #include <sys/param.h>
@@ -155,8 +163,8 @@ void pending_drop_key(struct pending *pending)
     pending->request.item.body = NULL;
 }
 
-/* With a purely random delay, a host whose clock is slightly fast would win too often. So a host that ran one of the
- * last three firings draws only from the upper part of the range. */
+/* With a purely random delay, a host whose clock is slightly fast would win too often. So, except for a rolling job, a
+ * host that ran one of the last three firings draws only from the upper part of the range. */
 uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
                           unsigned recent_runs)
 {

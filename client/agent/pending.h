@@ -1,5 +1,10 @@
 /* pending: a firing that this agent has not finished with, together with the check, request or process of its current
- * step. run/firing/firing.h describes the states. */
+ * step. run/firing/firing.h describes the states.
+ *
+ * A firing is one due time of a job, and its *window* is how late it may start. A *trigger* is an extra firing,
+ * opened by `baton trigger`. A firing's *checks* are the job's `only_if`, `skip_if` and `stage` commands. A `limit`
+ * caps how many commands run at once on this host. A *declaration* sends a job's timetable to the service. A *turn*
+ * is one host's part of a firing of a rolling job (a job that runs on every host), including any reboot. */
 #ifndef BATON_AGENT_PENDING_H
 #define BATON_AGENT_PENDING_H
 
@@ -43,8 +48,8 @@ struct pending {
     int64_t ends_s;       /* the end of the window if the job sets no `window`; normally the next firing */
     int64_t planned_at_s; /* the value of BATON_PLANNED_AT */
     bool is_trigger;
-    /* The firing is held back until the service has responded to the job's declaration. That response shows whether the
-     * firing belongs to this schedule id. */
+    /* The firing is held back until the wait for a response to the job's declaration is over (`job_state_declared`).
+     * That response shows whether the firing belongs to this schedule id. */
     bool is_catch_up;
     const char *cancelled_by; /* why the firing was cancelled (a static string); NULL if it was not */
     bool is_accounted;        /* its end is not counted as a skip, as after an attempt here or a change of id */
@@ -92,7 +97,8 @@ struct firing_decision pending_decide(struct pending *pending, const struct firi
 void pending_tell(struct pending *pending, enum firing_event event, const struct moment *now);
 bool pending_is_due(const struct pending *pending, const struct moment *now);
 
-/* Returns the blocked older firing of the same job that has to run before this one, or NULL. */
+/* Returns the blocked older firing of the same job that has to run before this one, or NULL. Only planned firings of a
+ * job with a `window` are ordered in this way; `is_in_backlog` in pending.c has the exceptions. */
 struct pending *pending_predecessor(const struct pending *pending, const struct moment *now);
 
 bool pending_is_running(const struct pending *pending);

@@ -16,7 +16,8 @@ static bool has_prefix(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* The other BATON_ variables are left out, because `baton run` would read them as its own options. */
+/* Copies the agent's environment, except for the BATON_ variables that are not needed to reach the service. `baton run`
+ * would read those as its own options. */
 void words_inherit(struct words *words, bool has_token)
 {
     for (char **at = environ; at != NULL && *at != NULL; at++) {

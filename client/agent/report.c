@@ -8,7 +8,8 @@
 #include "agent/agent.h"
 #include "base/clock.h"
 
-/* For monitoring, a firing counts as running from its first lock request on, unless that request is refused. */
+/* Whether monitoring shows the firing as running. Besides the run itself, that includes the lock request and the start
+ * of the command, unless the request waits in the service's queue, or the firing has had a refusal or an attempt. */
 static bool is_running(const struct pending *pending)
 {
     enum firing_state state = pending != NULL && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;

@@ -1,9 +1,10 @@
 /* Enforces `limit`, which caps how many commands of a set of jobs run at once on this host. A command occupies one of
  * the limit's slots from its grant to its end.
  *
- * A request that gets an immediate response reserves a slot, so that this host wins no more locks than it can use. A
- * request that waits in the service's queue reserves none. It is cancelled when the limit fills up, and a grant that
- * arrives anyway is returned. */
+ * A lock request that gets an immediate response reserves a slot, so that this host wins no more locks than it can use.
+ * The exception is a request that only reports that this host declines to run the firing. A request that waits in the
+ * service's queue reserves none either. It is cancelled when the limit fills up, and a grant that arrives while the
+ * limit is full is returned. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -48,8 +49,8 @@ static int compare_claims(const void *left, const void *right)
     return (order > 0) - (order < 0);
 }
 
-/* Whether the firing has reserved a slot. A firing that had to wait for its slot also reserves it during its checks.
- * Otherwise jobs without checks would always overtake it. */
+/* Whether the firing has reserved a slot. A firing that had to wait for its slot also reserves it while its checks
+ * (commands such as `only_if`) run. Otherwise jobs without checks would always overtake it. */
 static bool has_reservation(const struct pending *pending)
 {
     const struct firing *firing = &pending->firing;

@@ -1,10 +1,12 @@
-/* Shuts the agent down after a stop signal. Nothing new starts. A running command may continue for its job's `drain`
- * time, and is then stopped, with `kill_after` as its grace period.
+/* Shuts the agent down after a stop signal. No new firing starts. A running command may continue for its job's `drain`
+ * time, and is then stopped, with `kill_after` as its grace period. SIGINT or a second stop signal skips the `drain`
+ * time, and so does SIGQUIT unless the job sets one.
  *
  * Every step has a time limit, so a service manager needs no timeout of its own.
  *
- * After SIGUSR1 the agent detaches instead: it exits, and each `baton run` continues under its lock. A forked process,
- * baton-detached, follows these runs to their end, and stops them on a stop signal as the agent would have. */
+ * After SIGUSR1 the agent detaches instead, unless it is PID 1: it exits, and each `baton run` continues under its
+ * lock. A forked process, baton-detached, follows these runs to their end, and stops them on a stop signal as the agent
+ * would have. */
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -34,7 +36,8 @@ void stop_begin(struct agent *agent, int signal_number)
     int running = 0;
     for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
         running += pending_is_running(pending);
-        /* Each further stop signal is passed on. At its second SIGTERM, `baton run` cuts the grace period short. */
+        /* If the agent is already stopping, send SIGTERM to each `baton run`, whichever signal has arrived. At its
+         * second SIGTERM, `baton run` cuts the grace period short. */
         if (agent->stops) {
             (void)kill(pending->child.pid, SIGTERM);
             pending->child.stop = CHILD_SIGNALLED;
