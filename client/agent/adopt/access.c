@@ -1,5 +1,5 @@
 /* Decides whether PAM may keep cron from running a user's lines, as on a hardened host. The agent opens no PAM session,
- * so after a move it would run lines that cron does not. */
+ * so if `baton adopt` moved such lines from cron to the agent, the agent would run lines that cron does not. */
 #include <glob.h>
 #include <grp.h>
 #include <pwd.h>

@@ -1,6 +1,7 @@
 /* adopt: the building blocks of `baton adopt`, which moves lines from cron's files to an agent. A moved line stays in
  * cron's file, commented out with ADOPT_MARK, and gets a file of its own in ADOPT_DIRECTORY, which the agent runs.
- * There is no other state. Each run pairs cron's lines with the agent's files again, and so sees edits to either. */
+ * Nothing else records which lines are moved. Each run of `baton adopt` pairs cron's lines with the agent's files
+ * again, and so sees edits to either. A line's *context* is the variables and `# baton:` settings that apply to it. */
 #ifndef BATON_AGENT_ADOPT_ADOPT_H
 #define BATON_AGENT_ADOPT_ADOPT_H
 
@@ -94,7 +95,8 @@ bool access_may_be_denied(const struct daemon *cron, const char *user, bool is_s
 
 /* Sets the `obstacle` of each job line in `source`. */
 void rules_apply(const struct daemon *cron, struct source *source);
-/* Returns why the line must stay with cron, or NULL if it can move. `is_forced` stands for --force. */
+/* Returns why the line must stay with cron, or NULL if it can move. An obstacle with `yields_to_force` is ignored with
+ * `is_forced` (--force), and for a line that is already moved. */
 const char *rules_reason_to_stay(const struct source_line *line, bool is_forced);
 
 /* How cron parses a line: as the agent does, differently, or not at all because it rejects the line. */
@@ -112,11 +114,11 @@ struct source *sources_read(void);
 void sources_free(struct source *sources);
 const char *source_user(const struct source *source, const struct crontab_item *job);
 void source_job_id(const struct source *source, const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
-/* These return the value that a variable or a `# baton:` key has for `job`, or NULL if it is not set. */
+/* These return the value that a variable or a `# baton:` key has for `job`, or NULL if it is not set. Keys in the
+ * crontab of a user other than root count as not set. */
 const char *source_variable(const struct source *source, const struct crontab_item *job, const char *name);
 const char *source_setting(const struct source *source, const struct crontab_item *job, const char *key);
-/* Returns the job's *context*: the lines of `source` with the variables and settings that apply to it. The caller frees
- * the string. */
+/* Returns the job's context as the lines of `source` that set it. The caller frees the string. */
 char *source_render_context(const struct source *source, const struct crontab_item *job);
 uint64_t source_hash_context(const struct source *source, const struct crontab_item *job);
 /* Returns the text of cron's file. With `has_marks`, the lines that are moved or chosen to move begin with ADOPT_MARK.

@@ -1,8 +1,9 @@
-/* The part of `baton adopt` that runs inside the agent that reads ADOPT_DIRECTORY.
+/* `baton adopt` moves lines from cron's files into files in ADOPT_DIRECTORY. This is the part that runs inside the
+ * agent that reads that directory.
  *
  * The agent confirms that it runs a file by holding a *receipt*: a read lock on one byte of the directory, at an offset
- * derived from the file's name. The lock disappears when the agent exits. `baton adopt` can test it without contacting
- * the service, and without knowing the agent's holder or prefix. */
+ * derived from the file's name. The lock disappears when the agent exits. `baton adopt` can test the lock without
+ * contacting the cluster, and without knowing the agent's `holder` or `prefix` setting. */
 #ifndef BATON_AGENT_ADOPT_AGENT_SIDE_H
 #define BATON_AGENT_ADOPT_AGENT_SIDE_H
 

@@ -1,6 +1,7 @@
-/* Renders and reads the agent's files in ADOPT_DIRECTORY, and pairs them with the lines of cron's files. A file's first
- * line names the cron file that it came from, and the file's name ends with the hash of the moved line. The operator
- * may edit everything else. */
+/* `baton adopt` moves a line from cron to the agent by commenting it out with ADOPT_MARK, and writing a file for it in
+ * ADOPT_DIRECTORY. This module renders and reads those files, and pairs them with the lines of cron's files. A file's
+ * first line names its *origin*, the cron file that it came from, and the file's name ends with the hash of the moved
+ * line. The operator may edit everything else. */
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
@@ -125,8 +126,9 @@ void moved_free(struct moved_file *files)
     }
 }
 
-/* Returns the agent's file for `job`, or NULL. Only the end of the file's name is compared: the hash and any repeat
- * number of the job's id. The PROGRAM part before them can differ between releases. */
+/* Returns the agent's file for `job`, or NULL. The file's name ends with the PROGRAM-HASH part of the job's id, but
+ * only the hash and any repeat number after it are compared, because PROGRAM can differ between releases. A file that
+ * names another origin doesn't match. */
 static struct moved_file *find_file(struct moved_file *files, const struct source *source,
                                     const struct crontab_item *job)
 {
@@ -192,7 +194,7 @@ static bool is_adopt_at_work(void)
 }
 
 /* Reads the cron file that each of `files` came from, and pairs its lines with `files`. Files with the same origin are
- * adjacent in the list, so each origin is read once. */
+ * normally adjacent in the list, so that the origin is read once. */
 static void pair_with_origins(struct moved_file *files)
 {
     const char *origin = NULL;
@@ -226,7 +228,7 @@ void moved_describe_stale(char *text, size_t size)
     if (first == NULL || (!was_at_work && !is_adopt_at_work())) {
         text[0] = 0;
         if (first != NULL) {
-            /* Before feature version 7, the service recognizes this kind of report by the text "`baton adopt". */
+            /* Before feature version 7, the baton cluster recognizes this kind of report by the text "`baton adopt". */
             (void)snprintf(text, size,
                            "The line that was moved from %.300s:%d %s%s. On that host, `baton adopt` lists the "
                            "differences, and `baton adopt --sync` makes the agent follow cron's files.",

@@ -1,6 +1,7 @@
-/* Decides which lines must stay with cron: lines that cron doesn't run, lines that the agent would run differently, and
- * host-local lines, which maintain their own host. One invalid line makes Debian's cron ignore the whole file, while
- * cronie ignores only that line. */
+/* Decides which lines `baton adopt` leaves with cron instead of moving them to the agent: lines that cron doesn't run,
+ * lines that the agent would run differently, and host-local lines, which maintain their own host. --force overrides
+ * some of these obstacles. One invalid line makes Debian's cron ignore the whole file, while cronie ignores only that
+ * line. */
 #include <pwd.h>
 #include <regex.h>
 #include <stdlib.h>
@@ -198,8 +199,8 @@ static bool looks_host_local(const struct source *source, const struct crontab_i
     return is_local;
 }
 
-/* Returns why the line looks host-local, or NULL. A line with an explicit `hosts` setting passes, because that shows
- * that the operator has made a choice. */
+/* Returns why the line looks host-local, or NULL. A line that is already moved or has an explicit `hosts` setting
+ * passes, because the operator has made a choice. */
 static const char *check_host_local(const struct source *source, const struct source_line *line, bool is_of_package)
 {
     if (line->is_moved || source_setting(source, line->job, "hosts") != NULL) {

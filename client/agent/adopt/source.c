@@ -1,4 +1,5 @@
-/* Finds, reads and parses cron's files, and renders their text again. */
+/* Finds, reads and parses cron's files, and renders their text again, for `baton adopt`. That command moves a job line
+ * from cron into a file of its own, which the agent runs. A *setting* is a KEY=VALUE in a `# baton:` comment. */
 #include <errno.h>
 #include <glob.h>
 #include <stdlib.h>

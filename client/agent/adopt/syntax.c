@@ -1,4 +1,5 @@
-/* Checks lines against the grammars of Debian's cron and cronie, which accept less than the agent does. */
+/* Checks lines against the grammars of Debian's cron and cronie. Both reject some lines that the agent accepts, and
+ * read others differently. */
 #include <ctype.h>
 #include <pwd.h>
 #include <stdlib.h>
