@@ -52,8 +52,8 @@ static bool warn_of_setuid(struct loader *loader, struct place place, const char
     return program != NULL;
 }
 
-/* Warns of set-user-ID programs in the job's commands, if the sandbox of the agent's systemd unit would block them. A
- * command from the defaults gets one warning, not one for each job. */
+/* Warns of set-user-ID programs in the job's commands, if the sandbox of the agent's systemd unit would block them.
+ * Among the commands in `defaults`, only the first such program gets a warning, once for all jobs. */
 static void warn_of_sandbox(struct loader *loader, const struct value *mapping, const struct value *defaults,
                             struct place place, const struct config_job *job)
 {
@@ -135,8 +135,8 @@ static void warn_of_environment_file(struct loader *loader, const struct value *
     loader_warn(loader, path->place, "%s", text);
 }
 
-/* Checks the path in `environment_file`. The file itself is read here only for --check. A running agent checks it on
- * another thread, in agent/obstacles.c. */
+/* Checks the path in `environment_file`. The file itself is read here only for --check without --portable. A running
+ * agent checks the file on another thread, in agent/obstacles.c. */
 static bool check_environment_file(struct loader *loader, const struct value *value, const struct config_job *job,
                                    const struct user *user, struct environment_file *file)
 {

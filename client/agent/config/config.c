@@ -1,5 +1,6 @@
-/* Loads and frees a configuration. If one crontab or included file is invalid, the load is repeated with that file's
- * last valid text, or without the file. loader.h describes the steps of a load. */
+/* Loads and frees a configuration. If one crontab or included file is invalid, a load with `is_tolerant` is usually
+ * repeated with that file's last valid text, or without the file (fall_back decides). loader.h describes the steps of a
+ * load. */
 #include <limits.h>
 #include <search.h>
 #include <stdio.h>

@@ -2,8 +2,11 @@
  * are defined in run/spec/keys.c, and the agent's own keys in keys.c of this folder. A `struct config` owns all memory
  * that it and its jobs point to.
  *
+ * A *firing* is a time at which a job is due, and the job's *window* is how late a firing may start. A *rolling job*
+ * runs on every host, not just on one.
+ *
  * A file may contain secrets. Each error therefore has a full message, which stays on this host, and a redacted one
- * that the agent sends to the service. */
+ * that the agent sends to the service (the baton cluster). */
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H
 
@@ -170,8 +173,9 @@ struct config_verdict {
 };
 struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
                                  struct config_verdict *verdict);
-/* Returns a new JSON object that maps the path of each configuration file to a *stamp*: a string that changes whenever
- * the file does. `config` supplies the patterns of `include`, and may be NULL. */
+/* Returns a new JSON object that maps the path of each configuration file to a *stamp*: a string that changes when the
+ * file does. The stamp is "" for a missing file, and for a pipe that the command line names. `config` supplies the
+ * patterns of `include`, and may be NULL. */
 struct json_t *config_stamps(const struct config_options *options, const struct config *config);
 struct config *config_retain(struct config *config); /* adds a reference, which config_close drops */
 void config_close(struct config *config);            /* NULL is allowed */
@@ -188,8 +192,9 @@ bool config_job_allows_override(const struct config_job *job, const char *name);
  * `environment_file` is read with this user's rights instead of the agent's. */
 const char *config_job_owner(const struct config_job *job);
 
-/* Returns a hash of the job's definition, which is equal on all hosts whose files define the job alike. A numeric
- * `stage` is not included. The hash has only 16 bits, too few to confirm a guess of a secret in the definition. */
+/* Returns a hash of the job's definition, for comparison between hosts. It covers the effective settings, such as a
+ * time zone that a crontab takes from its host, but not a numeric `stage`. The hash has only 16 bits, too few to
+ * confirm a guess of a secret in the definition. */
 uint16_t config_job_hash(const struct config_job *job);
 
 /* Whether the agent still requests the lock for a firing that it notices late, for example because it was not

@@ -1,5 +1,9 @@
 /* Turns the lines of one crontab into values (see loader.h), and those into jobs. As under Debian's cron, a job runs in
- * a shell, with a small environment, in its user's home directory. */
+ * a shell, and by default with a small environment, in its user's home directory.
+ *
+ * A *setting* is a KEY=VALUE in a `# baton:` or `# baton defaults:` comment. An *agent key*, such as `endpoints`,
+ * configures the agent instead of a job. A *user's own crontab* is a file whose jobs a root agent runs with only that
+ * user's rights. */
 #include <jansson.h>
 #include <pwd.h>
 #include <stdio.h>
@@ -262,8 +266,9 @@ static bool checks_expiry(const struct loader *loader, const struct crontab_item
            (access("/usr/sbin/cron", F_OK) == 0 && access("/etc/pam.d/cron", F_OK) == 0);
 }
 
-/* Sets the job's HOME, LOGNAME and working directory from its user's account. Like cron, the agent still runs the job
- * if the home directory is missing. */
+/* Sets the job's HOME, LOGNAME and working directory from its user's account. The crontab's own HOME, a `directory`
+ * setting and --inherit can override HOME or the directory. Like cron, the agent still runs the job if the home
+ * directory is missing. */
 static bool set_account(struct reader *reader, const struct crontab_item *item, struct config_job *job)
 {
     struct loader *loader = reader->loader;

@@ -20,7 +20,8 @@ static const char *first_text(const struct value *value)
 }
 
 /* Moves the entries of `own`, one crontab's agent keys, into `all`. If a key is already set, the earlier value wins.
- * The entries of `limits` are combined. */
+ * The entries of `limits` are combined. A different `prefix` gets no warning, because each file's jobs use their
+ * own. */
 static void merge(struct loader *loader, struct value *all, const struct value *own)
 {
     for (struct value *value = own->first, *next; value != NULL; value = next) {

@@ -54,7 +54,8 @@ bool crontabs_read(struct loader *loader, const struct config_files *files)
     for (int i = 0; is_valid && i < files->count; i++) {
         is_valid = files->list[i].owner != NULL || read_jobs(loader, &files->list[i]);
     }
-    /* Users' own crontabs are read last, so that a user can't take the id of one of root's jobs. */
+    /* Crontabs whose jobs run with one user's rights (`owner` is set) are read last, so that a user can't take the id
+     * of one of root's jobs. */
     for (int i = 0; is_valid && i < files->count; i++) {
         is_valid = files->list[i].owner == NULL || read_jobs(loader, &files->list[i]);
     }

@@ -1,5 +1,5 @@
-/* Computes a short hash of a job's definition. The service compares these hashes to find hosts that define the same job
- * differently. */
+/* Computes a short hash of a job's definition. The baton cluster compares these hashes to find hosts that define the
+ * same job differently. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,8 +8,8 @@
 #include "agent/config/loader.h"
 #include "agent/crontab/crontab.h"
 
-/* Adds one key's name and value to `hash`. A key that is not set adds nothing, so that a release with more keys
- * computes the same hash. */
+/* Adds one key's name and value to `hash`. A KEY_CUSTOM key adds nothing. Nor does a key that is not set, so that a
+ * release with more keys computes the same hash. */
 static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field)
 {
     char number[32];

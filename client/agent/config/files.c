@@ -1,5 +1,5 @@
 /* Finds the files that the command line and `include` name, decides whether they can be trusted, and reads their text.
- * A file's owner and mode are checked on the same descriptor from which it is then read. */
+ * Where a file's owner and mode are checked, that happens on the same descriptor from which the file is then read. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -169,12 +169,14 @@ static const char *check_entry(const struct stat *status, bool may_be_users)
     return is_trusted(status->st_uid) || may_be_users ? NULL : "wrong owner: give it to root or the agent's user";
 }
 
-/* For a root agent: decides whether the file, which belongs to `uid`, is a user's own crontab, and if so sets
- * file->owner. Returns why the file is refused, or NULL.
+/* For a root agent: decides whether the file, which belongs to `uid`, is a *user's own crontab*, whose jobs get only
+ * that user's rights. If so, sets file->owner. Returns why the file is refused, or NULL.
  *
- * A file is a user's own crontab if it is in cron's spool, is named after its owner, or belongs to a user and is one of
- * several paths on the command line. Any other file that the command line names runs with root's rights. The operator
- * vouches for it by naming it, and checkouts and bind mounts rarely belong to root. */
+ * A file is such a crontab if it is in cron's spool, is named after its owner, or belongs to a known user and is one of
+ * several paths on the command line. Root's crontab is not, and a file in the spool or a directory is refused if its
+ * owner is neither root nor the user that it is named after. Any other file that the command line names runs with
+ * root's rights, unless the lookup of its owner times out. The operator vouches for the file by naming it, and
+ * checkouts and bind mounts rarely belong to root. */
 static const char *find_owner(struct config_files *files, struct config_file *file, uid_t uid)
 {
     char real[PATH_MAX];
@@ -335,8 +337,8 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
     const json_t *changing = reading->options->changing;
     struct config_files *files = reading->files;
     char absolute[PATH_MAX];
-    /* A load with `only_identity` runs only after a failed load. That load has already read a pipe to its end, so the
-     * pipe can't be read again. */
+    /* A load with `only_identity` (see salvage.c) runs only after a failed load. The failed load has already read a
+     * pipe to its end, so the pipe can't be read again. */
     if (reading->options->only_identity && is_stream(path)) {
         return false;
     }
@@ -372,8 +374,8 @@ bool files_read(const struct config_options *options, struct config_files *files
                                    .is_single = options->paths[1] == NULL && !is_directory(options->paths[0])};
     struct reading reading = {options, files};
     bool is_read = files_visit(options, file_add, &reading);
-    /* A file that is in `changing` stays in the list even if it is missing from its directory. It has only just
-     * disappeared, and may be about to return. */
+    /* `changing` lists the files that are still being written. Such a file stays in the list even if it is missing from
+     * its directory, because it has only just disappeared, and may be about to return. */
     for (int i = 0; is_read && options->changing != NULL && i < options->previous->files.count; i++) {
         const struct config_file *old = &options->previous->files.list[i];
         is_read = json_object_get(options->changing, old->path) == NULL ||

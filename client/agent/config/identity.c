@@ -1,5 +1,5 @@
-/* The settings by which the service identifies an agent and its jobs: the agent's `name`, the `prefix` of job ids, and
- * the absolute path of the file. `forget_after` is checked here too. */
+/* The settings by which the baton cluster identifies an agent and its jobs: the agent's `name`, the `prefix` of job
+ * ids, and the absolute path of the file. `forget_after` is checked here too. */
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>

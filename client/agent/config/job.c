@@ -1,4 +1,8 @@
-/* Reads one job: its schedule id, its timetable and its time zone. Also checks that its durations fit together. */
+/* Reads one job: its schedule id (the name of its lock), its timetable and its time zone. Also checks that its
+ * durations fit together.
+ *
+ * A *firing* is a time at which the job is due, and the *window* is how late a firing may start. The *margin* is a
+ * reserve that is added to the job's estimated run time. "The service" is the baton cluster. */
 #include <search.h>
 #include <stdio.h>
 #include <string.h>
@@ -184,7 +188,8 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
 {
     const struct value *cron = value_get(mapping, "cron");
     const struct value *every = value_get(mapping, "every");
-    /* A job with `after` needs no timetable of its own: parents_resolve gives it that of a parent. */
+    /* A job with `after` needs no timetable of its own: parents_resolve gives it the timetable of a job that `after`
+     * names. */
     if (cron == NULL && every == NULL && job->spec.constraints.after != NULL) {
         return value_get(mapping, "timezone") == NULL || read_zone(loader, mapping, defaults, "", job);
     }

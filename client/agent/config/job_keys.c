@@ -29,8 +29,8 @@ static bool check_list(struct loader *loader, const struct key *key, const struc
            loader_fail(loader, value->place, "\"%s\" has to be a value, or a list such as [a, b]", value->key);
 }
 
-/* Checks a command such as `only_if` or `verify`. The agent passes these commands to `baton run` in a JSON message of
- * limited size, so the length is counted in bytes of JSON. */
+/* Checks a command that `baton run` executes besides the job's main one, such as `only_if` or `verify`. The agent
+ * passes these commands to `baton run` in a JSON message of limited size, so the length is counted in bytes of JSON. */
 static bool check_run_command(struct loader *loader, const struct value *value, char *const *words)
 {
     if (value->is_plain && text_is_same(value->text, "")) {
@@ -72,7 +72,7 @@ static bool read_key(struct loader *loader, const struct key *key, const struct 
     }
     if (reader.is_too_long) {
         (void)loader_fail(loader, mapping->place, "job \"%.60s\"%s", job->spec.id, reader.why + strlen(reader.label));
-        /* `reader.why` is safe to send to the service: it names the key and the limit, but not the value. */
+        /* `reader.why` is safe to send to the baton cluster: it names the key and the limit, but not the value. */
         return rejection_explain(loader, reader.why);
     }
     const struct value *at_fault = given != NULL ? given : mapping;
@@ -87,8 +87,8 @@ static bool fail_needs_each(struct loader *loader, const struct value *value)
     return loader_fail(loader, value->place, "%s needs hosts: each: add that, or remove %s", value->key, value->key);
 }
 
-/* Whether `key` must be ignored for this job. A host that is about to reboot starts no job of any user. So a user's own
- * crontab may not request a reboot, not even through a default from --set. */
+/* Whether `key` must be ignored for this job. A pending reboot holds back the jobs of all users on the host. So a
+ * crontab that runs with one user's rights may not request a reboot, not even through a default from --set. */
 static bool is_withheld(const struct key *key, const struct config_job *job)
 {
     return config_job_owner(job) != NULL &&

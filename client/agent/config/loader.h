@@ -4,7 +4,9 @@
  *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with job_keys.c, command.c, …
  *
  * The first error ends the attempt, which config.c may repeat without the faulty text. A function that fails returns
- * false or NULL, and has either called loader_fail or run out of memory. */
+ * false or NULL, and has either called loader_fail or run out of memory. "The service" is the baton cluster, which
+ * gets errors only in a redacted form, the *summary*. A *rolling job* runs on every host, and a *window* is how late a
+ * job may start. A *user's own crontab* is a file whose jobs a root agent runs with only that user's rights. */
 #ifndef BATON_AGENT_CONFIG_LOADER_H
 #define BATON_AGENT_CONFIG_LOADER_H
 

@@ -1,5 +1,6 @@
 /* The steps that need all jobs of the configuration: finds cycles in `after`, lets jobs inherit the timetable of a
- * parent (a job in their `after`), and rejects a job whose id equals a rolling job's JOB@HOST. */
+ * parent (a job in their `after`), and rejects a job whose id equals JOB@HOST, the lock name of a job with `hosts:
+ * each`. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -109,8 +110,8 @@ static bool check_participant(const struct graph *graph, const struct config_job
                        other->id, job->line);
 }
 
-/* A parent that this configuration lacks is no error, because it may run on other hosts. It gets a warning, because a
- * misspelt name would silently block the job. */
+/* For a job that has a timetable, a parent that this configuration lacks is no error, because the parent may run on
+ * other hosts. It gets a warning, because a misspelt name would silently block the job. */
 static void warn_of_absent_parents(const struct graph *graph, const struct config_job *job)
 {
     for (const char *const *id = job->spec.constraints.after; id != NULL && *id != NULL; id++) {

@@ -22,8 +22,8 @@ struct program program_with_variables(const struct config_job *job, const struct
 
 /* Whether `user` can execute the program. If not, `why` gets the reason. A NULL `user` means the agent's user. */
 bool program_check(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES]);
-/* Like program_check, but `why` is safe to send to the service: it does not quote a name that contains a space, which
- * may be a whole command line. */
+/* Like program_check, but `why` is safe to send to the baton cluster: it does not quote a name that contains a space,
+ * which may be a whole command line with secrets. */
 bool program_check_for_service(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES]);
 
 /* Returns the path of sendmail, or NULL. It searches the agent's PATH, and then /usr/sbin and /usr/lib, where cron

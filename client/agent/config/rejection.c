@@ -1,5 +1,5 @@
-/* Redacts the message of a configuration error for the service. The result quotes nothing from the file except the
- * names of keys, and durations. */
+/* Redacts the message of a configuration error before it is sent to the baton cluster, because the file may contain
+ * secrets. The result quotes nothing from the file except the names of keys, and durations. */
 #include <stdio.h>
 #include <string.h>
 

@@ -6,8 +6,8 @@
 
 #include "agent/config/loader.h"
 
-/* A message shows only the last PATH_SHOWN_BYTES of a file's path. The agent reports the message in its heartbeat,
- * where the length is limited, and the cause must fit too. */
+/* The message for the cluster shows only the last PATH_SHOWN_BYTES of a file's path. The agent sends that message in
+ * its heartbeat, where the length is limited, and the cause must fit too. */
 enum { PATH_SHOWN_BYTES = 120 };
 
 static bool is_command(const struct key *key)
@@ -28,8 +28,8 @@ static void warn_of_tags(struct loader *loader, const struct value *value)
     }
 }
 
-/* The value is replaced because what follows the tag may be empty or have the wrong shape, and that error would reject
- * the whole file instead of one job. */
+/* Replaces each command that has a tag with `false`. What follows the tag may be empty or have the wrong shape, and
+ * that error would reject the whole file instead of one job. */
 void tags_disarm(struct loader *loader, struct value *mapping)
 {
     static char failure[] = "false";

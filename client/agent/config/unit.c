@@ -45,8 +45,8 @@ bool unit_is_root(void)
     return drop_ins_set("User=root");
 }
 
-/* The drop-ins must turn off both settings, because for a user other than root, SystemCallFilter= implies
- * NoNewPrivileges. */
+/* For the packaged unit to allow set-user-ID programs, its drop-in files must turn off both settings, because for a
+ * user other than root, SystemCallFilter= implies NoNewPrivileges. */
 bool unit_blocks_setuid(const struct config *config)
 {
     return unit_is_elsewhere(config) ? !drop_ins_set("NoNewPrivileges=no") || !drop_ins_set("SystemCallFilter=")

@@ -1,8 +1,9 @@
 /* Reads the main YAML file and the files that it includes into one configuration.
  *
- * An error in an included file ends the load, and config.c repeats the load with that file's last valid text. Two
- * errors only omit the one job, because a change in another file can cause them: the job's name is already taken, or
- * the parent whose timetable it inherits is missing. */
+ * An error in an included file ends the load. With `is_tolerant`, config.c then repeats the load with that file's last
+ * valid text, if any, and two errors only omit the one job, because a change in another file can cause them: another
+ * file has taken the job's name, or the *parent* (a job in its `after`) whose timetable it inherits is missing. See
+ * is_edited for an exception to the second. */
 #include <glob.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -75,8 +76,7 @@ static bool check_defaults(struct loader *loader, struct value *defaults)
     return keys_check(loader, defaults, SCOPE_DEFAULTS);
 }
 
-/* Adds the `environment` of `defaults` to the document's variables. Like every default, it is checked only if the file
- * has a job that uses it. */
+/* Adds the `environment` of `defaults` to the document's variables. The value is checked only if the file has a job. */
 static bool add_variables(struct loader *loader, struct document *document, const struct value *defaults)
 {
     return document->first_job == NULL ||
@@ -334,8 +334,8 @@ static bool read_main(struct loader *loader, struct config_files *files, struct 
             return false;
         }
     }
-    /* With `include`, job_keys_check_defaults is skipped. An included file may add a rolling job at any time, so unused
-     * defaults for rolling jobs are no error. */
+    /* With `include`, job_keys_check_defaults is skipped. An included file may add a job with `hosts: each` at any
+     * time, so unused defaults for such jobs are no error. */
     if (include != NULL) {
         return read_included(loader, files, document.defaults);
     }
