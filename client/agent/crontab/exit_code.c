@@ -1,5 +1,5 @@
-/* This file has no complete shell parser. It splits a line at the shell's operators, and gives no warning for a line
- * that it doesn't understand. */
+/* Finds shell lines whose exit code misreports the job's success (see exit_code.h). This is no complete shell parser.
+ * It splits a line at the shell's operators, and looks for a few known patterns. */
 #include "agent/crontab/exit_code.h"
 
 #include <regex.h>

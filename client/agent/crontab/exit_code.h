@@ -1,5 +1,5 @@
 /* exit_code: recognizes shell lines whose exit code does not tell whether the job has succeeded. Cron ignores exit
- * codes, so crontabs have many such lines, but baton records every code except 0 as a failure.
+ * codes, so crontabs have many such lines, but by default baton records every code except 0 as a failure.
  *
  *     [ $(date +%u) = 7 ] && job                exits with 1 on the other days
  *     test ! -d /run/systemd/system && job      exits with 1 on every host with systemd

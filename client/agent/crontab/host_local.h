@@ -1,5 +1,5 @@
 /* host_local: recognizes crontab lines that maintain the host on which they run, such as log rotation. If hosts shared
- * such a line as one job, each firing would run on only one of them. */
+ * such a line as one job, by default only one of them would run it each time it is due. */
 #ifndef BATON_AGENT_CRONTAB_HOST_LOCAL_H
 #define BATON_AGENT_CRONTAB_HOST_LOCAL_H
 

@@ -1,5 +1,5 @@
-/* Derives schedule ids from crontab lines. Any change to the logic here changes ids, which must stay the same across
- * releases: see crontab_schedule_id in crontab.h. */
+/* Derives schedule ids (lock names of the form "cron.PROGRAM-HASH") from crontab lines. A change to the logic here can
+ * change ids, which must stay the same across releases: see crontab_schedule_id in crontab.h. */
 #include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -65,8 +65,8 @@ static void name_word(const char *word, size_t len, char name[PROGRAM_BYTES])
     name[used] = 0;
 }
 
-/* Steps to the next character as the shell will see it. Cron turns two backslashes into one, so they count as one
- * unless the job is verbatim. */
+/* Steps to the next character as the shell will see it. Cron turns two backslashes into one, so they count as one,
+ * unless the shell gets the command unchanged (`is_verbatim`). */
 static const char *next_character(const struct crontab_item *job, const char *at)
 {
     return at + (*at == 0 ? 0 : !job->is_verbatim && at[0] == '\\' && at[1] == '\\' ? 2 : 1);
