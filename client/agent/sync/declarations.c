@@ -1,9 +1,12 @@
-/* Declares the timetables of the agent's jobs to the service, and withdraws those of removed jobs. A timetable lets the
- * service keep a *ledger*, its record of what became of each planned firing.
+/* Declares the timetables of the agent's jobs to the service, and withdraws those of removed jobs. A *timetable* says
+ * when a job is due, and each such time is a *firing*. With it, the service keeps a *ledger*, its record of what became
+ * of each firing. A *declarer* is a host that has sent the timetable. This code runs on the sync thread (sync.h), and
+ * "the loop" is the agent's event loop.
  *
  * Each timetable is declared once per configuration, and again after the cluster was restored. The latest declaration
- * wins, so two hosts with different files would overwrite each other forever if they kept repeating theirs. When a
- * heartbeat's response asks for the timetables again, they are therefore sent with "replace": false. */
+ * normally wins, so two hosts with different files would overwrite each other forever if they kept repeating theirs.
+ * When a heartbeat's response asks for the timetables again, those that were already accepted are therefore sent with
+ * "replace": false. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,8 +47,9 @@ static void pairs_append(json_t *pairs, json_t *timetables, const char *holder)
     }
 }
 
-/* Writes the state file. It lists every timetable that the service may have from this agent: the pending withdrawals,
- * and `timetables`. The file is not synced to disk, because a lost write only means a missed withdrawal. */
+/* Writes the agent's state file (state_file.h), which lists every timetable that the service may have from this agent:
+ * the pending withdrawals, and `timetables`. The file is not synced to disk, because a lost write only means a missed
+ * withdrawal. */
 static void state_save(struct sync *sync, const char *holder, json_t *timetables)
 {
     if (sync->state_file == NULL) {
@@ -245,8 +249,8 @@ static void answer(struct sync *sync, struct declaration *declaration, int64_t c
     sync_notify(sync, &notice);
 }
 
-/* Call this after any request that reached the service. The feed (feed.c), which pauses its requests during failures,
- * then continues. */
+/* Call this when the service has processed a declaration or a withdrawal, even if it rejected it. feed.c, which pauses
+ * its requests for triggers during failures, then continues. */
 static void clear_failures(struct declarations *declarations)
 {
     declarations->failures = 0;
@@ -282,8 +286,8 @@ static void back_off_blocked(struct sync *sync, int cause, const char *text)
     declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
         /* The loop holds some firings back until it gets the job's SYNC_DECLARED, so send that despite the failure. A
-         * crontab line with a legacy id (legacy_lookup.c) must keep waiting until the lookup shows which id it has,
-         * unless the service has no ledger and can never show that. */
+         * crontab line with a legacy id (an id from an older release; see legacy_lookup.c) must keep waiting until the
+         * lookup shows which id it has, unless the service has no ledger and can never show that. */
         if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
             struct baton_result result;
             if (cause == 404) { /* even without a ledger, the list of past runs shows whether an id is new */
@@ -531,9 +535,10 @@ static void withdraw_first(struct sync *sync)
     }
 }
 
-/* Finds out which crontab lines must use their legacy id (legacy_lookup.c). Returns false if the lookup must be
- * repeated later, because it failed or because an id has to change. In the second case, nothing is declared or
- * withdrawn until the loop has passed a configuration with the new ids. */
+/* Finds out which crontab lines must use their legacy id, the schedule id that an older release gave them
+ * (legacy_lookup.c). Returns false if the lookup must be repeated later, because it failed or because an id has to
+ * change. In the second case, nothing is declared or withdrawn until the loop has passed a configuration with the new
+ * ids. */
 static bool look_up_legacy_ids(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;

@@ -1,8 +1,9 @@
 /* given_up: the firings that this host has given up while their windows are still open. The agent remembers them so
- * that it does not try them again after a restart.
+ * that it does not try them again after a restart. A *firing* is a time at which a job is due, and its *window* is how
+ * late it may start.
  *
- * The service's ledger can't provide this, because such a firing stays open for the other hosts. The set is stored in
- * given-up-NAME.json in the state directory. Only the agent's loop uses it. */
+ * The service's record of firings can't provide this, because such a firing stays open for the other hosts. The set is
+ * stored in given-up-NAME.json in the state directory. Only the agent's event loop uses it. */
 #ifndef BATON_AGENT_SYNC_GIVEN_UP_H
 #define BATON_AGENT_SYNC_GIVEN_UP_H
 
@@ -17,8 +18,8 @@ struct given_up {
     bool has_changed;
 };
 
-/* Identifies a firing. `planned_s` is part of the key because a cluster that was restored from a backup may use a
- * trigger's name again, for another instant. */
+/* Identifies a firing. `planned_s` is part of the key because a cluster that was restored from a backup may use the
+ * name of a trigger (an extra firing, from `baton trigger`) again, for another instant. */
 struct given_up_key {
     const char *holder;
     const char *schedule;

@@ -1,7 +1,10 @@
-/* The first heartbeat of a configuration has the full form, with the list of jobs. Later ones have the short form,
- * which only names the revision that the service returned for it. If the service has lost that revision, it responds
- * with `unknown_revision`, and the full form is sent again at once. While the service refuses the full form, each
- * attempt is followed by a fallback: a heartbeat without jobs. */
+/* The thread that sends the agent's heartbeats, which tell the service that the agent is alive and which jobs it has
+ * (its *report*). A *feature version* numbers the features that the cluster has enabled.
+ *
+ * The first heartbeat of a configuration has the full form, with the list of jobs. Later ones have the short form,
+ * which only names the revision that the service returned for that report. If the service has lost that revision, it
+ * responds with `unknown_revision`, and the full form is sent again at once. While the service refuses the full form,
+ * each attempt is followed by a fallback: a heartbeat without jobs. */
 #include "agent/sync/heartbeat.h"
 
 #include <errno.h>
@@ -22,7 +25,7 @@
 #include "lib/result.h"
 
 enum {
-    TIMEOUT_MS = 6000,     /* over all nodes; the next node is tried after 1 s of silence (lib/attempts.h) */
+    TIMEOUT_MS = 6000,     /* for one heartbeat, over all nodes (see lib/attempts.h) */
     STOP_MS = 3000,        /* the time limit for reporting the stop; longer than an election */
     STOP_UNKNOWN_MS = 500, /* the same limit if the service is not known to accept this agent's heartbeats */
     FAILURES_LASTING = 16, /* after so many failures in a row, about a minute, an outage is reported */
@@ -182,8 +185,9 @@ static bool send_stop(struct identity *identity, uint64_t timeout_ms)
     return is_sent;
 }
 
-/* Sends `body` as a heartbeat, and takes ownership of it. Returns the response on success, and otherwise NULL. Each
- * endpoint is tried only once, because during an outage each attempt costs a node a new connection. */
+/* Sends `body` as a heartbeat, and takes ownership of it. Returns the response on success, and otherwise NULL. The
+ * request makes only one pass over the endpoints, because during an outage each attempt costs a node a new
+ * connection. */
 static json_t *send_body(struct heartbeat *heartbeat, json_t *body, struct baton_result *result)
 {
     struct baton_call call = {.body = body, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
@@ -209,8 +213,8 @@ static bool is_report_refused(const struct baton_result *result)
 }
 
 /* Sends a heartbeat without jobs, after the full form was refused with the text `refusal`. The first one reports that
- * text to the service, and later ones use the short form. The service keeps any earlier list of jobs. Returns the
- * response, or NULL. */
+ * text, if the service knows the field `rejected`. Later ones use the short form while the text stays the same. The
+ * service keeps any earlier list of jobs. Returns the response, or NULL. */
 static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
 {
     char text[sizeof heartbeat->reported];
@@ -249,7 +253,7 @@ static json_t *send_full(struct heartbeat *heartbeat, struct baton_result *resul
 /* Handles `unknown_revision`, which means that the service has lost this agent's report. After `baton host rm` or a
  * restore, that happens once, and clearing `has_epoch` makes the agent declare its timetables again. But a second agent
  * with the same name and other jobs replaces the report again and again. Declaring everything each time would flood the
- * Raft log, so the agent stops doing that after NAMESAKE_LOSSES losses. */
+ * Raft log, so the agent stops declaring again after NAMESAKE_LOSSES losses. */
 static void handle_loss(struct heartbeat *heartbeat)
 {
     heartbeat->losses++;

@@ -1,8 +1,9 @@
 /* heartbeat: reports to the service that this agent is alive, and which jobs it has.
  *
  * Heartbeats have a thread and a connection of their own, and that thread waits only for the service. So neither a long
- * list of timetables to declare nor a busy loop makes the host look down. The thread publishes what it learns from the
- * responses as a `struct heartbeat_news`, which the sync thread reads when it has time. */
+ * list of timetables to declare nor a busy event loop makes the host look down. The thread publishes what it learns
+ * from the responses as a `struct heartbeat_news`, which the sync thread (sync.h) reads when it has time. A *timetable*
+ * says when a job is due, and a *trigger* is an extra firing, opened by `baton trigger`. */
 #ifndef BATON_AGENT_SYNC_HEARTBEAT_H
 #define BATON_AGENT_SYNC_HEARTBEAT_H
 
@@ -32,7 +33,8 @@ struct heartbeat_news {
     bool is_over_limit; /* the service accepts the heartbeats, but refuses their list of jobs */
     bool is_drained;
     /* If this host's clock is over a minute ahead of the cluster's, `booted_ms` is the time at which the host booted,
-     * by the cluster's wall clock. Otherwise it is 0. */
+     * by the cluster's wall clock. It is 0 until a response has shown that, and again once the clock is less than 58 s
+     * ahead. */
     int64_t booted_ms;
     bool lacks_details; /* the service has refused the fields of feature version 6 */
     enum rejection_support rejection_support;
@@ -51,12 +53,13 @@ struct heartbeat;
  * NULL and sets errno. */
 struct heartbeat *heartbeat_open(bool recalls);
 
-/* Reports the agent as stopped and ends the thread, which takes at most about 3 s. `heartbeat` may be NULL. */
+/* Tries to report the agent as stopped, if the service has accepted its heartbeats, and ends the thread. That takes at
+ * most about 3 s. `heartbeat` may be NULL. */
 void heartbeat_close(struct heartbeat *heartbeat);
 
-/* Sets the client and the body for the heartbeats from here on. `body` is the full form of POST /heartbeats. If it
- * names another host or agent than the previous body, the previous agent is reported as stopped. Takes ownership of
- * `client` and `body`. */
+/* Sets the client and the body for the heartbeats from here on. `body` is the full form of POST /heartbeats, with the
+ * list of jobs. If it names another host or agent than the previous body, or `client` has no endpoint in common with
+ * the previous one, the previous agent is reported as stopped. Takes ownership of `client` and `body`. */
 void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body);
 
 /* Sets the members of the object `fields` in the heartbeat's body. If that changes the body, a heartbeat is sent at

@@ -1,5 +1,6 @@
 /* Reads what happened to a schedule before this agent loaded it: which firings are still open, and since when the
- * cluster has known its id. The main source is the *ledger*, the service's record of the schedule's firings. */
+ * cluster has known its id. The main source is the *ledger*, the service's record of the schedule's firings. A *firing*
+ * is a time at which a job is due. */
 #include <stdio.h>
 #include <string.h>
 

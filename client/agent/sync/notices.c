@@ -1,4 +1,5 @@
-/* Helpers for all parts of the sync thread: notices to the loop, and GET requests to the service. */
+/* Helpers for all parts of the sync thread (sync.h): messages (*notices*) to the agent's event loop, and GET requests
+ * to the service. */
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>

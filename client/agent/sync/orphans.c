@@ -2,10 +2,12 @@
  * killed or has given up. Each lock has a *record*, a file in the state directory (run/record/record.h).
  *
  * Once the job's processes are provably gone, the lock is released as failed, with the same reason as if it had
- * expired. There are two exceptions. If the record notes a success, that is reported instead, however late. If it holds
- * a *stored turn*, which is a rolling job's turn that was saved for a reboot, the agent's loop resumes the turn.
+ * expired. There are two exceptions. If the record notes a success, that is reported instead, however late. If the
+ * record holds a *stored turn*, the agent's event loop ("the loop") resumes that turn.
  *
- * A turn whose record is lost is released as failed. */
+ * A *turn* is one host's part of a rolling job (a job that runs on every host), including any reboot. It is stored in
+ * the record before the reboot. If that record is lost, and the service shows that the turn's command has ended, the
+ * lock is released as failed. */
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -171,8 +173,8 @@ static bool offer_turn(struct sync *sync, const char *path, const struct record_
     return sync->news.has_response;
 }
 
-/* Acts on the lock record at `path` if its job is gone. Returns true if the record need not be checked again. It is
- * then deleted, unless it holds a turn. */
+/* Acts on the lock record at `path` if its job is gone. Returns true if the record need not be checked again. The
+ * record is then deleted, unless it holds a turn. */
 static bool settle(struct sync *sync, const char *path, struct baton_result *result)
 {
     struct record_content record;

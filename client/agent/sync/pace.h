@@ -1,5 +1,6 @@
-/* pace: computes the delays before the next heartbeat and before the next attempt to open the event stream. The
- * functions are pure: the caller passes any random number as `draw`. */
+/* pace: computes the delays before the next heartbeat and before the next attempt to open the service's event stream.
+ * The agent needs that stream mainly for *triggers*, the extra firings that `baton trigger` opens. The functions are
+ * pure: the caller passes any random number as `draw`. */
 #ifndef BATON_AGENT_SYNC_PACE_H
 #define BATON_AGENT_SYNC_PACE_H
 
@@ -9,13 +10,13 @@
 enum { PACE_HEARTBEAT_MS = 10000 };
 
 struct pace_heartbeat {
-    unsigned failures;       /* consecutive heartbeats that got no response */
+    unsigned failures;       /* consecutive heartbeats that met an outage or a rate limit */
     uint64_t retry_after_ms; /* the Retry-After for the last heartbeat */
     bool is_in_step;         /* after a start or an outage: a whole fleet may have sent the last heartbeat at once */
 };
 
-/* Returns the delay before the next heartbeat, at most PACE_HEARTBEAT_MS. It counts from the start of the last
- * heartbeat if that got a response, and otherwise from its end. */
+/* Returns the delay before the next heartbeat, at most PACE_HEARTBEAT_MS. The delay counts from the start of the last
+ * heartbeat if `failures` is 0, and otherwise from its end. */
 uint64_t pace_heartbeat_ms(const struct pace_heartbeat *last, uint64_t draw);
 
 struct pace_stream {

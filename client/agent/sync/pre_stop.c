@@ -1,3 +1,5 @@
+/* `baton agent --stop` and `--wait-idle`, for Kubernetes preStop hooks. A running agent holds a file lock in its state
+ * directory, and so does each running job. This code finds them and waits for them through those locks. */
 #include "agent/sync/pre_stop.h"
 
 #include <errno.h>

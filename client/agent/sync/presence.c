@@ -1,11 +1,13 @@
-/* Acts on the responses to heartbeats, on the sync thread: repeats declarations, and sends triggers and changes of
- * state to the agent's loop. */
+/* Acts on the responses to heartbeats, on the sync thread (sync.h). It has the jobs' timetables declared to the service
+ * again when necessary, and passes changes of state and triggers to the agent's event loop. A *firing* is a time at
+ * which a job is due, and a *trigger* is an extra one, opened by `baton trigger`. */
 #include <fnmatch.h>
 
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
 
-/* How long declarations wait for the first heartbeat. If it is accepted later, they are repeated. */
+/* How long declarations wait for the first heartbeat. If that heartbeat is accepted later, the declarations are
+ * repeated. */
 enum { FIRST_HEARTBEAT_MS = 3000 };
 
 static void inform(struct sync *sync, const char *message, const char *text)
@@ -53,9 +55,9 @@ bool sync_is_placeholder(const char *schedule)
 }
 
 /* Handles `jobs`, the ids that the service lists for this host. An agent without a state file needs them to find the
- * timetables to withdraw. Placeholder jobs (SYNC_PLACEHOLDER) are reconciled at once. The other ids are queued in
- * `sync->former_jobs`, but only if `owns_former_jobs` is set and the agent has a state directory, which means that it
- * has lost its file. */
+ * timetables to withdraw. Placeholder jobs, which stand for errors in configuration files, are withdrawn at once, or
+ * declared again if the agent still has them. The other ids are queued in `sync->former_jobs`, but only if
+ * `owns_former_jobs` is set and the agent has a state directory, which means that its state file is missing. */
 static void take_former_jobs(struct sync *sync, const json_t *jobs)
 {
     json_t *placeholders = json_array();
@@ -92,8 +94,8 @@ uint64_t presence_work(struct sync *sync)
         json_decref(news->former_jobs);
         news->former_jobs = NULL;
     }
-    /* Withdraw no former job while a configuration file is rejected, because any of them may be defined in that
-     * file. */
+    /* `former_jobs` are the jobs that the service lists for this host. Withdraw none of them while a configuration file
+     * is rejected, because any of them may be defined in that file. */
     if (json_array_size(sync->former_jobs) > 0 && !sync->listing.has_rejected_file) {
         declarations_reconcile(sync, sync->former_jobs);
         (void)json_array_clear(sync->former_jobs);

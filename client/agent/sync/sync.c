@@ -1,4 +1,5 @@
-/* The sync thread's main loop, and the functions with which the agent's loop passes work to it. */
+/* The main loop of the sync thread, which makes the agent's background requests to the service (sync.h), and the
+ * functions with which the agent's event loop ("the loop") passes work to that thread. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -73,7 +74,7 @@ static uint64_t work(struct sync *sync)
     }
     uint64_t declare_ms = declarations_work(sync);
     uint64_t feed_ms = feed_work(sync);
-    /* An event in feed_work may have made a lookup of the legacy ids necessary. */
+    /* An event in feed_work may require a new lookup of the schedule ids from older releases (legacy_lookup.c). */
     declare_ms = sync->declarations.needs_lookup ? sync->declarations.backoff_until_ms : declare_ms;
     return MIN(orphans_ms, MIN(declare_ms, feed_ms));
 }

@@ -1,11 +1,15 @@
 /* sync: the agent's background requests to the service. It declares and withdraws timetables, reads each job's *ledger*
- * (the service's record of its firings) once, and follows the event stream for triggers and for missed and failed
- * firings. It also releases the locks of jobs whose processes are gone, and reports successes that a `baton run` could
- * not report itself.
+ * (the service's record of its firings) when the job is loaded, and follows the event stream for triggers and for
+ * missed and failed firings. It also releases the locks of jobs whose processes are gone, and reports successes that a
+ * `baton run` could not report itself.
  *
  * All of this happens on one thread, the sync thread, so a slow service never delays the agent's event loop or a
- * firing. The thread has no access to job states and logs nothing. It sends notices (`struct sync_notice`) to the loop
- * instead. Heartbeats have a second thread (heartbeat.h). */
+ * firing. The thread has no access to job states and logs nothing. It sends notices (`struct sync_notice`) to that
+ * event loop ("the loop") instead. Heartbeats have a second thread (heartbeat.h).
+ *
+ * A *timetable* says when a job is due, and each such time is a *firing*. A *trigger* is an extra firing, opened by
+ * `baton trigger`. A *turn* is one host's part of a rolling job (a job that runs on every host), including any reboot.
+ * Before the reboot, the turn is *stored* in the lock's *record*, a file in the state directory. */
 #ifndef BATON_AGENT_SYNC_SYNC_H
 #define BATON_AGENT_SYNC_SYNC_H
 
@@ -37,7 +41,7 @@ enum sync_kind {
     SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
     SYNC_RESTORED,  /* the cluster was restored from a backup, so it may use the names of triggers again */
     SYNC_TURN,      /* the lock record named in `text` has a stored turn and no process: see sync_take_turn */
-    SYNC_LEGACY_ID, /* whether to use the legacy id `schedule`: `count` is 1 for yes, 0 for no */
+    SYNC_LEGACY_ID, /* whether a crontab line uses `schedule`, its id from an older release: `count` is 1 or 0 */
     SYNC_CLOCK,     /* `booted_ms` has changed: see `struct heartbeat_news` */
     SYNC_SUPPORT,   /* `rejection_support` has changed */
     SYNC_WARNING,   /* log `message` as a warning, with `text` as the reason */
@@ -75,11 +79,12 @@ struct sync;
  * `directory` is the state directory, and may be NULL. It holds the records of running jobs, and the list of declared
  * timetables. With that list, a job that left the configuration while the agent was down is withdrawn too. */
 struct sync *sync_open(const char *directory, const struct state_owner *owner);
-/* Ends both threads, and reports the agent as stopped. Withdraws no timetable. `sync` may be NULL. */
+/* Ends both threads, and tries to report the agent as stopped. Withdraws no timetable. `sync` may be NULL. */
 void sync_close(struct sync *sync);
 
 /* Returns the schedule ids that the state file had when the agent started, as an object that maps each id to its
- * `since_s` (agent/job_state.h). The caller decrefs it. Returns NULL if there was no state file. */
+ * `since_s`, the time up to which the job's firings may have run under another id. The caller decrefs it. Returns NULL
+ * if there was no readable state file. */
 json_t *sync_saved_ids(const struct sync *sync);
 /* Returns the jobs that the agent's previous process had under the name `holder` when it ended, according to the state
  * file. The object maps each schedule id to an object with `since_s` and, if known, `file`. The caller decrefs it. */
@@ -87,7 +92,7 @@ json_t *sync_saved_jobs(const struct sync *sync, const char *holder);
 
 /* Makes the sync thread scan the lock records again. Call it when a `baton run` was killed, or has exited after storing
  * its turn for a reboot. Once the job's processes are gone, the thread releases the lock, or sends SYNC_TURN for a
- * stored turn. */
+ * stored turn (see `settle` in orphans.c). */
 void sync_find_orphans(struct sync *sync);
 
 /* Makes the sync thread report a run's success to the service, for a `baton run` that has ended without doing so. */

@@ -1,5 +1,10 @@
-/* The state and functions that the files of sync share. Only the sync thread uses them, unless a comment says
- * otherwise. */
+/* The state and functions that the files of sync share. Between sync_open and sync_close, only the sync thread uses
+ * them, unless a comment says otherwise. "The loop" is the agent's event loop.
+ *
+ * A *timetable* says when a job is due, and each such time is a *firing*. A *declarer* is a host that has sent the
+ * timetable to the service, and the *ledger* is the service's record of the firings. A *trigger* is an extra firing,
+ * opened by `baton trigger`. A *legacy id* is the schedule id that a release up to 0.5.0 gave to a crontab line. "The
+ * feed" is the event stream and the requests for triggers (feed.c). */
 #ifndef BATON_AGENT_SYNC_SYNC_PRIVATE_H
 #define BATON_AGENT_SYNC_SYNC_PRIVATE_H
 
@@ -121,12 +126,15 @@ void declarations_open(struct sync *sync);
 /* Switches to a new configuration. Call it while `sync->client` and `sync->timetables` are still the old ones. */
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables);
 void declarations_reconcile(struct sync *sync, const json_t *schedules);
-void declarations_repeat(struct sync *sync); /* declares all timetables again, replacing those of the service */
-/* Declares all timetables again, but replaces only one that is missing or has no declarer left. */
+void declarations_repeat(struct sync *sync); /* declares all timetables again, without "replace": false */
+/* Declares all timetables again. Those that the service has already accepted are sent with "replace": false, so they
+ * normally replace a different definition only if no declarer has that definition any more (see `timetable_judge` in
+ * the server). */
 void declarations_confirm(struct sync *sync);
 void declarations_resume(struct sync *sync); /* like declarations_confirm, but reads the open firings again first */
 /* These two do the work that is due, and return the time at which to call them again. declarations_work sends the
- * requests for at most one job per call. */
+ * requests for at most one job per call, except when it looks up legacy ids or finds that the service keeps no
+ * ledger. */
 uint64_t declarations_work(struct sync *sync);
 uint64_t declarations_retry_save(struct sync *sync);
 
