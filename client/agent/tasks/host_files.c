@@ -1,3 +1,5 @@
+/* Periodically checks the time zones' rules, the API token file and the CA file. Each check (a *survey*) runs on a
+ * thread of its own (task.h), so that it can't block the agent's event loop. */
 #include "agent/tasks/host_files.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* host_files: periodically checks, in a task, the files that can change without a reload: the time zones' rules, the
- * API token and the CA. */
+/* host_files: periodically checks, on a thread of its own (task.h), the files that can change without a reload: the
+ * time zones' rules, the API token and the CA. */
 #ifndef BATON_AGENT_TASKS_HOST_FILES_H
 #define BATON_AGENT_TASKS_HOST_FILES_H
 

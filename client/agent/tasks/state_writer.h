@@ -1,5 +1,6 @@
-/* state_writer: keeps one state file up to date without blocking the loop. Each write is a task, and only one runs at a
- * time. Newer content replaces content that is not written yet, and a failed write is repeated. */
+/* state_writer: keeps one file in the agent's state directory up to date without blocking the event loop. Each write
+ * runs on a thread of its own (task.h), and only one runs at a time. Newer content replaces content that is not written
+ * yet, and a failed write is repeated. */
 #ifndef BATON_AGENT_TASKS_STATE_WRITER_H
 #define BATON_AGENT_TASKS_STATE_WRITER_H
 
@@ -24,7 +25,7 @@ void state_writer_put(struct state_writer *writer, const char *path, const json_
  * first is logged. Returns the milliseconds until a retry may be due, or UINT64_MAX if no timer is needed. */
 uint64_t state_writer_work(struct state_writer *writer, struct tasks *tasks, struct log *log);
 
-/* Starts a last write if one is needed and none is under way. tasks_await waits for it. */
+/* Starts a last write if one is needed and none is under way. tasks_await waits a limited time for it. */
 void state_writer_close(struct state_writer *writer, struct tasks *tasks, struct log *log);
 
 #endif

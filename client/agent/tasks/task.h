@@ -1,5 +1,5 @@
-/* task: runs a function on a thread of its own, so that the agent's loop never waits for a disk or a directory service
- * such as LDAP.
+/* task: runs a function on a thread of its own, so that the agent's event loop never waits for a disk or a directory
+ * service such as LDAP.
  *
  * A mount can hang forever, and a thread can't be stopped. So a task works only on data that it owns, and may keep
  * running after the loop has closed it. Only the loop's thread may call the functions here. */
