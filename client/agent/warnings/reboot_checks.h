@@ -1,5 +1,6 @@
-/* reboot_checks: remembers the jobs whose last `reboot_if` was broken, which means that it exited with neither 0 nor 1.
- * The next run may be a week away, so a file in the state directory keeps the list across restarts. */
+/* reboot_checks: remembers the jobs whose last `reboot_if` was broken, which means that it exited with a code above 1.
+ * A check that could not be run (126 or 127), timed out or was killed is not recorded here, because it fails the
+ * attempt instead. The next run may be a week away, so a file in the state directory keeps the list across restarts. */
 #ifndef BATON_AGENT_WARNINGS_REBOOT_CHECKS_H
 #define BATON_AGENT_WARNINGS_REBOOT_CHECKS_H
 
