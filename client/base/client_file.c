@@ -1,6 +1,9 @@
-/* Only the first client file that exists is used. It is read completely, and applied if it lists every endpoint that
- * the caller gave. Its syntax is the subset that a shell and systemd's EnvironmentFile= read in the same way. Error
- * messages never quote a line, because it could be a misplaced secret. */
+/* A client file (client.env) tells the `baton` program its cluster's endpoints, the CA and API token for them, and this
+ * client's name (the holder).
+ *
+ * Only one client file is used, which `client_file_find` chooses. It is read completely, and applied if it is valid and
+ * lists every endpoint that the caller gave. Its syntax is the subset that a shell and systemd's EnvironmentFile= read
+ * in the same way. Error messages never quote a line, because it could be a misplaced secret. */
 #include "base/client_file.h"
 
 #include <errno.h>

@@ -1,7 +1,8 @@
 /* client_file: the file that tells the `baton` program where its cluster is (docs/reference/client-file.md).
  *
- * The file's token, CA and holder apply only to the endpoints that it lists. Its values are therefore never exported as
- * environment variables, which a job would inherit and use for any endpoint. */
+ * The file's token, CA and holder (this client's name) apply only to the endpoints that it lists. Its values are
+ * therefore never exported as environment variables, which a job would inherit and use for any endpoint. The exception
+ * is BATON_HOLDER, which `baton run` sets for its job: see `holder_is_inherited` in client_file.c. */
 #ifndef BATON_BASE_CLIENT_FILE_H
 #define BATON_BASE_CLIENT_FILE_H
 
@@ -35,7 +36,8 @@ struct client_file {
  * Call it before any thread starts. */
 void client_file_anchor_variable(void);
 
-/* Writes the name of the client file to `path`. Returns false if there is none. */
+/* Writes the name of the client file to `path`. Returns false if there is none, or if CLIENT_FILE_VARIABLE is
+ * /dev/null. Any other file that this variable names is taken without checking that it exists. */
 bool client_file_find(char path[PATH_MAX]);
 
 /* Reads the client file into `file`. If it applies, the unset fields of `options` then point to its values. Returns

@@ -1,5 +1,5 @@
 /* global_options: the options that are common to all subcommands which use the service, and the libbaton client that is
- * opened from them. */
+ * opened from them. The client file (client.env, see client_file.h) supplies defaults for the connection options. */
 #ifndef BATON_BASE_GLOBAL_OPTIONS_H
 #define BATON_BASE_GLOBAL_OPTIONS_H
 

@@ -50,8 +50,8 @@ struct option_entry {
     struct words *pairs;   /* KEY=VALUE, and the option may be repeated; the caller closes it */
 
     /* An environment variable that is read if the option isn't given. An empty one counts as unset, and a flag takes
-     * "1" or "0". Avoid the names that `baton run` sets for its command (BATON_TOKEN, BATON_OCCURRENCE, …): a `baton`
-     * inside that command would take them as its own options. */
+     * "1", "0", "true" or "false". Avoid the names that `baton run` sets for its command (BATON_TOKEN,
+     * BATON_OCCURRENCE, …): a `baton` inside that command would take them as its own options. */
     const char *variable;
 };
 

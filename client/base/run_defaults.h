@@ -2,14 +2,16 @@
 #ifndef BATON_BASE_RUN_DEFAULTS_H
 #define BATON_BASE_RUN_DEFAULTS_H
 
-enum { RUN_MARGIN_MS = 30000 }; /* the API's safety margin for schedules without a policy */
+/* The API's safety margin, by which a lock's TTL must exceed the job's estimated duration. It applies to jobs without a
+ * policy, which is a job's settings in the service. */
+enum { RUN_MARGIN_MS = 30000 };
 enum { RUN_KILL_AFTER_MS = 10000 };
 
 /* The message that `baton run` reports for a command that a signal has ended. */
 #define RUN_SIGNAL_MESSAGE "ended by signal %d"
 
-/* If a command left processes running, `baton run` notes their number in the run's message. The message starts with
- * this text if its first line has only that note. */
+/* If a command left processes running, `baton run` adds a note with their number to the message that it reports for the
+ * run. The note starts with this text if the message has no other text before it. */
 #define RUN_CHILDREN_NOTE "baton: background processes"
 
 /* With --user, the variable RUN_USER_ENV_PREFIX "NAME" sets NAME only for the command. `baton run` itself runs as root

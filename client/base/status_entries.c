@@ -1,3 +1,4 @@
+/* Helpers for the response to GET /status. A "reason" is one finding in a node's response to GET /health. */
 #include "base/status_entries.h"
 
 #include <string.h>

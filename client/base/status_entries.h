@@ -1,5 +1,6 @@
 /* status_entries: adds entries to the `problems` or `notes` of a response to GET /status, for facts that the responding
- * node could not know, such as another node's health. */
+ * node could not know, such as another node's health. A note is an entry that only informs, and does not count as a
+ * problem. */
 #ifndef BATON_BASE_STATUS_ENTRIES_H
 #define BATON_BASE_STATUS_ENTRIES_H
 
@@ -29,8 +30,9 @@ enum health_part {
 /* Adds the notes or the problems from `health`, a response to GET /health, except those that `entries` already have. */
 void status_entries_add_health(json_t *entries, const json_t *health, enum health_part part);
 
-/* Whether a job's `last_problem` describes its current `cause`. It need not, because a job can also fail for a reason
- * other than a firing or a run. */
+/* Compares two fields of `job`, an entry of GET /status: `cause` is why the job is failing, and `last_problem` is its
+ * latest failed or missed execution. Returns whether both have the same reason code. They need not, because a job can
+ * also fail for a reason that is not tied to one execution. */
 bool status_cause_is_last_problem(const json_t *job);
 
 /* Returns a new array with the command lines in `commands`, which the service recommends to an operator. `baton
