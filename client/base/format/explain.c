@@ -96,8 +96,9 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
     static const struct output plain;
     const char *field = json_string_value(json_object_get(problem, "field"));
     const char *code = json_is_true(json_object_get(problem, "drained")) ? "drained" : result->code;
-    /* A refusal with `blocked_by` keeps the service's message, because its code is too general. For example, a halt has
-     * the code `frozen` too. */
+    /* A refusal with `blocked_by` keeps the service's message, because its code is too general. For example, `frozen`
+     * is the code for an operator's pause, but also for a halt, in which one host's failure keeps other hosts from
+     * starting. */
     bool has_own_detail = json_object_get(problem, "blocked_by") != NULL;
     for (size_t i = 0; problem != NULL && !has_own_detail && i < sizeof sentences / sizeof sentences[0]; i++) {
         const struct sentence *sentence = &sentences[i];

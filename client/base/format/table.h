@@ -1,6 +1,6 @@
 /* table: prints rows of cells. On a terminal, the columns are aligned and narrowed to fit its width. If cutting cells
  * is not enough for that, the last columns are *folded*: their cells follow each row on indented lines, with their
- * titles.
+ * titles. A table without titles, or on a terminal narrower than 40 columns, is not folded.
  *
  * Any other output gets each row at once, as one tab-separated line. It gets no titles, so that cut, awk and read can
  * process it. */
