@@ -1,7 +1,7 @@
 /* log: writes one event per line to standard error, as `key=value` pairs or JSON, in the same format as batond.
  *
- * Logging never blocks the agent: while standard error is stalled, lines wait in a bounded queue. Lines that don't fit
- * are dropped, and the next line reports their number in `lines_dropped`. */
+ * A slow reader of standard error does not block the agent: lines wait in a bounded queue (log_queue.h). Lines that
+ * don't fit are dropped, and the next line reports their number in `lines_dropped`. */
 #ifndef BATON_AGENT_LOG_H
 #define BATON_AGENT_LOG_H
 
@@ -21,9 +21,8 @@ struct log {
     const void *context;
 };
 
-/* Logs one event. `message` is a fixed text, with a few exceptions such as the sentence about a skipped schedule. The
- * further arguments are pairs of strings, a field's name and its value, and end with a NULL name. A field whose value
- * is NULL is left out. */
+/* Logs one event. `message` is usually a fixed text. The further arguments are pairs of strings, a field's name and its
+ * value, and end with a NULL name. A field whose value is NULL is left out. */
 void log_event(struct log *log, enum log_level level, const char *message, ...) __attribute__((sentinel));
 
 /* Formats a number as a field's value for log_event, and for no other use. The string is valid until the end of the

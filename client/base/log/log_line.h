@@ -18,7 +18,7 @@ struct log_line {
 /* Starts a record with the fields `time`, which is the current time, and `level`. */
 void log_line_begin(struct log_line *line, bool is_json, const char *level);
 
-/* Adds a field. A value that doesn't fit is cut. If `value` is NULL, nothing is added. */
+/* Adds a field. A value that doesn't fit is cut. If `value` is NULL, or not even the name fits, nothing is added. */
 void log_line_add(struct log_line *line, const char *name, const char *value);
 
 /* Adds a field whose value is the `len` bytes at `value`. The value is cut between two characters if necessary, so that

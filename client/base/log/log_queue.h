@@ -14,7 +14,8 @@ enum {
     LOG_QUEUE_EXIT_MS = 2000, /* how long an exiting process waits for a stalled log */
 };
 
-/* Queues `line`, which must end with a newline and contain no other. Returns false if the line was dropped. */
+/* Queues `line`, which must end with a newline and contain no other. If standard error is a regular file, or after
+ * log_queue_bypass, the line is written directly instead. Returns false if the line was dropped. */
 bool log_queue_add(const char *line, size_t len);
 
 /* Waits until the queue is empty, but at most until `patience_ms` after the start of the write in progress. */
