@@ -1,4 +1,5 @@
-/* baton adopt: parses the command line, and determines which crontab lines the operator wants to move. */
+/* baton adopt: parses the command line, and determines which crontab lines the operator wants to move from cron to the
+ * agent, which is baton's replacement for cron. The agent gets one file in ADOPT_DIRECTORY for each moved line. */
 #include "cli/adopt/command.h"
 
 #include <fcntl.h>
@@ -49,9 +50,9 @@ static void describe_cron(const struct daemon *cron)
     }
 }
 
-/* Selects `line` to be moved to the agent. If the agent already has a file for the line, but the line's variables or
- * settings have changed since it was written, the file is marked for removal (`is_retired`), so that a new one replaces
- * it. */
+/* Selects `line` to be moved to the agent. The agent may already have a file for the line, with a hash (`context`) of
+ * the variables and settings that applied to the line then. If those have changed, the file is marked for removal
+ * (`is_retired`), so that a new one replaces it. */
 static void choose(const struct source *source, struct source_line *line)
 {
     line->is_chosen = true;

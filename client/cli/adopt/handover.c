@@ -1,9 +1,10 @@
-/* Moves crontab lines between cron and the agent. The move happens in the middle of a minute. By then, whichever of the
- * two has the lines has started this minute's jobs, and both have time to reload before the next minute.
+/* Moves crontab lines between cron and the agent, which is baton's replacement for cron. A line changes hands in the
+ * middle of a minute. By then, whichever of the two has the line has started this minute's jobs, and both have time to
+ * reload before the next minute. Updating lines that the agent already has needs no such wait.
  *
- * The agent is started first, without the lines. If it had a line at startup, it would repeat the firing that cron ran
- * last, whereas a line that is added by a reload begins with its next firing. A line is disabled in cron's file only
- * after the agent has confirmed that it has loaded the line. That confirmation is called a receipt
+ * The agent is started first, without the lines. If it had a line at startup, it would repeat the execution that cron
+ * started last, whereas a line that is added by a reload first runs when it is next due. A line is disabled in cron's
+ * file only after the agent has confirmed that it has loaded the line. That confirmation is called a receipt
  * (agent/adopt/agent_side.h). */
 #include <errno.h>
 #include <glob.h>
@@ -20,8 +21,9 @@
 #define STAGE ADOPT_DIRECTORY "/.new" /* new files are checked here first; the agent ignores names with a dot */
 
 enum { FIRST_SECOND = 5, LAST_SECOND = 40, JOB_PATH_BYTES = 512 };
-/* If the agent has not confirmed the new files by second `GIVE_UP_SECOND` of the minute, they are deleted again. An
- * agent needs 5 s to notice that, so it drops the lines before the next minute, when cron runs them. */
+/* If the agent has not confirmed the new files within `RECEIPT_S`, they are deleted again. If cron still has one of the
+ * lines, the wait also ends at second `GIVE_UP_SECOND` of the minute. An agent needs 5 s to notice the deletion, so it
+ * drops the lines before the next minute, when cron runs them. */
 enum { GIVE_UP_SECOND = 53, RECEIPT_S = 30, AGENT_START_S = 5, POLLS_PER_S = 10 };
 
 static void await_mid_minute(void)
@@ -355,8 +357,8 @@ bool handover_undo(const struct inventory *inventory)
     if (is_done && inventory->files != NULL) {
         command_say("Cron runs the lines again. The agent's files, with any edits, are in " ADOPT_BACKUPS ".");
         if (unit_reload()) {
-            /* Give the agent time to withdraw the jobs' timetables from the service before it is stopped. Otherwise
-             * their firings would count as missed. */
+            /* Give the agent time to withdraw the jobs' timetables from the service before it is stopped. Otherwise the
+             * service would report the jobs as missed whenever they are due. */
             (void)sleep(2);
         }
     }

@@ -1,3 +1,5 @@
+/* Prints the listing of `baton adopt`, which moves crontab lines from cron to the agent, baton's replacement for cron.
+ * The agent has one file for each moved line. */
 #include "cli/adopt/plan.h"
 
 #include <string.h>
@@ -75,8 +77,9 @@ void plan_print_line(const struct source *source, const struct source_line *line
     (void)putchar('\n');
 }
 
-/* Prints a line that is marked as moved, with any problem that it has. Only root can read the agent's directory, so a
- * missing file or receipt is reported only to root. */
+/* Prints a line that is marked as moved from cron to the agent, with any problem that it has. Only root can read the
+ * agent's directory. So only root is told if the agent's file for the line is missing, or if no agent has confirmed
+ * that it has loaded that file. */
 static void print_moved(const struct moved_file *files, const struct source *source, const struct source_line *line)
 {
     bool is_root = geteuid() == 0;

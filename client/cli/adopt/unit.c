@@ -1,5 +1,5 @@
-/* The systemd unit of the agent that runs the moved lines. It is separate from baton-agent.service, so that the jobs
- * and the sandbox of that service stay unchanged. */
+/* The systemd unit of the agent that runs the crontab lines which `baton adopt` has moved away from cron. It is
+ * separate from baton-agent.service, so that the jobs and the sandbox of that service stay unchanged. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
