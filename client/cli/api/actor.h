@@ -26,7 +26,7 @@ void actor_send_with_calls(struct request *request);
 bool reason_check(const char *reason, const char *command);
 
 /* For a command that affects all hosts, such as `baton pause`. If the user gave --holder, warns that this option does
- * not limit the command to one host, and suggests `baton drain`. */
+ * not limit the command to one host, and suggests `baton drain`, which keeps new runs off one host. */
 void actor_warn_of_holder(const struct request *request, const char *command);
 
 #endif

@@ -1,4 +1,5 @@
-/* Rows are printed as their pages arrive, so that a million locks need not fit into memory. */
+/* Reads and prints the service's paginated lists. Rows are printed as their pages arrive, so that a million locks need
+ * not fit into memory. The exception is a table on a terminal, which is stored until the end to align its columns. */
 #include "cli/api/listing.h"
 
 #include <stdio.h>

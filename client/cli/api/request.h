@@ -57,7 +57,7 @@ bool request_connect(struct request *request);
 void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem);
 
 /* Sends `call`, and returns the response, which the caller releases with `json_decref`. On failure, prints the error,
- * sets `request->code` and returns NULL. With --json, the error response is printed too. */
+ * sets `request->code` and returns NULL. With --json, the error response is printed too, unless `has_begun` is set. */
 json_t *request_call(struct request *request, struct baton_call *call);
 
 /* Like `request_call`, but a 404 returns NULL and is not an error. */

@@ -1,3 +1,5 @@
+/* Reads the data of a rolling job, which runs on each of its hosts. Each time that the job is due starts a round, and
+ * one host's part of a round is its turn. */
 #include "cli/api/rolling.h"
 
 #include "cli/api/listing.h"
@@ -79,8 +81,8 @@ void rolling_explain_round(json_t *round)
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         json_object_set(round, keys[i], worst != NULL ? json_object_get(worst, keys[i]) : json_null());
     }
-    /* The round counts as missed although no turn does: every host stays out of it, but the window is still open. The
-     * turns then have only a "pending_reason", so use the first host's. */
+    /* The round counts as missed although no turn does: every host stays out of the round, but the time in which a turn
+     * may start has not ended. The turns then have only a "pending_reason", so use the first host's. */
     if (worst == NULL && result_has_string(round, "state", "missed")) {
         (void)json_object_set(round, "reason", json_object_get(json_array_get(hosts, 0), "pending_reason"));
     }

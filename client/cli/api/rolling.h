@@ -1,5 +1,7 @@
-/* rolling: a rolling job has one schedule, JOB@HOST, for each of its hosts. Such a schedule is called a participant.
- * These functions read the participants and the job's rounds, so that commands can show them as one job. */
+/* rolling: a rolling job runs on each of its hosts, by default one at a time. It has one schedule, JOB@HOST, for each
+ * host, and such a schedule is called a participant. Each time that the job is due (a firing) starts a round, and one
+ * host's part of a round is its turn. These functions read the participants and the job's rounds, so that commands can
+ * show them as one job. */
 #ifndef BATON_CLI_API_ROLLING_H
 #define BATON_CLI_API_ROLLING_H
 
@@ -21,13 +23,15 @@ void rolling_add_former_participants(struct request *request, const char *id, js
 json_t *rolling_firings(struct request *request, const char *id, uint64_t limit);
 
 /* Adds to `round` the fields that explain its result. "reason", "holder", "exit_code" and "message" are copied from the
- * host with the worst result, if a host has failed or missed its turn. Otherwise they are null. A turn that was
- * skipped, or missed during a pause or drain, counts only if the whole round was missed. "trigger" and "forced" are
- * copied from the first host. */
+ * host with the worst result, if a host has failed or missed its turn. Otherwise they are null, except that a missed
+ * round takes its "reason" from the first host's "pending_reason". A turn that was skipped, or missed because an
+ * operator had paused the job or drained the host, counts only if the whole round was missed. "trigger" and "forced"
+ * are copied from the first host. */
 void rolling_explain_round(json_t *round);
 
 /* Returns the malloc'd URL path for reading `round` again, with its list of hosts. A round in a job's status may count
- * a host's later retry in place of its original turn. If `round` does, the path requests that view too. */
+ * a host's retry, an extra run that an operator has triggered later, in place of its original turn. If `round` does,
+ * the path requests that view too. */
 char *rolling_round_path(const char *id, const json_t *round);
 
 #endif

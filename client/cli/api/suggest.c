@@ -64,7 +64,8 @@ static void suggest(struct baton *client, const struct collection *collection, c
     json_t *known = json_object();
     names_read(client, collection, known);
     bool is_participant = strchr(typed, '@') != NULL;
-    /* GET /status omits the participants (JOB@HOST) of rolling jobs, but GET /timetables lists them. */
+    /* A rolling job has a schedule JOB@HOST, called a participant, for each of its hosts. GET /status omits those, but
+     * GET /timetables lists them. */
     if (collection == &collection_jobs && is_participant) {
         names_read(client, &timetables, known);
     }
@@ -151,8 +152,8 @@ bool suggest_if_unmatched(struct baton *client, const char *scope, char text[SUG
 {
     char prefix[SUGGESTION_BYTES];
     (void)snprintf(prefix, sizeof prefix, "%.*s", (int)strcspn(scope, "*"), scope);
-    /* A prefix such as patch@db matches only participants of a rolling job. GET /status omits those, so the timetables
-     * are checked too. */
+    /* A prefix such as patch@db matches only the per-host schedules (JOB@HOST) of a rolling job. GET /status omits
+     * those, so the timetables are checked too. */
     if (prefix[0] == 0 || !lacks_prefix(client, &collection_jobs, prefix) ||
         !lacks_prefix(client, &timetables, prefix)) {
         return false;
