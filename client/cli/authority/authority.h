@@ -27,7 +27,8 @@ struct authority_request {
 
 struct authority;
 
-/* One command's change to the state. Returns false after printing an error, and the state is then not saved. */
+/* One command's change to the state. Returns false after printing an error, and `authority_run` then doesn't save the
+ * state. */
 typedef bool authority_change(struct authority *authority);
 authority_change authority_init, authority_add_node, authority_replace_node, authority_remove_node, authority_renew;
 authority_change authority_add_host, authority_add_reader, authority_rotate, authority_revoke;

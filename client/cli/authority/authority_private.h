@@ -1,3 +1,6 @@
+/* What the files of this module share (see authority.h). The state is the content of state.json: the cluster's CA
+ * certificate, nodes and API tokens. A bundle is a file with the addresses, certificates and secrets that one machine
+ * needs. */
 #ifndef BATON_CLI_AUTHORITY_AUTHORITY_PRIVATE_H
 #define BATON_CLI_AUTHORITY_AUTHORITY_PRIVATE_H
 
@@ -17,7 +20,7 @@ struct authority {
     const struct authority_request *request;
     json_t *state;
     json_t *nodes; /* part of `state`; by name, each node's address, certificate and key */
-    /* Part of `state`. Maps a token's name to its role, secret, holder, prefixes, kind of file and old secrets. */
+    /* Part of `state`. Maps an API token's name to its fields, such as its role, its secret and its old secrets. */
     json_t *tokens;
     json_t *pool; /* owns the state and all temporary values */
     int64_t now_s;
@@ -73,8 +76,8 @@ bool authority_certify(struct authority *authority, json_t *node);
 
 /* tokens.c */
 void authority_create_secrets(struct authority *authority);
-/* Recreates the tokens from `lines`, the entries of a node's tokens file. That file has only digests, so each token
- * gets a new secret. The old secrets stay valid for the grace period. */
+/* Recreates the API tokens from `lines`, the entries of a node's tokens file. That file has only digests, so each token
+ * gets a new secret. An old secret stays valid for `request->grace_ms`, or until its own expiry if that is sooner. */
 bool authority_import_tokens(struct authority *authority, const json_t *lines);
 const char *token_prefixes(const json_t *token);
 const char *authority_render_tokens(struct authority *authority);

@@ -1,4 +1,5 @@
-/* Writes the bundle files from the state, and tells the operator where to install each one. */
+/* Writes the bundles from the contents of state.json (see authority.h), and tells the operator where to install each
+ * one. A bundle is a file with the addresses, certificates and secrets that one machine needs. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,8 +64,9 @@ static const char *file_name(struct authority *authority, const char *name)
     return authority_format(authority, "%s.%s", name, is_reader ? "token" : "bundle");
 }
 
-/* Writes the bundle's file if its content has changed, and tells the operator to install it on `place`. If only the
- * expiry has changed, the file is written without that instruction, because the installed bundle is still good. */
+/* Writes the bundle's file if anything but its serial and checksum has changed, and tells the operator to install it on
+ * `place`. If only the expiry has changed, the file is written without that instruction, because the installed bundle
+ * is still good. */
 static bool bundle_update(struct authority *authority, json_t *bundle, const char *place)
 {
     const char *file = file_name(authority, state_text(bundle, "name"));

@@ -1,4 +1,5 @@
-/* Creates and replaces the CA, and issues the nodes' certificates. */
+/* Creates and replaces the cluster's CA, and issues the nodes' certificates. The certificates are recorded in
+ * state.json (see authority.h), and reach each machine in its bundle, the file that `setup` installs there. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
@@ -70,7 +71,7 @@ bool authority_create_ca(struct authority *authority)
 {
     struct crypto_request request;
     struct crypto_pair pair = {0};
-    /* The state is first saved without the CA. If this command is interrupted, a repeated init then knows that ca.key
+    /* state.json is first saved without the CA. If this command is interrupted, a repeated init then knows that ca.key
      * and ca.pem were never used, and may overwrite them. */
     if (!ca_generate(authority, &request, &pair) || !authority_save(authority) ||
         !authority_write(authority, "ca.key", pair.key) || !authority_write(authority, "ca.pem", pair.certificate)) {

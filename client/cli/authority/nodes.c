@@ -1,5 +1,5 @@
-/* The nodes in the state: `baton init` with the founding nodes, and the commands that add, move, replace and remove a
- * node. */
+/* The commands that edit the list of the cluster's nodes in state.json (see authority.h): `baton init`, which creates
+ * the list with the first nodes, and the commands that add, move, replace and remove a node. */
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <string.h>

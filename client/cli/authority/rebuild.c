@@ -1,4 +1,5 @@
-/* Rebuilds the state of a lost CA directory from the files that `batond setup` installed on one node.
+/* Rebuilds state.json (see authority.h) after the directory of `baton init` was lost, from the files that `batond
+ * setup` installed on one node.
  *
  * Those files have the cluster key, the receiver of notifications, and the API tokens' names and rights. The tokens
  * file has only digests of the tokens' secrets, so new secrets are needed. */
@@ -56,9 +57,9 @@ static bool node_restore(struct authority *authority, const char *entry, const j
     return true;
 }
 
-/* Adds the cluster's members to the state. First come the NAME=HOST entries on the command line. The other members are
- * taken from the list of endpoint URLs in the surviving node's files. A URL has no node name, so it is looked up among
- * the NAME=HOST entries in those files, and the command fails if none matches. */
+/* Adds the cluster's members to `authority->nodes`. First come the NAME=HOST entries on the command line. The other
+ * members are taken from the list of endpoint URLs in the surviving node's files. A URL has no node name, so it is
+ * looked up among the NAME=HOST entries in those files, and the command fails if none matches. */
 static bool nodes_restore(struct authority *authority)
 {
     const struct authority_request *request = authority->request;
@@ -124,9 +125,9 @@ bool authority_rebuild(struct authority *authority)
     if (!nodes_restore(authority)) {
         return false;
     }
-    /* The files of a node that joined later don't name the cluster's founders, so record the first node as the only
-     * founder. If the cluster has several nodes, any node that loses its data then joins the others instead of founding
-     * a cluster (see `authority_is_grown_founder`). */
+    /* The files of a node that joined later don't name the cluster's founders, the nodes given to `baton init`. So
+     * record the first node as the only founder. If the cluster has several nodes, any node that loses its data then
+     * joins the others instead of founding a cluster (see `authority_is_grown_founder`). */
     if (state_text(origin, "founders") == NULL) {
         json_t *first = json_object_iter_value(json_object_iter(authority->nodes));
         state_set(authority->state, "founders", json_string(state_text(first, "entry")));

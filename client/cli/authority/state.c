@@ -1,4 +1,5 @@
-/* Locks the directory, loads and saves state.json, and runs one command's change. */
+/* Locks the directory of `baton init`, loads state.json with the cluster's nodes and API tokens, applies one command's
+ * change to it, and saves it. The bundles, which `setup` installs on each machine, are then written from it. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>

@@ -1,4 +1,6 @@
-/* Creates, rotates and revokes the cluster's secrets, and renders the nodes' tokens file. */
+/* Creates, rotates and revokes the cluster's secrets, and renders the tokens file, which lists the API tokens that the
+ * nodes accept. Each machine gets its secrets in its bundle, the file that `setup` installs there. After a rotation,
+ * the old secret stays valid for a grace period (--grace). */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
