@@ -1,5 +1,8 @@
 /* baton acquire: acquires a lock for a shell script. Standard output gets only the fencing token, or with --json the
- * lock. */
+ * lock.
+ *
+ * An occurrence names one planned execution of the job, usually by its time, so that the service does not grant that
+ * execution again once it has succeeded. */
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,8 +24,8 @@ struct wanted {
 };
 
 /* Returns the occurrence to send for `wanted`, the value of --occurrence. @minute, @hour and @day become the start of
- * the current period, which is written into `instant`. Other values are sent as they are. An unknown @word gets a
- * warning: it is probably a typo, and would give every run the same occurrence. */
+ * the current period, which is written into `instant`. Other values are sent as they are. An unknown @word without
+ * digits gets a warning: it is probably a typo, and would give every run the same occurrence. */
 static const char *expand_occurrence(const char *wanted, char instant[CLOCK_TEXT_BYTES])
 {
     char warning[OCCURRENCE_WARNING_BYTES];
@@ -81,8 +84,9 @@ static void give_back(struct request *request, const char *schedule, const char 
     free(path);
 }
 
-/* Renews the new lock, for two reasons. A provisional grant lapses unless a renewal confirms it. And after a wait, the
- * lock may have been granted a while ago, so the renewal makes its TTL count from now. */
+/* Renews the new lock, for two reasons. This command requests a provisional grant, which lapses unless a renewal
+ * confirms it within 5 s. And after --wait, the lock may have been granted a while ago, so the renewal makes its TTL
+ * count from now. */
 static json_t *renew(struct request *request, const char *schedule, json_t *lock)
 {
     json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));

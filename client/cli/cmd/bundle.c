@@ -1,4 +1,5 @@
-/* baton init and baton bundle: their options and help. client/cli/authority does the work. */
+/* baton init and baton bundle: their options and help. These commands manage a cluster's CA and its bundles, which are
+ * the files of settings and secrets that are installed on nodes and hosts. client/cli/authority does the work. */
 #include <stddef.h>
 
 #include "base/options.h"

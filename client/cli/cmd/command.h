@@ -41,8 +41,9 @@ int command_service(int argc, char **argv);
 int command_token(int argc, char **argv);
 int command_run(int argc, char **argv);
 
-/* Runs the subcommand in `table` that argv[1] names, and handles help, --help and --version. `table` ends with a NULL
- * name. `program` is the part of the command line before the subcommand, such as "baton" or "baton schedule". */
+/* Runs the subcommand in `table` that argv[1] names, and handles help, --help and, at the top level, --version. `table`
+ * ends with a NULL name. `program` is the part of the command line before the subcommand, such as "baton" or "baton
+ * schedule". */
 int command_dispatch(const char *program, const struct command *table, int argc, char **argv);
 
 #endif

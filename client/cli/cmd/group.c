@@ -1,4 +1,4 @@
-/* baton group: manages concurrency groups. A group limits how many locks its schedules may hold at once. */
+/* baton group: manages concurrency groups. A group limits how many locks its jobs may hold at once. */
 #include "cli/api/listing.h"
 #include "cli/cmd/command.h"
 

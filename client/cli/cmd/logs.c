@@ -1,5 +1,9 @@
 /* baton logs: prints a run's output from this host's archive (`keep_output`). The service does not store the output. It
- * is queried only to identify the run and the host that ran it. */
+ * is queried only to identify the run and the host that ran it.
+ *
+ * A firing is a time at which a job is due, or an extra execution that `baton trigger` opens. A run is one attempt at a
+ * firing. A rolling job runs on each of its hosts: one of its firings is a round, and one host's part of a round is a
+ * turn. */
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>

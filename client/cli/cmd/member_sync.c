@@ -1,6 +1,7 @@
 /* baton member sync: keeps the cluster's membership in line with the replica count of a Kubernetes StatefulSet. New
- * pods join by themselves, so this only removes "surplus" members: those whose ordinal, the N in the pod name NAME-N,
- * is at or above the count. Each pass reads the current state from the cluster and from Kubernetes, so any number of
+ * pods join by themselves, so this adds no members. It removes "surplus" members: those whose ordinal, the N in the pod
+ * name NAME-N, is at or above the count. If that would shrink the cluster below `LEAST_VOTERS`, it scales the
+ * StatefulSet back up instead. Each pass reads the current state from the cluster and from Kubernetes, so any number of
  * instances may run at once. */
 #include <signal.h>
 #include <stdio.h>
@@ -155,8 +156,9 @@ static int check(struct sync *sync)
     return state == SYNC_DONE ? EXIT_DONE : state == SYNC_SURPLUS ? EXIT_REFUSED : EXIT_UNAVAILABLE;
 }
 
-/* The preStop hook (--stopping). If the pod is only being restarted, returns immediately. If the pod is surplus,
- * returns only when no member is surplus any more, so that its node can still vote on the removals. */
+/* The preStop hook (--stopping). If the pod is only being restarted, or the replica count is 0, returns immediately. If
+ * the pod is surplus, returns only when no member is surplus any more, so that its node can still vote on the removals.
+ * Gives up with `EXIT_UNAVAILABLE` if the replica count can't be read at the start. */
 static int stop_pod(struct sync *sync, int ordinal)
 {
     uint64_t throttled_ms = 0;

@@ -1,4 +1,6 @@
-/* baton run: its options, its help, and the order of its steps. client/run implements the steps. */
+/* baton run: runs a command while holding a lock. This file has the options, the help, and the order of the steps,
+ * which client/run implements. A user or cron may start `baton run`, and so does the agent, baton's replacement for
+ * cron. */
 #include "run/run.h"
 
 #include <signal.h>
@@ -54,9 +56,9 @@ static const char exits[] = "     COMMAND's exit code, or 128 + the signal that 
 
 static int parse(int argc, char **argv, struct run_options *options, struct common *common)
 {
-    /* A command or check that `baton run` or the agent has started gets BATON_OCCURRENCE for its own firing. If it
-     * calls `baton run` in turn, that value must not become the default of --occurrence. BATON_TOKEN or
-     * BATON_PLANNED_AT shows that this process is nested in that way. */
+    /* A job's command, or a check that runs before or after it, gets BATON_OCCURRENCE, which names the planned
+     * execution of that job. If such a program itself calls `baton run`, that value must not become the default of
+     * --occurrence. BATON_TOKEN or BATON_PLANNED_AT shows that this process is nested in that way. */
     const char *occurrence_variable =
         getenv("BATON_TOKEN") == NULL && getenv("BATON_PLANNED_AT") == NULL ? "BATON_OCCURRENCE" : NULL;
     const struct option_entry entries[] = {

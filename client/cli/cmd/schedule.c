@@ -1,4 +1,5 @@
-/* baton schedule: dispatches the subcommands that manage policies and timetables. */
+/* baton schedule: dispatches the subcommands that manage a job's policy (its settings in the service) and its timetable
+ * (when it is due). */
 #include "cli/schedule/schedule.h"
 
 #include "cli/cmd/command.h"

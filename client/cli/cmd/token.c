@@ -81,8 +81,9 @@ static bool line_render(const struct wish *wish, const char *hex, char line[LINE
     return len > 0 && len < LINE_BYTES;
 }
 
-/* Checks whether `batond` would reject the whole tokens file, whose content is `text`, once a token `name` is added.
- * Returns the reason, or NULL if the file is fine. */
+/* Checks some of the reasons for which `batond` would reject the whole tokens file, whose content is `text`, once a
+ * token `name` is added. The syntax of the existing lines is not checked. Returns the reason, or NULL if none
+ * applies. */
 static const char *file_complaint(const char *text, const struct stat *about, const char *name)
 {
     static const char bom[] = "\xef\xbb\xbf";

@@ -1,5 +1,5 @@
 /* baton watch: prints the service's events, one per line. If the connection breaks, it resumes, on another node if
- * necessary. */
+ * necessary. It gives up if the first connection fails or the service refuses the request. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -141,8 +141,8 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
     return true;
 }
 
-/* Follows the stream and reconnects whenever it ends. It backs off between attempts, so that a stream that ends
- * immediately does not cause a busy loop. Frees `path`. */
+/* Follows the stream, and reconnects for as long as `follow` returns true. It backs off between attempts, so that a
+ * stream that ends immediately does not cause a busy loop. Frees `path`. */
 static void follow_all(struct watch *watch, char *path)
 {
     enum { BACKOFF_FIRST_MS = 100, BACKOFF_MOST_MS = 2000 };
