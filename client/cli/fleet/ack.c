@@ -1,4 +1,5 @@
-/* baton ack and unack. An acknowledged problem doesn't make `baton status` fail, and raises no alert. */
+/* baton ack and unack. An admin acknowledges a job's present problem to silence it: `baton status` then doesn't fail
+ * because of that problem, and no alert is sent for it. */
 #include "cli/api/actor.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
@@ -20,7 +21,8 @@ static bool cluster_takes_acks(struct request *request)
 }
 
 /* Sends `method` to the job's ack route. Returns the response, or NULL after reporting an error. If `covered` is not
- * NULL, it receives the cause, hosts and round of the job's problem, as the job's status shows them. */
+ * NULL, it receives three fields from the job's status: the problem's cause, the failed hosts, and for a rolling job
+ * the text that summarizes its round (one firing on all of its hosts). */
 static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
 {
     json_t *job = cluster_takes_acks(request) ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;

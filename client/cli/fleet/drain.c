@@ -1,4 +1,4 @@
-/* baton drain and undrain. A drained host gets no new locks. */
+/* baton drain and undrain. A drain is an admin's order that a host starts no new runs. Its running jobs go on. */
 #include <stdlib.h>
 #include <string.h>
 

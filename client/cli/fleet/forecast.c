@@ -1,7 +1,9 @@
-/* A min-heap holds the listed jobs, ordered by their next firing.
+/* Lists the coming firings (the times at which jobs are due) for `baton next`. A min-heap holds the listed jobs,
+ * ordered by their next firing. A round is one firing of a rolling job, which runs on each of its hosts.
  *
- * A firing "meets" other jobs of its group if their runs overlap with it and take all of the group's slots. Meetings
- * are computed from the timetables and not from the heap, so firings that are not listed count too. */
+ * The slots of a concurrency group limit how many of its jobs may run at once. A firing "meets" other jobs of its group
+ * if their runs overlap with it and take all of the group's slots. Meetings are computed from the timetables and not
+ * from the heap, so firings that are not listed count too. */
 #include "cli/fleet/forecast.h"
 
 #include <stdlib.h>
@@ -103,7 +105,8 @@ struct forecast *forecast_open(const struct forecast_options *options)
 }
 
 /* Estimates how long a round of a rolling job takes if each host needs `host_ms`. The hosts run in batches of the job's
- * `parallel`, but in at least `least_turns` batches. The job's `pause_ms` passes between two batches. */
+ * `parallel`, or in one batch if that is "all" or a percentage. There are at least `least_turns` batches. The job's
+ * `pause_ms` passes between two batches. */
 static int64_t round_duration_ms(const json_t *status, int64_t host_ms, int64_t least_turns)
 {
     const json_t *constraints = json_object_get(status, "constraints");
@@ -195,7 +198,8 @@ bool forecast_add(struct forecast *forecast, const json_t *status, int64_t least
 
 /* ---- competition for a group's slots ---- */
 
-/* Whether a run of `other` overlaps the next run of `job`. Sets other->overlap_s to the start of the first such run. */
+/* Whether a run of `other` overlaps the next run of `job`. Firings of `other` during a pause don't count. Sets
+ * other->overlap_s to the start of the first such run. */
 static bool overlaps(const struct job *job, struct job *other)
 {
     int64_t after_s = job->at_s - other->duration_s;

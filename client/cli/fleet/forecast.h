@@ -1,6 +1,6 @@
-/* forecast: lists the coming firings of many jobs in chronological order, and finds those that compete for the slots of
- * a concurrency group. A group's slots limit how many of its jobs may run at once. The only I/O is reading time zone
- * files. */
+/* forecast: lists the coming firings (the times at which jobs are due) in chronological order, and finds those that
+ * compete for the slots of a concurrency group. A group's slots limit how many of its jobs may run at once. The only
+ * I/O is reading time zone files. */
 #ifndef BATON_CLI_FLEET_FORECAST_H
 #define BATON_CLI_FLEET_FORECAST_H
 
@@ -26,9 +26,10 @@ struct forecast;
 
 struct forecast *forecast_open(const struct forecast_options *options);
 
-/* Adds `job`, an item of GET /status, to the forecast. For a rolling job, `least_turns` is the number of turns that
- * must run one after another because of its group's slots, even if the job's `parallel` allows more hosts at once.
- * Returns false, with the reason in `why`, if the job's timetable cannot be evaluated on this host. */
+/* Adds `job`, an item of GET /status, to the forecast. A job without a timetable is ignored. For a rolling job, which
+ * runs on each of its hosts, `least_turns` is the number of hosts that must run one after another because of its
+ * group's slots, even if the job's `parallel` allows more at once. Returns false, with the reason in `why`, if the
+ * job's timetable cannot be evaluated on this host. */
 bool forecast_add(struct forecast *forecast, const json_t *job, int64_t least_turns, char *why, size_t why_size);
 
 /* Returns the next firing as a new object, or NULL if none is left. Add all jobs before the first call. */

@@ -1,3 +1,6 @@
+/* Ends the halt of a rolling job, which runs on each of its hosts. Such a job is halted when its other hosts may not
+ * start, because one host has failed or is down. A participant is one host of a rolling job, and has its own schedule,
+ * JOB@HOST. */
 #include "cli/fleet/halt.h"
 
 #include <stdlib.h>
@@ -56,7 +59,7 @@ static void lock_describe(const struct request *request, const json_t *lock, cha
 }
 
 /* Warns that `lock` will halt the job if its holder is dead. The service cannot distinguish a host that has just died
- * from one that is still running the job, so every held lock gets this warning. */
+ * from one that is still running the job, so the warning is also given for a healthy holder. */
 static void lock_warn_of_halt(const struct request *request, const json_t *lock)
 {
     char text[1024];

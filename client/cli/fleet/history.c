@@ -1,4 +1,4 @@
-/* baton history: the firings of a job and what admins did to it, in one table. */
+/* baton history: a job's firings (the times at which it was due) and the admins' actions on the job, in one table. */
 #include "cli/fleet/history.h"
 
 #include <stdlib.h>
@@ -72,8 +72,8 @@ static json_t *rows_select(const json_t *rows, const struct selection *selection
     return selected;
 }
 
-/* Returns the row to print, as a new reference. A note can contain several lines of a run's output. For a terminal,
- * they are joined with " | ". */
+/* Returns the row to print, as a new reference. The row's NOTE column can contain several lines of a run's output. For
+ * a terminal, they are joined with " | ". */
 static json_t *row_summarize(const struct output *output, json_t *row)
 {
     const char *note = result_string(row, "note");

@@ -1,7 +1,9 @@
-/* history: the functions that the files of `baton history` share.
+/* history: the functions that the files of `baton history` share. A firing is one time at which a job is due. A run is
+ * one attempt at a firing, or any other holding of the job's lock. A round is one firing of a rolling job, which runs
+ * on each of its hosts.
  *
  * A row is the service's JSON object for a firing, a run or an admin's action, with these fields added: `kind`
- * ("firing", "run" or "action"), `at`, `host`, `result`, `note`, and where they are known `lateness_ms` and
+ * ("firing", "run" or "action"), `result`, `note`, and where they are known `at`, `host`, `lateness_ms` and
  * `duration_ms`. */
 #ifndef BATON_CLI_FLEET_HISTORY_H
 #define BATON_CLI_FLEET_HISTORY_H
@@ -12,7 +14,7 @@
 struct history_range {
     int64_t since_ms;
     uint64_t limit; /* how many of the newest rows are needed; OPTION_ABSENT: all */
-    /* If not NULL, the rows of a rolling job keep only these fields, to save memory. */
+    /* If not NULL, the rows of a rolling job keep only these fields and the fencing token, to save memory. */
     const struct show_field *columns;
 };
 
@@ -24,7 +26,8 @@ struct history_range {
  * status, or NULL. `range` only limits how much is read, so rows outside it may be added too. */
 void history_add_firings(struct request *request, const char *id, const json_t *job, struct history_range range,
                          json_t *rows);
-/* Adds the job's runs, except those whose fencing token is already in `rows`, and abandoned runs without a message. */
+/* Adds the job's runs. Two kinds are left out: runs whose fencing token is already in `rows`, and runs with the outcome
+ * "abandoned" and no message. */
 void history_add_runs(struct request *request, const char *id, json_t *rows);
 /* Adds the admins' actions that concern the job `id`, or all actions if `id` is NULL. */
 void history_add_actions(struct request *request, const char *id, json_t *rows);

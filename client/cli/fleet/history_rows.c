@@ -1,3 +1,6 @@
+/* Builds the rows of `baton history` (see history.h). A firing is one time at which a job is due. A run is one attempt
+ * at a firing, or any other holding of the job's lock. A round is one firing of a rolling job, which runs on each of
+ * its hosts. */
 #include "cli/fleet/history.h"
 
 #include <stdlib.h>
@@ -133,7 +136,7 @@ static void rows_keep_columns(json_t *rows, size_t first, const struct show_fiel
 }
 
 /* Adds a row for each host of each round of the job, newest round first. Rounds can overlap in time, so this reads one
- * more page of rounds than `range` seems to need. Returns false if the job has no rounds. */
+ * more page of rounds than `range` seems to need. Returns whether it has added any row. */
 static bool rounds_add(struct request *request, const char *id, struct history_range range, json_t *rows)
 {
     struct round_pages pages = {.request = request, .job = id};

@@ -1,4 +1,5 @@
-/* baton history --since: one row for each job. */
+/* baton history --since: prints a summary row for each job, with its successes, problems and durations. These are
+ * computed from the rows of the job's history (see history.h). A firing is one time at which a job is due. */
 #include <stdlib.h>
 
 #include "cli/api/rolling.h"
@@ -18,8 +19,9 @@ static const struct show_field fields[] = {
 
 static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
 
-/* Returns how many of the row's firings since `since_ms` are problems. One row can stand for a series of missed
- * firings. If the series began before `since_ms`, its count is reduced in proportion. */
+/* Returns how many of the row's firings since `since_ms` are problems: failed, expired or missed. A miss during a pause
+ * doesn't count, nor does that of a rolling job's drained host. One row can stand for a series of missed firings. If
+ * the series began before `since_ms`, its count is reduced in proportion. */
 static int64_t row_count_problems(const json_t *row, bool is_rolling, int64_t since_ms)
 {
     bool is_excused =

@@ -1,4 +1,5 @@
-/* baton hosts and host rm. */
+/* baton hosts and host rm. A host is a machine that runs jobs, and an agent is a `baton agent` process that starts them
+ * there. One host can have several agents. */
 #include <stdlib.h>
 #include <sys/param.h>
 #include <time.h>

@@ -1,3 +1,6 @@
+/* Prints the status of one job. A firing is one time at which a job is due. A rolling job runs on each of its hosts.
+ * One firing of it is a round, and one host's part of a round is a turn. A rolling job is halted when its other hosts
+ * may not start, because one host has failed or is down. */
 #include "cli/fleet/job.h"
 
 #include <stdlib.h>
@@ -131,7 +134,7 @@ static void round_add(struct table *table, const struct output *output, const js
 }
 
 /* Adds a row for each open firing, with what it waits for. The firings of a rolling job have a `host` and are left out,
- * because `round_add` shows them as turns. */
+ * because `round_add` shows those of the current round as turns. */
 static void open_firings_add(struct table *table, const struct output *output, const json_t *recent)
 {
     static const struct part parts[] = {{"", "planned_at", SHOW_INSTANT, ""},
@@ -157,7 +160,8 @@ static void open_firings_add(struct table *table, const struct output *output, c
     }
 }
 
-/* Replaces the summary in the job's field "round" by the full round, which includes each host's turn. */
+/* Replaces the job's field "round", which only summarizes the round, by the full round with each host's turn. If that
+ * cannot be read, the field stays as it is. */
 static void round_expand(const struct request *request, json_t *job)
 {
     const json_t *round = json_object_get(job, "round");

@@ -1,3 +1,5 @@
+/* Derives problems and advice for nodes of version 0.5.0, whose GET /status has neither. The advice is a command to
+ * type next, and possibly an alternative to it. */
 #include "cli/fleet/legacy_status.h"
 
 #include <string.h>
@@ -7,8 +9,9 @@
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 
-/* Advises the user to inspect the host that caused the halt. The job itself may have taken that host down, and could do
- * the same to the others. So the command that ends the halt is offered only as the alternative. */
+/* Sets the advice for a rolling job that is halted: one host has failed or is down, so the other hosts may not start.
+ * The advice is to inspect that host, because the job itself may have taken it down, and could do the same to the
+ * others. The command that lets the other hosts go on is offered only as the alternative. */
 static void advise_look_at_halt(struct status_item *item, const json_t *halt)
 {
     advice_waive_halt(item, halt);
@@ -50,8 +53,8 @@ void legacy_status_advise(struct status_item *item, const json_t *job)
     } else if (is_failing && result_has_string(cause, "code", "host_down")) {
         advice_set(item, "hosts", host, "");
     } else if (is_failing && result_string(job, "source")[0] != 0) {
-        /* Only agents report a job's `source`, the file that defines it. So this job has an agent, which can run a
-         * trigger. */
+        /* Only agents report a job's `source`, the file that defines it. So this job has an agent, which can run the
+         * extra firing that `baton trigger` opens. */
         advice_set(item, "trigger", culprit, "");
     } else if (is_failing) {
         advice_set(item, has_timetable ? "firings" : "runs", item->name, "");

@@ -13,7 +13,8 @@
 json_t *lookup_call(struct request *request, const struct collection *collection, const char *method,
                     const char *suffix, const json_t *body);
 
-/* Like `lookup_call`, but sends a `call` that the caller has built. A 404 is reported as "there is no NOUN NAME". */
+/* Like `lookup_call`, but sends a `call` that the caller has built. An unknown name is reported as "there is no NOUN
+ * NAME". */
 json_t *lookup_send(struct request *request, const struct collection *collection, const char *noun,
                     struct baton_call *call);
 
@@ -31,7 +32,7 @@ bool lookup_timetable(const json_t *job, struct zone_cache *zones, int64_t now_s
                       char *why, size_t why_size);
 
 /* Prints `sentence` on standard error, followed by the names in `collection` that are most similar to the command's
- * argument. */
+ * argument. If the collection cannot be listed, that error is reported instead. */
 void lookup_suggest(struct request *request, const struct collection *collection, const char *sentence);
 
 /* These two read a field of a response. A missing field gives 0 or false. */

@@ -1,4 +1,5 @@
-/* baton next: the coming firings of all jobs, or of one. */
+/* baton next: lists the coming firings (the times at which jobs are due) of all jobs, or of one. A round is one firing
+ * of a rolling job, which runs on each of its hosts. */
 #include <stdlib.h>
 #include <time.h>
 
@@ -40,8 +41,8 @@ static json_t *firing_with_note(const struct output *output, json_t *firing)
     return json_incref(firing);
 }
 
-/* Prints up to `limit` firings of the forecast. If the user named a rolling job, `round` is the prediction of its next
- * round, and is printed too. Otherwise `round` is NULL. */
+/* Prints up to `limit` firings of the forecast. `round` is the predicted next round of the rolling job that the user
+ * has named, and is printed too. It is NULL if there is no such prediction. */
 static void firings_print(struct request *request, struct forecast *forecast, uint64_t limit, json_t *round)
 {
     static const struct list_layout layout = {.fields = fields, .none = "no job is due", .summarize = firing_with_note};
@@ -86,8 +87,8 @@ static void job_add(struct request *request, struct forecast *forecast, const js
 }
 
 /* Returns the end of the listed period when --for is not given. That is 24 hours from now by default. If the user named
- * a `job`, the period is extended to include its next firing. For a rolling job, the period always ends at that
- * firing. */
+ * a `job` that has a next firing, the period is extended to include that firing. If it is a rolling job, the period
+ * ends at that firing, even if that is sooner. */
 static int64_t default_until_s(const json_t *job, int64_t now_s)
 {
     int64_t until_s = now_s + DAY_MS / 1000;
@@ -99,7 +100,7 @@ static int64_t default_until_s(const json_t *job, int64_t now_s)
 }
 
 /* Builds and prints the forecast. It reads all jobs that have a timetable, because the jobs that are not selected also
- * compete for the slots of groups. */
+ * compete for the slots of concurrency groups. */
 static void next_show(struct request *request, struct forecast_options options, uint64_t span_ms, uint64_t limit)
 {
     json_t *named = options.id != NULL ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
@@ -121,7 +122,8 @@ static void next_show(struct request *request, struct forecast_options options, 
             job_add(request, forecast, job, options.slots);
         }
     }
-    /* The named job is added separately, because it may be a JOB@HOST, which the list of jobs doesn't contain. */
+    /* The named job is added separately, because it may be one host of a rolling job (JOB@HOST), which the list of jobs
+     * doesn't contain. */
     if (named != NULL) {
         job_add(request, forecast, named, options.slots);
     }

@@ -1,4 +1,8 @@
-/* The hosts of a round run in stages, lowest first, and by rank within a stage. The service supplies each host's stage
+/* Predicts the next round of a rolling job. A rolling job runs on each of its hosts. One firing of it is a round, and
+ * one host's part of a round is a turn. A host's window is how late it may start. An admin's pause holds back a job,
+ * and a drain holds back a host.
+ *
+ * The hosts of a round run in stages, lowest first, and by rank within a stage. The service supplies each host's stage
  * and rank. This file works out how pauses and drains will affect each host, and passes the turns to round_timing.c,
  * which computes their start times. */
 #include "cli/fleet/next_round.h"
@@ -55,7 +59,7 @@ struct plan {
     int64_t n_ungrouped; /* how many hosts without a group get a turn */
     int64_t n_undrained;
     int64_t window_ms; /* the longest window among the hosts that get a turn; 0: none has set one */
-    /* All agents will skip this round, because a pause of the whole job lasts longer than one of them waits. */
+    /* All agents will skip this round, because the whole job is paused for longer than at least one of them waits. */
     bool is_skipped;
 };
 
@@ -307,7 +311,8 @@ static bool turns_are_tied(const struct turn *a, const struct turn *b)
     return a->timing.stage == b->timing.stage && a->rank == b->rank && a->free_ms == b->free_ms;
 }
 
-/* Sorts the turns by their computed start times, and sets each host's "order". Tied hosts share a number. */
+/* Sorts the turns by their computed start times, and sets each host's "order". Tied hosts share a number. An excluded
+ * host gets none, nor does a host that has yet to report its stage. */
 static void plan_number_turns(struct plan *plan)
 {
     struct turn *turns = plan->turns;

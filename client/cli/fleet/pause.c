@@ -1,4 +1,5 @@
-/* baton pause, resume and stop. A pause is a freeze whose scope is the job. */
+/* baton pause, resume and stop. A pause is an admin's order that a job starts on no host. The API calls it a freeze,
+ * whose scope is a job, one host of a rolling job (JOB@HOST), or a prefix followed by `*`. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -353,7 +354,7 @@ static void job_stop(struct request *request, const char *id, const json_t *body
         {NULL, NULL, SHOW_TEXT, false},
     };
     char *path = request_path("/schedules/", id, "/stop");
-    /* `may_repeat` is not set, because a retry could stop the job's next firing. */
+    /* `may_repeat` is not set, because sending the request again could stop the job's next run. */
     json_t *response = lookup_send(request, &collection_jobs, "job",
                                    &(struct baton_call){.method = "POST", .path = path, .body = body});
     free(path);

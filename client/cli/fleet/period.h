@@ -23,9 +23,9 @@ void period_warn_of_zone(const char *text);
 /* Parses `from` into `from_s`. Returns false after reporting an error. */
 bool period_resolve_start(struct period *period, int64_t now_s);
 
-/* Parses `from`, if given, into `from_s`. Converts `until` into `ttl_ms`, counted from the start of the period, and
- * checks that `ttl_ms` is in range. If `from` is a local time and --for was given in days or weeks, `ttl_ms` is
- * adjusted so that the period ends at the same time of day. Returns false after reporting an error. */
+/* Parses `from`, if given, into `from_s`. Converts `until`, if given, into `ttl_ms`, counted from the start of the
+ * period, and checks that `ttl_ms` is in range. If `from` is a local time and --for was given in days or weeks,
+ * `ttl_ms` is adjusted so that the period ends at the same time of day. Returns false after reporting an error. */
 bool period_resolve(struct period *period, const char *command);
 
 /* Parses `text`, the value of `option`, into `since_ms`. It is either a duration, which counts back from `now_ms`, or a

@@ -1,4 +1,5 @@
-/* baton report: each host's last success, result and reboot in rolling jobs. */
+/* baton report: each host's last success, result and reboot in rolling jobs. A rolling job runs on each of its hosts,
+ * and one host's part of a firing is its turn. */
 #include <string.h>
 
 #include "base/clock.h"

@@ -1,4 +1,5 @@
-/* baton status: prints a summary line, the problems, the notes, and then the jobs without problems. */
+/* baton status: prints a summary line, the problems, the notes (warnings that are not problems), and then the jobs
+ * without problems. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,10 +13,11 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
-/* How many entries of each list are shown without --all. */
+/* How many entries of each list a terminal gets without --all. In a pipe, this limits only the jobs without
+ * problems. */
 enum { SHOWN = 50 };
-/* After the first SHOWN jobs without problems, a job is still shown if no host can start it or if it waits to reboot.
- * This limits how many jobs are searched for such cases. */
+/* After the first SHOWN jobs without problems, up to SHOWN more are shown if no host can start them or if they wait to
+ * reboot. This limits how many jobs are searched for such cases. */
 enum { SEARCHED = 2000 };
 
 struct overview {
@@ -237,10 +239,10 @@ static void other_add(struct table *table, const struct output *output, json_t *
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_ZONED, ""},
                                          {NULL, NULL, SHOW_TEXT, NULL}};
-    /* On a terminal, some jobs get a paragraph instead of a table row. A job that is halted or that no host can start
-     * gets one because it is about to fail. A job that waits to reboot gets one because the reason doesn't fit into a
-     * cell. The paragraphs appear above the table, which is only printed when it is closed. In a pipe, every job is
-     * printed by `status_item_print`, as one line. */
+    /* On a terminal, some jobs get a paragraph instead of a table row. A job that no host can start gets one because it
+     * is about to fail. So does a rolling job that a failed or down host has halted, unless it is paused. A job that
+     * waits to reboot gets one because the reason doesn't fit into a cell. The paragraphs appear above the table, which
+     * is only printed when it is closed. In a pipe, every job is printed by `status_item_print`, as one line. */
     if (!output->is_terminal || cannot_start(job) || waits_to_reboot(job) ||
         (json_is_object(json_object_get(job, "halt")) && !result_has_string(job, "state", "paused"))) {
         struct status_item item;

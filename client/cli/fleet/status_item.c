@@ -1,3 +1,5 @@
+/* Builds and prints one item of `baton status`. A rolling job is halted when its other hosts may not start, because one
+ * host has failed or is down. */
 #include "cli/fleet/status_item.h"
 
 #include <stdlib.h>

@@ -1,4 +1,8 @@
-/* status_item: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. */
+/* status_item: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. A
+ * note is a warning that is not a problem.
+ *
+ * A round is one firing of a rolling job, which runs on each of its hosts. A rolling job is halted when its other hosts
+ * may not start, because one host has failed or is down. */
 #ifndef BATON_CLI_FLEET_STATUS_ITEM_H
 #define BATON_CLI_FLEET_STATUS_ITEM_H
 
@@ -31,7 +35,8 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
 void status_item_set_commands(struct status_item *item, const struct output *output, const json_t *object,
                               const char *key);
 
-/* Returns a phrase for what a firing with the pending reason `reason` waits for, such as "a slot in its group". */
+/* Returns a phrase for what a due firing waits for, such as "a slot in its group". `reason` is the firing's
+ * "pending_reason". */
 const char *status_item_describe_wait(const char *reason);
 
 /* Writes a phrase such as "halted by db-2, where compact failed (exit_code)", or "" if the job is not halted. */

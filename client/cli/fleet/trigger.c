@@ -1,4 +1,8 @@
-/* baton trigger: opens an extra firing, and warns about anything that keeps it from starting. */
+/* baton trigger: opens an extra firing of a job, and warns about the usual obstacles to its start. A firing is one time
+ * at which a job is due. A rerun (--firing) is a trigger that repeats a past firing.
+ *
+ * A round is one firing of a rolling job, which runs on each of its hosts. A rolling job is halted when its other hosts
+ * may not start, because one host has failed or is down. */
 #include "cli/fleet/trigger.h"
 
 #include <stdlib.h>
@@ -163,7 +167,7 @@ static json_t *trigger_send(struct request *request, const struct trigger *trigg
 /* Sends the trigger, and returns the firing that it opened. Returns NULL after reporting why none was opened. */
 static json_t *firing_open(struct request *request, const struct trigger *trigger)
 {
-    char key[RANDOM_KEY_BYTES]; /* the idempotency key, so that a retry opens no second firing */
+    char key[RANDOM_KEY_BYTES]; /* the idempotency key, so that a repeated request opens no second firing */
     if (!random_key(key)) {
         command_complain(RANDOM_KEY_FAILED);
         request_fail(request, EXIT_UNAVAILABLE);

@@ -1,6 +1,9 @@
-/* trigger --firing: finds the past firing to rerun. It searches two sources, because neither is complete. The ledger,
- * which is the service's record of the job's firings, drops old entries. The present timetable gives any planned time,
- * but not those of the job's earlier timetables. */
+/* trigger --firing: finds the past firing to rerun. A firing is one time at which a job is due. Its name is its
+ * occurrence.
+ *
+ * Two sources are searched, because neither is complete. The ledger, which is the service's record of the job's
+ * firings, drops old entries. The present timetable gives any planned time, but not those of the job's earlier
+ * timetables. */
 #include <sys/param.h>
 #include <time.h>
 

@@ -1,4 +1,9 @@
-/* trigger --wait. It polls the job's recorded firings, because the event stream can have gaps after a failover. */
+/* trigger --wait: waits for the result of the extra firing that `baton trigger` has opened. It polls the job's recorded
+ * firings, because the event stream can have gaps after a failover.
+ *
+ * A firing's window is how late it may start. A rolling job runs on each of its hosts. One firing of it is a round, and
+ * one host's part of a round is a turn. A rolling job is halted when its other hosts may not start, because one host
+ * has failed or is down. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -14,8 +19,9 @@
 enum {
     POLL_STEP_MS = 50,
     POLL_MAX_MS = 1000,
-    /* How long to keep waiting after one host has skipped the trigger or could not start it. Another host may still be
-     * running its `only_if` or `skip_if` check. */
+    /* If the job has several hosts: how long to keep waiting after one has skipped the trigger or could not start it.
+     * Another host may still be running the job's `only_if` or `skip_if` command, which decides whether it starts the
+     * job. */
     OTHER_HOSTS_MS = 30000,
     DEFAULT_WINDOW_MS = 3600000, /* the service's default window for a trigger */
     PROGRESS_BYTES = 2048,
@@ -70,8 +76,8 @@ static const json_t *host_waiting_for(const json_t *round, const char *reason)
     return NULL;
 }
 
-/* Returns a host of `round` that waits for something other than its turn, or NULL. A drained host counts only if no
- * other host takes part in the round. */
+/* Returns a host of `round` that waits for one of the obstacles in `reasons`, rather than just for its turn, or NULL. A
+ * drained host counts only if no other host takes part in the round. */
 static const json_t *host_blocked(const json_t *round)
 {
     static const char *const reasons[] = {"frozen",     "halted",    "dependency",     "declined",
@@ -147,8 +153,8 @@ static void progress_report(const struct output *output, const json_t *firing, c
     memcpy(last, text, sizeof text);
 }
 
-/* If a host has declined the firing because the job's `only_if` check failed, tells the user how long the trigger stays
- * open. Returns whether it printed that. */
+/* A host declines a firing if the job's `only_if` command fails there. If that has happened, this tells the user how
+ * long the trigger stays open. Returns whether it printed that. */
 static bool decline_explain(const struct request *request, const json_t *firing, const json_t *job)
 {
     static const struct show_field end_field = {"", "ends_at", SHOW_INSTANT, false};
