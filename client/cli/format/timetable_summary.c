@@ -66,7 +66,7 @@ static void flatten_object(const struct output *output, json_t *summary, const c
 }
 
 /* Replaces the array in the field `key` by a comma-separated list. Its items are names, or firings, which are listed by
- * their occurrence. */
+ * the name in their field "occurrence". */
 static void flatten_array(json_t *summary, const char *key)
 {
     char text[TEXT_BYTES] = "";
@@ -144,7 +144,8 @@ json_t *firing_summary(const struct output *output, json_t *firing)
     text_set(summary, "link", text);
     phrase(output, note, summary, text, sizeof text);
     text_set(summary, "note", text);
-    if (!output->is_terminal && json_is_string(json_object_get(firing, "text"))) { /* only a round has "text" */
+    /* Only a round, which is one firing of a rolling job on all of its hosts, has "text". */
+    if (!output->is_terminal && json_is_string(json_object_get(firing, "text"))) {
         static const struct part round[] = {
             {"", "text", SHOW_TEXT, ""}, {"", "message", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
         phrase(output, round, firing, text, sizeof text);
