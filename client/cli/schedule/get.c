@@ -1,4 +1,5 @@
-/* baton schedule get, and the printing of a schedule, which `baton schedule set` also uses. */
+/* baton schedule get, and the printing of a schedule, which `baton schedule set` also uses. A schedule can have a
+ * policy (an admin's settings for its lock) and a timetable (when the job is due). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +8,8 @@
 #include "cli/schedule/schedule.h"
 #include "lib/result.h"
 
-/* The fields after "description" are statistics, which the response to GET has and the response to PUT lacks. */
+/* The fields after "description" are statistics, which the response to GET /schedules/ID has and the response to PUT
+ * lacks. */
 static const struct show_field policy_fields[] = {
     {"schedule", "schedule_id", SHOW_TEXT, false},
     {"estimate", "estimated_duration_ms", SHOW_DURATION, false},

@@ -1,8 +1,9 @@
-/* baton schedule rm 'PREFIX*' --purge: purges the unused jobs under a prefix, one by one.
+/* baton schedule rm 'PREFIX*' --purge: purges the unused jobs under a prefix, one by one. A purge deletes all that the
+ * service knows about a job.
  *
- * The list of jobs is paged by id, so purging the rows of one page does not shift the next page. The service only
- * refuses to purge a job whose lock is held, so this file has to check that a job is unused. A page can be many seconds
- * old, so each job is read again just before its purge. */
+ * The list of jobs is paged by id, so purging the rows of one page does not shift the next page. The service refuses to
+ * purge a job whose lock is held, but not one that is in use in other ways, so this file has to check that. A page can
+ * be many seconds old, so each job is read again just before its purge. */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,8 +31,8 @@ static bool status_shows_use(const json_t *job)
            rolling_is_job(job);
 }
 
-/* Whether the job `id` has a policy. The policy of a JOB@HOST counts too, because purging a job that once was a rolling
- * job also purges the schedules of its former hosts. */
+/* Whether the job `id` has a policy, which is an admin's settings for its lock. The policy of a JOB@HOST counts too,
+ * because purging a job that once was a rolling job also purges the schedules of its former hosts. */
 static bool has_policy(struct request *request, const char *id)
 {
     struct pages pages = {.request = request, .path = request_path("/schedules?prefix=", id, ""), .key = "schedules"};
@@ -82,7 +83,7 @@ static void purge_if_unused(struct request *request, const json_t *row, struct t
     json_decref(job);
 }
 
-/* ---- interruption: the first signal lets the current job finish, so that the count is exact ---- */
+/* ---- interruption: the first signal lets the current purge finish, so that the count is exact ---- */
 
 static const int stop_signals[] = {SIGHUP, SIGINT, SIGTERM};
 static volatile sig_atomic_t caught_signal;

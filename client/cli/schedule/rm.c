@@ -1,4 +1,5 @@
-/* baton schedule rm: removes one part of a schedule, or all of it. */
+/* baton schedule rm: removes one part of a schedule, or purges all of it. A rolling job runs on each of its hosts. A
+ * participant is one host of a rolling job, and has its own schedule, JOB@HOST. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,8 +15,9 @@ struct removal {
     bool purge;
 };
 
-/* Sends DELETE to `route` of each participant (JOB@HOST) of a rolling job. Returns the last successful response, or
- * NULL if there was none. */
+/* Sends DELETE to `route` of each participant of a rolling job. If `is_timetable` is set, participants with an enforced
+ * timetable (one that only admins can change) are skipped. Returns the last successful response, or NULL if there was
+ * none. */
 static json_t *participants_remove(struct request *request, const json_t *participants, const char *route,
                                    bool is_timetable)
 {

@@ -1,4 +1,5 @@
-/* baton schedule set: replaces the policy, the timetable, or both. */
+/* baton schedule set: replaces a job's policy (an admin's settings for its lock), its timetable (when the job is due),
+ * or both. */
 #include <string.h>
 #include <time.h>
 
