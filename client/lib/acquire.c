@@ -1,5 +1,9 @@
 /* Acquiring a lock: sends the request, adapts it to older nodes, and confirms the grant. The four results (granted,
- * held by another holder, refused, no response) are always kept apart. */
+ * held by another holder, refused, no response) are always kept apart.
+ *
+ * A grant is the service's award of the lock. Except with 0.3.0, it is provisional until the client confirms it with a
+ * renewal, and lapses otherwise. Its deadline is the time until which the job may rely on the lock. A firing is one of
+ * the times at which a job is due. */
 #include "lib/acquire.h"
 
 #include <stdio.h>
@@ -76,8 +80,9 @@ static void explain_old_node(const json_t *body, struct baton_result *result)
                    version);
 }
 
-/* Sends a body for which acquire_body_is_restricted is true. If the service is too old for it, the request is not
- * repeated without the new fields, because it could then be granted in violation of them. */
+/* Sends a body with fields that must not be dropped, such as constraints (see acquire_body_is_restricted). If the
+ * service is too old for it, the request is not repeated without the new fields, because it could then be granted in
+ * violation of them. */
 static enum baton_status send_restricted(struct baton *client, struct baton_call *call, json_t **response,
                                          struct baton_result *result)
 {
@@ -167,8 +172,9 @@ static bool send_with_field(struct baton *client, const char *field, struct bato
 }
 
 /* Besides the fields that send_overlapping and send_downgrading handle, two fields are dropped if a node rejects them:
- * - `skip_overlap`, which nodes up to 0.7.0 don't know. They record such a skip as a missed firing. The field is
- *   therefore set to false in the response, so that acquire_each_warning can warn about it.
+ * - `skip_overlap`, which nodes up to 0.7.0 don't know. They record a firing as missed, and not as skipped, if an
+ *   earlier run still holds the lock. The field is therefore set to false in the response, so that acquire_each_warning
+ *   can warn about it.
  * - `start_within_ms`, which nodes up to 0.6.0 don't know. Only the host's clock then decides whether the firing may
  *   still start. */
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
@@ -340,7 +346,8 @@ enum confirmation acquire_confirm(struct acquire_reply *reply)
 
 /* ---- baton_acquire: request and confirmation together ---- */
 
-/* Releases a lock whose job will not run. Tries for at most a second; if that fails, the lock is left to expire. */
+/* Releases a lock whose job will not run. Uses a timeout of at most a second; if the release fails, the lock is left to
+ * expire. */
 static void give_back(struct baton_lock *lock)
 {
     uint64_t timeout_ms = lock->client->timeout_ms;
@@ -432,8 +439,9 @@ static void conclude(const struct baton *client, const struct baton_request *req
     }
 }
 
-/* The service doesn't queue a request that is blocked by a halt or by a job in `after`, so the client polls instead. If
- * `result` is such a refusal and some of `wait_ms` is left, sleeps until the next poll and returns true. */
+/* The service doesn't queue a request that waits for a job in `after` to succeed, or for a halt to end (a halt keeps a
+ * job's other hosts from starting after one has failed or is down). So the client polls instead. If `result` is a
+ * refusal by such a constraint, and some of `wait_ms` is left, sleeps until the next poll and returns true. */
 static bool await_obstacle(struct baton *client, const struct baton_request *request, const struct baton_result *result,
                            uint64_t begin_ns)
 {

@@ -1,4 +1,5 @@
-/* acquire: the steps of baton_acquire, for `baton run`, which checks its window between them. Not installed.
+/* acquire: the steps of baton_acquire, for `baton run`, which checks between them whether it is too late to start the
+ * job. Not installed.
  *
  *     acquire_ask ── granted ── acquire_confirm ── done ── the job may start
  *
@@ -37,17 +38,18 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
  * rejects the field as unknown, and a new node responds with 503 while the cluster still has an old one. */
 bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result);
 
-/* If `body` is a decline without constraints, and the service is too old to record it, replaces `result` with the
- * normal result of a decline: 409 "frozen", blocked by "declined". */
+/* A decline requests no lock, and only records why this host does not run the job. If `body` is a decline without
+ * constraints, and the service is too old to record it, replaces `result` with the normal result of a decline: 409
+ * "frozen", blocked by "declined". */
 void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result);
 
-/* Returns the delay before the next poll, for a client that has waited `waited_ms` for a halt to end or for a job in
- * `after` to succeed. */
+/* Returns the delay before the next poll, for a client that has waited `waited_ms` for a job in `after` to succeed, or
+ * for a halt to end. A halt keeps a job's other hosts from starting after one has failed or is down. */
 uint64_t acquire_poll_delay_ms(uint64_t waited_ms);
 
 enum confirmation {
     CONFIRMATION_DONE,
-    CONFIRMATION_LAPSED, /* the provisional grant had ended, without using an attempt; `reply->lock` is freed */
+    CONFIRMATION_LAPSED, /* the provisional grant had ended, and counts as no run; `reply->lock` is freed */
     /* The job must not start, but the renewal may have taken effect. The caller should release `reply->lock` as
      * abandoned. */
     CONFIRMATION_FAILED,
@@ -57,7 +59,7 @@ enum confirmation {
  * result is CONFIRMATION_DONE, `reply->result` says what went wrong. */
 enum confirmation acquire_confirm(struct acquire_reply *reply);
 
-/* Logs a refusal, or that the service is unavailable. */
+/* Logs a refusal, or that the service is unavailable. Logs nothing for BATON_OK or BATON_INVALID. */
 void acquire_log(const struct baton *client, const struct baton_request *request, const struct baton_result *result);
 
 /* Sets `facts` and `attempts_left` in `reply->result` from the response. Defined in acquire_facts.c. */
@@ -67,8 +69,8 @@ void acquire_read_facts(const struct baton_request *request, struct acquire_repl
  * "no_ledger" or "no_overlap". */
 typedef void acquire_warn(void *context, const char *code, const char *line);
 
-/* Calls `warn` for each likely mistake that the reply reveals, and for each feature that an older service has ignored.
- * Defined in acquire_facts.c. */
+/* Calls `warn` for each likely mistake that the reply reveals. If the lock was granted, also warns of features that an
+ * older service has ignored. Defined in acquire_facts.c. */
 void acquire_each_warning(const struct baton_request *request, const struct acquire_reply *reply, acquire_warn *warn,
                           void *context);
 

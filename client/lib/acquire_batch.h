@@ -15,10 +15,10 @@ struct acquire_item {
     char key[RANDOM_KEY_BYTES];
     json_t *body;             /* from acquire_body_make; owned by the item */
     uint64_t wait_ms;         /* used only by acquire_item_send, since a batch never waits */
-    uint64_t repeat_until_ns; /* as in `struct baton_call`; a batch uses the earliest of its items */
+    uint64_t repeat_until_ns; /* no retry after this time (see call.h); a batch uses the earliest of its items */
     /* Results: */
-    struct acquire_reply reply;        /* `lock` stays NULL, and acquire_read_facts has not been applied */
-    uint64_t sent_ns;                  /* the time just before the first attempt that may have taken effect */
+    struct acquire_reply reply; /* `lock` stays NULL, and acquire_read_facts has not been applied */
+    uint64_t sent_ns;           /* the time just before the first HTTP request that may have taken effect; 0: none */
     char endpoint[BATON_NAME_MAX + 1]; /* the "HOST:PORT" of the endpoint that the next call should try first */
 };
 

@@ -1,4 +1,7 @@
-/* acquire_body: builds the JSON for an acquire, its constraints and its timetable. Not installed. */
+/* acquire_body: builds the JSON for an acquire, its constraints and its timetable. Not installed.
+ *
+ * A timetable says when a job is due, and each such time is a firing. Constraints are conditions for a start that
+ * depend on other hosts or jobs. A feature version is the level of behaviour that all nodes of the cluster support. */
 #ifndef BATON_LIB_ACQUIRE_BODY_H
 #define BATON_LIB_ACQUIRE_BODY_H
 
@@ -19,7 +22,7 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
 json_t *acquire_body_constraints(const struct baton_constraints *constraints);
 
 /* Whether the body has fields that need feature version 5 or later, and that must never be dropped to suit an older
- * node: constraints, `decline`, `reruns` or `calendar`. */
+ * node: non-empty constraints, `decline`, `reruns` or `calendar`. */
 bool acquire_body_is_restricted(const json_t *body);
 
 /* Whether the cron expression in the body of an acquire, or of a timetable's declaration, needs feature version 7. */
@@ -32,7 +35,8 @@ bool acquire_body_needs_rounds(const json_t *body);
  * empty. */
 bool acquire_body_drop_empty_constraints(json_t *body);
 
-/* Removes the fields that 0.3.0 doesn't know. Returns false if that had already been done. */
+/* For a 0.3.0 node, removes `timetable`, `standby`, `provisional` and empty constraints. Returns false if that had
+ * already been done. */
 bool acquire_body_downgrade(json_t *body);
 
 /* Returns the JSON of the timetable, which the caller decrefs. Pass `holder` for a separate declaration request, and

@@ -1,4 +1,7 @@
-/* Reads the details of an acquire's response into `baton_result.facts`, and derives warnings from them. */
+/* Reads the details of an acquire's response into `baton_result.facts`, and derives warnings from them.
+ *
+ * A timetable says when a job is due. Each such time is a firing, and an occurrence is the name of a firing. An acquire
+ * can declare the timetable, so that the service stores it. */
 #include <stdarg.h>
 #include <stdio.h>
 

@@ -1,4 +1,7 @@
-/* An acquire that waits for a lock gets no response for a long time, so silence doesn't show that its node has failed.
+/* Sends the HTTP requests (attempts) of one call to the service. If an attempt is silent for too long and the request
+ * is safe to repeat, another attempt starts while the first stays open. This is called hedging.
+ *
+ * An acquire that waits for a lock gets no response for a long time, so silence doesn't show that its node has failed.
  * A failed node is detected in two other ways:
  * - The request has "Expect: 100-continue". The interim response proves that a running node has received the request.
  *   From then on that request is the only open attempt, and keeps its place in the queue.

@@ -1,4 +1,5 @@
-/* call: one request to the service, retried over as many endpoints and attempts as its time limit allows.
+/* call: one request to the service, retried over as many endpoints and attempts as its time limit allows. An endpoint
+ * is a URL of the service, and an attempt is one HTTP request to one endpoint.
  *
  * Used inside libbaton, and by the `baton` command, which needs more of the HTTP API than baton.h covers. Not
  * installed. */
@@ -23,10 +24,12 @@ struct baton_call {
     uint64_t repeat_until_ns;
     /* Set this if the request is safe to send twice. After a 504, a broken connection or an unintelligible response, it
      * is then retried at the next endpoint while there is time. Without it, a request is retried only if it certainly
-     * changed nothing: no connection was made, the status was 503, or it is a GET that got no response. */
+     * changed nothing: no connection was made, a node responded with 503, another server with a 4xx, or it is a GET
+     * that got no response. */
     bool may_repeat;
     /* Set this to renew or release a held lock. Since the lock is at stake, an unusable token file then only fails one
-     * attempt, and the next attempt reads the file again. Other calls fail at once with BATON_INVALID. */
+     * attempt, and the next attempt reads the file again. Other calls fail with BATON_INVALID before they send
+     * anything, unless the client is from client_open_patient. */
     bool is_for_held_lock;
     bool is_acquire; /* the request is an acquire, so a 404 means that the endpoint is wrong */
     /* Don't retry an endpoint after a failure, unless it dropped the connection without a response. So no endpoint
@@ -34,7 +37,7 @@ struct baton_call {
     bool is_one_round;
     /* Output: CLOCK_BOOTTIME just before the first attempt that may have taken effect, or 0 if there was none. */
     uint64_t first_sent_ns;
-    uint64_t last_sent_ns; /* output: CLOCK_BOOTTIME just before the attempt that decided the call */
+    uint64_t last_sent_ns; /* output: the same for the last finished attempt that may have taken effect */
 };
 
 /* Makes the call. BATON_OK means a 2xx, and `*answer` is its JSON object. Otherwise `result` is filled as baton.h
@@ -44,9 +47,9 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
                              struct baton_result *result);
 
 /* Sends a GET for a response that isn't JSON or never ends (events, a backup, metrics), and passes the body to `take`
- * as it arrives. If `take` returns false, the call ends with BATON_OK. BATON_UNAVAILABLE means that no node responded,
- * or that the body broke off. The call doesn't time out while bytes arrive, even if they are only keep-alive comments.
- * `headers` is a NULL-terminated array of "Name: value" lines, or NULL. */
+ * as it arrives. If `take` returns false, the call ends with BATON_OK. BATON_UNAVAILABLE means that no node gave a
+ * usable response, or that the body broke off. The call doesn't time out while bytes arrive, even if they are only
+ * keep-alive comments. `headers` is a NULL-terminated array of "Name: value" lines, or NULL. */
 enum baton_status baton_call_stream(struct baton *client, const char *path, const char *const *headers,
                                     bool (*take)(void *context, const char *bytes, size_t len), void *context,
                                     struct baton_result *result);

@@ -1,4 +1,7 @@
-/* client: the contents of `struct baton`, its endpoints, and the polling of its transfers. Private to libbaton. */
+/* client: the contents of `struct baton`, its endpoints, and the polling of its transfers. Private to libbaton.
+ *
+ * An endpoint is a URL of the service. A call is one request to the service with all its retries, and an attempt is one
+ * HTTP request of that call, also called an exchange. */
 #ifndef BATON_LIB_CLIENT_H
 #define BATON_LIB_CLIENT_H
 
@@ -44,7 +47,7 @@ struct baton {
     size_t n_endpoints;
     size_t current;           /* the index of the endpoint that the next call tries first */
     bool ignores_leader;      /* don't move `current` to the leader; it stays while its endpoint responds */
-    bool has_reached_service; /* some endpoint has sent a response that decided a call */
+    bool has_reached_service; /* a response has decided a call, or baton_call_trust_endpoints was called */
     char holder[BATON_NAME_MAX + 1];
     char *token_file;
     struct secret_pipe piped_secret;
@@ -67,7 +70,7 @@ struct baton {
     uint64_t is_legacy_until_ns;
     pid_t process;                       /* the pid that opened the client; a forked child must not use it */
     struct baton_lock *locks;            /* the list of locks that are granted and not yet freed */
-    struct deadline_page *deadline_page; /* the page for the next lock's deadline; NULL before the first lock */
+    struct deadline_page *deadline_page; /* shared memory for the next lock's deadline; NULL before the first lock */
 };
 
 /* Like baton_open, for a long-running program whose token file or CA file may be missing for a while. The files are not

@@ -1,5 +1,6 @@
-/* The client's part of the guarantee that two holders never run a job at once: its deadline is never later than the
- * lock's expiry on the service. */
+/* The client's part of the guarantee that two holders never run a job at once: its deadline, the time until which the
+ * job may rely on the lock, is no later than the lock's expiry on the service. This assumes that the clocks drift by no
+ * more than DRIFT_DIVISOR allows. */
 #include "lib/deadline.h"
 
 #include <sys/param.h>

@@ -1,5 +1,5 @@
 /* deadline: computes until when a client may rely on a lock, from the service's response and from when the request was
- * sent.
+ * sent. A request may be sent several times, and each time is an attempt.
  *
  * Pure arithmetic on CLOCK_BOOTTIME nanoseconds; only deadline_now_ns reads a clock. */
 #ifndef BATON_LIB_DEADLINE_H
@@ -25,9 +25,10 @@ struct deadline_terms {
  * request, which is never before it was sent. */
 uint64_t deadline_of(const struct deadline_terms *terms);
 
-/* Returns the deadline after a renewal that got no response. The renewal may have taken effect, and before feature
- * version 4 a shorter TTL then shortens the lock. So the result is the earlier of `deadline_ns` and `first_sent_ns` +
- * `ttl_ms`, the latter with the deductions of deadline_of. `remaining_ms` and `last_sent_ns` are not used. */
+/* Returns the deadline after a renewal that got no response. The renewal may have taken effect, and in a cluster that
+ * still has a 0.3.0 node (before feature version 4), a shorter TTL then shortens the lock. So the result is the earlier
+ * of `deadline_ns` and `first_sent_ns` + `ttl_ms`, the latter with the deductions of deadline_of. `remaining_ms` and
+ * `last_sent_ns` are not used. */
 uint64_t deadline_in_doubt(uint64_t deadline_ns, const struct deadline_terms *terms);
 
 /* Returns the whole milliseconds from `now_ns` to `deadline_ns`, or 0 if the deadline has passed. */

@@ -1,5 +1,9 @@
 /* One HTTP request to one endpoint, with libcurl. The server is not trusted: everything that is stored from its
- * response has a size limit. */
+ * response has a size limit.
+ *
+ * An endpoint is a URL of the service. Its *suspects* are the IP addresses that were tried and have not sent a response
+ * below status 500 since. Its *known addresses* are remembered from an earlier response or lookup, for use when DNS
+ * fails (known_addresses.h). */
 #include "lib/exchange.h"
 
 #include <netdb.h>
@@ -106,7 +110,8 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *context)
 
 /* libcurl's callback to open a socket, which skips suspect addresses. libcurl always begins with the first address of a
  * name, and stays with any that accepts the connection, which a frozen node still does. If this callback returns no
- * socket, libcurl goes on to the next address. Each address that is tried is a suspect until it responds. */
+ * socket, libcurl goes on to the next address. Each address that is tried is a suspect until it responds with a status
+ * below 500. */
 static curl_socket_t on_socket(void *context, curlsocktype purpose, struct curl_sockaddr *address)
 {
     struct exchange *exchange = context;

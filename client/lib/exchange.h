@@ -1,6 +1,10 @@
 /* exchange: one HTTP request to one endpoint and its response, with limits on time and size. Private to libbaton.
  *
- * An exchange makes progress only while client_turn is called. Redirects are never followed. */
+ * An exchange makes progress only while client_turn is called. Redirects are never followed.
+ *
+ * An endpoint is a URL of the service. Its *suspects* are the IP addresses that were tried and have not sent a response
+ * below status 500 since. Its *known addresses* are remembered from an earlier response or lookup, for use when DNS
+ * fails (known_addresses.h). */
 #ifndef BATON_LIB_EXCHANGE_H
 #define BATON_LIB_EXCHANGE_H
 
@@ -44,7 +48,7 @@ struct exchange {
     /* If not 0, sends "Expect: 100-continue", and waits at most this long for the interim response before it sends the
      * body. */
     uint64_t continue_ms;
-    uint64_t lookup_ms; /* a DNS lookup that takes longer counts as failed; 0: EXCHANGE_LOOKUP_MS */
+    uint64_t lookup_ms; /* the time limit for DNS, if there is a fallback; 0: EXCHANGE_LOOKUP_MS */
     bool may_defer;     /* a failed DNS lookup ends the exchange, so that the caller tries other endpoints first */
     bool is_acquire;
     bool needs_new_connection;
@@ -70,7 +74,7 @@ struct exchange {
     char *bytes; /* the NUL-terminated body, or NULL */
     size_t len;
     char why[EXCHANGE_WHY_BYTES]; /* the reason for a failure, for error messages */
-    bool awaits_upgrade;          /* the request failed because the cluster lacks a feature version */
+    bool awaits_upgrade;          /* the request failed because the cluster needs an upgrade */
     /* Private to exchange.c: */
     CURL *easy;
     struct curl_slist *list;
@@ -95,8 +99,8 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange);
 /* Returns true while the exchange is running. It also handles these cases:
  * - An exchange without `total_ms` times out after EXCHANGE_SILENCE_S of silence.
  * - If no connection was made and suspect addresses were skipped, the exchange starts over and tries them too.
- * - If the DNS lookup is slow or fails, the exchange starts over with the endpoint's known addresses. With `may_defer`,
- *   it ends instead. */
+ * - If the DNS lookup is slow or fails, the exchange starts over with the endpoint's known addresses, if it has any.
+ *   With `may_defer`, it ends instead. */
 bool exchange_poll(struct baton *client, struct exchange *exchange);
 
 /* Returns when exchange_poll must be called even without network activity, or UINT64_MAX if there is no such time. */

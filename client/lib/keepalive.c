@@ -1,5 +1,6 @@
 /* baton_keep and baton_observe. A keeper is a thread with a client of its own, which renews one lock while its job runs
- * and reports the lock's events.
+ * and reports the lock's events. For baton_observe, it only reports. The lock's deadline is the time until which the
+ * job may rely on it.
  *
  * It renews after a third of the lock's time, with jitter so that clients don't all renew at once. After a failure it
  * retries soon, at every endpoint, until the deadline. The last event is BATON_LOST, BATON_OVER, or BATON_REVOKED if
@@ -89,8 +90,8 @@ static uint64_t time_for_calls_ms(const struct keeper *keeper)
     return left_ms < keeper->client->timeout_ms ? left_ms : keeper->client->timeout_ms;
 }
 
-/* Reports BATON_REVOKED or BATON_LOST. `is_taken` means that the service keeps the slot for this holder until the
- * deadline. Otherwise the deadline becomes 0, and this is the last event. */
+/* Reports BATON_REVOKED or BATON_LOST. `is_taken` means that the service keeps the lock reserved for this holder until
+ * the deadline. Otherwise the deadline becomes 0, and this is the last event. */
 static void tell_end(struct keeper *keeper, bool is_taken)
 {
     if (!is_taken) {
@@ -101,14 +102,14 @@ static void tell_end(struct keeper *keeper, bool is_taken)
     tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
 }
 
-/* Handles a renewal that was refused with "lock_lost". After a revocation that was not forced, the holder keeps its
- * slot until the deadline, so that the job can stop in an orderly way. */
+/* Handles a renewal that was refused with "lock_lost". After a revocation that was not forced, the holder keeps the
+ * lock until the deadline, so that the job can stop in an orderly way. */
 static void take_loss(struct keeper *keeper, const json_t *problem)
 {
     keeper->is_revoked = result_has_string(json_object_get(problem, "run"), "outcome", "revoked");
     bool is_taken = false;
-    /* Read the lock to see whether this grant still has its slot. The refusal names only one holder, and if the lock
-     * has several, that may be another one. */
+    /* Read the lock to see whether it is still reserved for this grant. The refusal names only one holder, and if the
+     * lock has several, that may be another one. */
     if (keeper->is_revoked) {
         enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
         is_taken = sight == REVOCATION_WATCH_UNKNOWN ? result_has_string(problem, "holder", keeper->client->holder)
@@ -144,8 +145,8 @@ static void renew(struct keeper *keeper)
     json_decref(answer);
 }
 
-/* Handles an alarm of the revocation watch for baton_observe, which has no renewal to verify it: reads the lock, and
- * reports an event only if the lock is really revoked or gone. */
+/* For baton_observe: the revocation watch suspects that the lock has ended, and there is no renewal to verify that. So
+ * this reads the lock, and reports an event only if the lock is really revoked or gone. */
 static void confirm(struct keeper *keeper)
 {
     enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));

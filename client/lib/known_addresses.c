@@ -1,3 +1,5 @@
+/* Remembers the IP addresses of each endpoint (a URL of the service), for use when a DNS lookup is slow or fails. These
+ * are the endpoint's known addresses. */
 #include "lib/known_addresses.h"
 
 #include <netdb.h>

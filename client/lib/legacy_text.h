@@ -1,14 +1,16 @@
 /* legacy_text: facts that older nodes state only in a message for people. Where newer nodes have a field for the fact,
  * a function uses that field if it is present, and otherwise matches the wording of the older releases. No other file
- * of the client takes a fact from the service's messages. Not installed. */
+ * of the client takes a fact from the service's messages. Not installed.
+ *
+ * A feature version is the level of behaviour that all nodes of the cluster support. */
 #ifndef BATON_LIB_LEGACY_TEXT_H
 #define BATON_LIB_LEGACY_TEXT_H
 
 #include <jansson.h>
 #include <stdbool.h>
 
-/* Returns a copy of a heartbeat's body for a cluster before feature version 7, which doesn't know `rejected_kind`. The
- * kind "over_limit" becomes the prefix "over limit: " of `rejected`. */
+/* Returns a copy of the body of an agent's heartbeat for a cluster before feature version 7, which doesn't know
+ * `rejected_kind`. The kind "over_limit" becomes the prefix "over limit: " of `rejected`. */
 json_t *legacy_heartbeat(const json_t *body);
 
 /* Returns a new reference to the `details` of a response to GET /health. For a node up to 0.6.0, they are built from
@@ -24,8 +26,8 @@ bool legacy_awaits_upgrade(const json_t *problem);
  * count. */
 bool legacy_lacks_percentages(const char *detail);
 
-/* Whether a round of a rolling job, as the API shows it, has a host that waits because of a pause. 0.6.0 lacks the
- * field `paused`. */
+/* Whether `round` has a host that waits because an operator has paused the job. A round is one scheduled execution of a
+ * job that runs on every host, here in the API's JSON. 0.6.0 lacks the field `paused`. */
 bool legacy_round_is_paused(const json_t *round);
 
 #endif

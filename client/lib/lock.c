@@ -1,4 +1,5 @@
-/* A granted lock: its memory, its renewal and its deadline. */
+/* A granted lock: its memory, its renewal and its deadline, which is the time until which the job may rely on the
+ * lock. */
 #include "lib/lock.h"
 
 #include <stdio.h>
@@ -131,7 +132,7 @@ enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct b
 void baton_forget(struct baton_lock *lock)
 {
     if (lock == NULL || lock->client->process != getpid()) {
-        return; /* a forked child has no keeper thread to join, and its memory is freed when it exits */
+        return; /* a forked child has no renewal thread to join, and its memory is freed when it exits */
     }
     keeper_close(lock->keeper);
     struct baton_lock **at = &lock->client->locks;

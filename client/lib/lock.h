@@ -1,4 +1,4 @@
-/* lock: one granted lock. Private to libbaton. */
+/* lock: one granted lock. Its deadline is the time until which the job may rely on it. Private to libbaton. */
 #ifndef BATON_LIB_LOCK_H
 #define BATON_LIB_LOCK_H
 
@@ -39,9 +39,11 @@ struct baton_lock {
     bool is_provisional; /* true until the first renewal has confirmed the grant */
     bool was_awaited;    /* the request waited, so the grant's age is unknown */
     bool reports_lines;  /* keep newlines in the release's message, instead of making them spaces */
-    /* When the request that set the deadline was sent. Only the thread that renews the lock uses this. */
+    /* When the request that set the deadline was sent. Once the lock exists, only the thread that renews it uses
+     * this. */
     uint64_t sent_ns;
-    _Atomic uint64_t *deadline_ns;       /* any thread or forked child may read it; the renewing thread writes it */
+    /* Any thread or forked child may read the deadline. The renewing thread writes it, and a release sets it to 0. */
+    _Atomic uint64_t *deadline_ns;
     struct deadline_page *deadline_page; /* the page that contains `*deadline_ns` */
 };
 

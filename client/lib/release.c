@@ -1,5 +1,8 @@
 /* baton_release and baton_report: release a lock with its job's outcome, and retry until the service responds or the
- * time is up. */
+ * time is up.
+ *
+ * The lock's deadline is the time until which the job may rely on it. A call is one request to the service with all its
+ * retries, up to the client's timeout. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

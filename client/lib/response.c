@@ -1,3 +1,5 @@
+/* Judges an exchange, which is one HTTP request and its response: whether it settles the request (decides the call),
+ * whether the request may have taken effect, and whether the endpoint, a URL of the service, looks misconfigured. */
 #include "lib/response.h"
 
 #include <stdio.h>

@@ -1,4 +1,7 @@
-/* response: what the result of an exchange means for its call. Private to libbaton. */
+/* response: what the result of an exchange means for its call. Private to libbaton.
+ *
+ * An exchange is one HTTP request and its response. A call is one request to the service with all its retries, each of
+ * which is an exchange. */
 #ifndef BATON_LIB_RESPONSE_H
 #define BATON_LIB_RESPONSE_H
 

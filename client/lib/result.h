@@ -9,7 +9,7 @@
 #include "baton.h"
 
 /* Bits of baton_result.facts that baton.h does not declare. */
-#define RESULT_AWAITS_UPGRADE (1ull << 63) /* the request needs a feature version that the cluster lacks */
+#define RESULT_AWAITS_UPGRADE (1ull << 63) /* the request needs a feature that not all nodes support yet */
 /* These bits say which field of a request, or which option of a client, is missing or invalid. */
 #define RESULT_BAD_TTL        (1ull << 62)
 #define RESULT_BAD_HOLDER     (1ull << 61)
@@ -53,13 +53,12 @@ void result_clean(char *to, size_t size, const char *text);
 /* Makes `text` valid UTF-8, as JSON requires. If it is invalid, every non-ASCII byte is replaced with '?'. */
 void result_make_utf8(char *text);
 
-/* Whether `name` has 1 to `most` bytes of printable ASCII without spaces, as a holder, an occurrence and an idempotency
- * key must. */
+/* Whether `name` has 1 to `most` bytes of printable ASCII without spaces, as a holder and an idempotency key must. */
 bool name_is_printable(const char *name, size_t most);
 bool name_is_schedule(const char *name);
 
-/* Writes JOB@HOLDER, the schedule id of one host of a rolling job. Returns false if that is not a valid id; `result`
- * then says why. */
+/* Writes JOB@HOLDER, the schedule id of one host of a rolling job (a job that runs on every host). Returns false if
+ * that is not a valid id; `result` then says why. */
 bool name_participant(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result);
 
 /* Whether `name` has an ASCII control character. In a path, that is more likely a stray line end or escape sequence

@@ -1,4 +1,7 @@
-/* Endpoints are tried in turn, beginning with `client->current`. An endpoint that has failed is tried again after a
+/* A call is one request to the service with all its retries. Each attempt of the call is one HTTP request (an exchange)
+ * to one endpoint, a URL of the service.
+ *
+ * Endpoints are tried in turn, beginning with `client->current`. An endpoint that has failed is tried again after a
  * backoff, which grows with each round over all endpoints, or after its Retry-After if that is longer. A second attempt
  * at an endpoint uses a new connection, so that a load balancer can choose another node.
  *
@@ -18,8 +21,8 @@ enum {
     BACKOFF_MOST_MS = 2000,
     PATIENCE_MOST_MS = 1000,
     LAST_RESPONSE_MS = 2000, /* how long a pending response is still awaited after `repeat_until_ns` */
-    /* At least this many attempts fit into any timeout, because a single endpoint may be a load balancer for several
-     * nodes. */
+    /* The wait for a silent attempt is short enough for this many attempts to fit into the timeout, because a single
+     * endpoint may be a load balancer for several nodes. */
     ATTEMPTS_LEAST = 3,
     DOUBLINGS_MOST = 4,
     DROPS_BEFORE_PROBE = 2, /* a single dropped connection is normal behind a load balancer */
@@ -95,9 +98,10 @@ static size_t rounds_failed(const struct retry_plan *plan)
     return plan->failures / plan->client->n_endpoints;
 }
 
-/* Sets the time limits of an attempt. A hedged attempt needs only the call's limit, because the next one can start
- * beside it. Any other attempt gets a limit for its connection, or for the first bytes of a stream. That limit doubles
- * with each round, so that a slow node eventually has enough time. */
+/* Sets the time limits of an attempt. An attempt that is safe to repeat and is not a stream needs only the call's
+ * limit, because the next one can start beside it. Any other attempt gets a limit for its connection, or for the first
+ * bytes of a stream. That limit doubles with each round over the endpoints, up to DOUBLINGS_MOST times, so that a slow
+ * node eventually has enough time. */
 static void bound(const struct retry_plan *plan, struct exchange *exchange, uint64_t now)
 {
     size_t rounds = rounds_failed(plan);

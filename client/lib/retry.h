@@ -1,4 +1,8 @@
-/* retry: decides which endpoint a call tries next, with which time limits, and when to give up. Private to libbaton. */
+/* retry: decides which endpoint a call tries next, with which time limits, and when to give up. Private to libbaton.
+ *
+ * A call is one request to the service with all its retries. Each attempt of the call is one HTTP request (an exchange)
+ * to one endpoint, a URL of the service. A probe is a separate TLS handshake or DNS lookup that tests whether an
+ * endpoint is misconfigured. */
 #ifndef BATON_LIB_RETRY_H
 #define BATON_LIB_RETRY_H
 
@@ -12,7 +16,7 @@ struct finding {
     enum fault fault;
     unsigned count;      /* consecutive failures with this fault, since the last probe */
     enum probe is_wrong; /* the probe's result, for FAULT_DROPPED and FAULT_UNRESOLVED */
-    bool awaits_upgrade; /* copied from the latest exchange */
+    bool awaits_upgrade; /* the latest attempt failed because the cluster needs an upgrade */
     bool has_refusal;    /* the endpoint's entry in `retry_plan.why` is the text of a 503 */
     bool fell_silent;    /* the latest attempt, which followed that 503, got no response */
 };
@@ -26,9 +30,9 @@ struct retry_plan {
     uint64_t patience_ms;     /* how long an attempt may be silent before the next one starts */
     bool may_overlap;         /* another attempt may start while an earlier one has no response yet */
     bool has_met_outage;      /* a node or a proxy accepted a request and then failed, so its outcome may be unknown */
-    bool may_be_restarting;   /* some exchange had `may_be_restarting`, or the call has a wait */
+    bool may_be_restarting;   /* an acquire got a 404 that may be a proxy's, or the call has a wait */
     bool has_warned;
-    size_t started; /* the number of attempts so far, including deferred ones */
+    size_t started; /* the number of attempts so far, including those that failed in DNS */
     size_t failures;
     size_t next;      /* the index at which the search for the next endpoint begins */
     bool is_answered; /* the last attempt decided the call */
@@ -74,7 +78,8 @@ void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchang
 const char *retry_endpoint_error(struct retry_plan *plan);
 
 /* Whether to give up before the timeout, because every endpoint is misconfigured. That takes enough attempts to get
- * past one bad node behind a load balancer. It is never true in these cases:
+ * past one bad node behind a load balancer. It is never true for a call with `is_for_held_lock` or `is_one_round`,
+ * after a sign of an outage, or in these cases:
  * - A host name doesn't resolve. It may belong to a pod that is being replaced.
  * - The client has reached the service before. Some proxies respond with 404 while the service restarts.
  * - The call is an acquire that got such a 404, or that waits. A warning is logged instead. */

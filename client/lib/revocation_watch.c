@@ -1,4 +1,6 @@
-/* Follows the schedule's event stream while one is available, and polls the lock otherwise. */
+/* Notices that a held lock was revoked or has ended. Follows the lock's stream of server-sent events while one is
+ * available, and polls the lock otherwise. A proxy may buffer a stream, so polling stops only once the stream is
+ * trusted (see PROBATION_MS). */
 #include "lib/revocation_watch.h"
 
 #include <jansson.h>
@@ -15,13 +17,14 @@
 
 enum {
     FIRST_MS = 200, /* the minimum delay before the first stream, so that very short jobs need none */
-    /* The polling interval, and the timeout of a poll. It is short enough to report a revocation within a second,
-     * including the renewal that verifies it and a node that doesn't respond. */
+    /* The polling interval, and the timeout of a poll. It is normally short enough to report a revocation within a
+     * second, including the renewal that verifies it and a node that doesn't respond. */
     LOOK_MS = 500,
     /* The polling interval for a stream that has begun but is not trusted yet. The stream is trusted once it delivers
      * again at least this long after its first bytes. */
     PROBATION_MS = 1000,
-    RETRY_FIRST_MS = 1000, /* the first backoff before a stream is reopened; it doubles with each round */
+    /* The first backoff before a stream is reopened; it doubles with each round over the endpoints. */
+    RETRY_FIRST_MS = 1000,
     RETRY_MOST_MS = 64000,
     LASTING_MS = 30000,       /* a stream that lasted this long resets the backoff */
     WITHOUT_LEADER_MS = 5000, /* how long to stay with a node that has no leader; an election takes less */

@@ -4,11 +4,12 @@
  * The watch subscribes to the schedule's events, which report that at once. A stream costs only a connection and a
  * keep-alive comment every 15 s, whereas polling thousands of locks would take thousands of requests a second. But a
  * node accepts only 1,000 subscribers, and a node without a leader gets no events. So while there is no reliable
- * stream, the watch polls the lock. Either way it only sets `is_alarmed`, and the keeper verifies that with a renewal
- * or another read.
+ * stream, the watch polls the lock. Either way it only sets `is_alarmed`, and the lock's background thread
+ * (keepalive.c) verifies that with a renewal or another read.
  *
- * A proxy may pass on the start of a stream and buffer the rest. So the first bytes only slow the polling down. It
- * stops when the stream has delivered again later, and resumes when a keep-alive comment is overdue. */
+ * A proxy may pass on the start of a stream and buffer the rest. So the first bytes only slow the polling down. Polling
+ * stops when the stream has delivered again later and so is *trusted*, and resumes when a keep-alive comment is
+ * overdue. */
 #ifndef BATON_LIB_REVOCATION_WATCH_H
 #define BATON_LIB_REVOCATION_WATCH_H
 
@@ -42,7 +43,7 @@ struct revocation_watch {
 
 enum revocation_watch_sight {
     REVOCATION_WATCH_KEPT,
-    REVOCATION_WATCH_REVOKED, /* the grant still has its slot, but the job must stop */
+    REVOCATION_WATCH_REVOKED, /* the lock is still reserved for this grant, but the job must stop */
     REVOCATION_WATCH_GONE,    /* the grant has ended, so another host may have the lock */
     REVOCATION_WATCH_UNKNOWN, /* the poll got no usable response */
 };

@@ -30,9 +30,9 @@ struct secret_pipe {
 enum secret_status secret_take(const char *path, struct secret_pipe *kept, char secret[SECRET_BYTES_MAX + 1], char *why,
                                size_t why_size);
 
-/* Validates the token file. Unless it returns SECRET_OK, it sets `result` to BATON_INVALID. A NULL path is valid.
- * Reading a pipe consumes its content, so a pipe is read only if there is a `kept` to store that in, and it is invalid
- * only if it has delivered a malformed secret. */
+/* Validates the token file. A NULL `path` is valid. If the return value is not SECRET_OK, `result` is set to
+ * BATON_INVALID. Reading a pipe consumes its content, so a pipe is read only if there is a `kept` in which to store the
+ * content. A pipe that is not read, or that has delivered nothing yet, counts as valid. */
 enum secret_status secret_check(const char *path, struct secret_pipe *kept, struct baton_result *result);
 
 /* Like secret_check, but returns whether the file is valid, and waits up to a quarter of a second for an empty file to

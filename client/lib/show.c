@@ -26,7 +26,8 @@ static bool tell(const json_t *lock, baton_each *each, void *context)
         !name_is_printable(held.holder, BATON_NAME_MAX) || !result_number(lock, "token", &held.token)) {
         return false;
     }
-    /* A grant that never expires (a FleetLock reboot slot) has neither number, so both become 0. */
+    /* A grant that never expires (one that a host took for a reboot, through the FleetLock protocol) has neither
+     * number, so both become 0. */
     (void)result_number(lock, "ttl_ms", &held.ttl_ms);
     (void)result_number(lock, "remaining_ms", &held.remaining_ms);
     each(context, &held);

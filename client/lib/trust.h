@@ -13,8 +13,9 @@
 bool trust_only(CURL *easy, const char *ca_file) __attribute__((warn_unused_result));
 
 /* Makes the transfer trust the system's CAs; call it before any trust_only. In a statically linked program, these are
- * the bundle in SSL_CERT_FILE or else the distribution's, and the directory in SSL_CERT_DIR. A program that uses the
- * host's libcurl keeps that library's defaults. */
+ * the bundle in SSL_CERT_FILE and the directory in SSL_CERT_DIR. Where a variable is unset, libcurl's compiled-in path
+ * is used if it is readable, and for the bundle otherwise the distribution's. A program that uses the host's libcurl
+ * keeps that library's defaults. */
 void trust_system(CURL *easy);
 
 struct trust_failure {
