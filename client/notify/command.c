@@ -1,4 +1,5 @@
-/* Parses the command line of `baton notify`, and then runs the notifier or, with --test, sends a sample. */
+/* Parses the command line of `baton notify`, and then runs the notifier, which sends alerts about jobs, hosts and the
+ * cluster. With --test, it sends a sample message instead. */
 #include "notify/command.h"
 
 #include <signal.h>

@@ -1,6 +1,7 @@
-/* Turns the jobs of GET /status and the hosts of GET /hosts into subjects. These items supply what the service's list
- * of problems lacks: the facts that a message quotes, the time of the last problem, and whether a success has ended
- * it. */
+/* Turns the jobs of GET /status and the hosts of GET /hosts into *subjects*, the things that the notifier's messages
+ * are about (observation.h). These items supply what the service's list of problems lacks: the facts that a message
+ * quotes, the time of the last problem, and whether a success has ended that problem. A *rolling job* runs on every
+ * host, by default on one at a time. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -112,8 +113,8 @@ static bool job_is_rolling(const json_t *job)
     return result_has_string(json_object_get(job, "constraints"), "hosts", "each");
 }
 
-/* Whether a job in the state `new` or `ok` got there without a success after its last problem. That happens while a run
- * is under way, which hides the problem, and when the failing host of a rolling job is paused, drained or skipped. */
+/* Whether a job in the state `new` or `ok` got there without a success after its last problem. For example, a run that
+ * is under way hides the problem, and so does pausing, draining or skipping the failing host of a rolling job. */
 static bool job_lacks_success(const json_t *job, const struct subject *subject)
 {
     bool is_problem_newer = subject->problem_ms > subject->success_ms;

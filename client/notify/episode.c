@@ -1,3 +1,7 @@
+/* An *episode* tracks one *subject*, such as a job or a host, from its first problem until the *receivers* (the webhook
+ * and the command) know that it is over. An *observation* is one reading of the service's state. episode.h explains the
+ * states NEWS_*. A rolling job runs on every host; its *culprit* is the host that its problem is about, and a *halt*
+ * keeps its other hosts from starting. */
 #include "notify/episode.h"
 
 #include <string.h>
@@ -196,8 +200,8 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
         episode_observe_absence(episode, input->observation);
     }
     if (episode_is_removal(episode)) {
-        /* A subject in STATE_GONE comes from an event or note about its removal, which may be out of date. So the
-         * episode stays silent until the next observation has looked the subject up. */
+        /* A subject in STATE_GONE comes from the service's report of its removal (lapses.h, removals.h), which may be
+         * out of date. So the episode stays silent until the next observation has looked the subject up. */
         bool is_event = input->subject != NULL && input->subject->state == STATE_GONE;
         episode->state = is_event ? STATE_SILENT : STATE_GONE;
     }
@@ -213,7 +217,8 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
 
 /* ---- changes to report ---- */
 
-/* Returns the settle time: how long the subject must be free of problems before its recovery is reported. */
+/* Returns the settle time: how long the subject must be free of problems before its recovery is reported. It is 0 for a
+ * host or agent that was down. */
 static int64_t episode_settle_ms(const struct episode *episode, const struct rules *rules)
 {
     int64_t settle_ms = key_is_fault(episode->key) ? MIN(rules->settle_ms, FAULT_SETTLE_MS) : rules->settle_ms;

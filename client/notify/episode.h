@@ -47,7 +47,7 @@ static inline bool news_is_open(enum news news)
 
 struct episode {
     char *key;
-    char *culprit; /* the subject's `culprit` when it was last broken, or NULL */
+    char *culprit; /* the host that a rolling job's last problem was about, or NULL */
     enum subject_state state;
     enum problem problem; /* the subject's latest problem */
     enum news news[RECEIVERS][PROBLEMS];
@@ -68,7 +68,7 @@ struct episode_input {
     const struct observation *observation;
     const struct subject *subject; /* NULL: the subject is not in the observation */
     bool has_new_problem;          /* the subject's last problem is newer than the record's watermark */
-    bool has_new_halt;             /* the subject's halt is newer than that watermark */
+    bool has_new_halt;             /* a host has halted the rolling job since that watermark */
 };
 /* Applies one observation to the episode. Afterwards `episode->culprit` may point to the subject's string, so the
  * caller must copy it to keep the episode. */

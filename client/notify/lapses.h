@@ -15,7 +15,8 @@ struct lapses;
  * `prefix` may be NULL. */
 struct lapses *lapses_open(const struct baton *client, const char *prefix, int64_t since_ms);
 
-/* Adds the deletions collected since the last call to the observation, as subjects in STATE_GONE. */
+/* Adds the deletions collected since the last call to the observation (observation.h), as subjects in STATE_GONE. It
+ * drops those that don't apply to the service's feature version, according to the list above. */
 void lapses_drain(struct lapses *lapses, struct observation *observation);
 
 /* Stops the thread and frees `lapses`, which may be NULL. */

@@ -10,8 +10,8 @@
 /* Returns `alert_after_ms` of a cluster problem. If the entry lacks that field, returns a default for its code. */
 int64_t legacy_alert_after_ms(const json_t *problem);
 
-/* Whether stored records use this code of a cluster problem as the key by itself, without the node's name. The key must
- * stay the same, or else the problem would be reported again. */
+/* Whether the notifier's stored record (record.h) identifies a cluster problem with this code by the code alone,
+ * without the node's name. That key must stay the same, or else the problem would be reported again. */
 bool legacy_key_lacks_node(const char *code);
 
 /* A node of 0.5.0 has no list of problems, so these functions derive entries from other fields. legacy_add_restore adds

@@ -50,8 +50,9 @@ static json_t *health_get_member(const struct reader *reader, const json_t *memb
     return health;
 }
 
-/* For a member whose health can't be read, marks its recorded problems as undecided, since only the member itself could
- * confirm or end them. The exception is `member_unreachable`, which other nodes report. */
+/* For a member whose health is not read, marks the problems that the notifier has on record for it as undecided:
+ * neither confirmed nor over. Only the member itself could confirm or end them. The exception is `member_unreachable`,
+ * which other nodes report. */
 static void member_keep_problems(struct reader *reader, const char *node)
 {
     for (size_t i = 0; i < reader->record->count; i++) {

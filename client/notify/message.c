@@ -1,3 +1,6 @@
+/* Builds the text and the JSON of the notifier's messages. A message is either a *notice* about the notifier itself, or
+ * a *digest*: a list of *changes*, each about one *subject* such as a job, a host, or a fault of a host or of the
+ * cluster. The *observation*, the latest reading of the service's state, has the subjects' details. */
 #include "notify/message.h"
 
 #include <ctype.h>
@@ -159,7 +162,9 @@ static void write_predicate(FILE *out, const struct change *change)
     } else if (change->kind == CHANGE_CONTINUED) {
         (void)fprintf(out, "is no longer %s, but has not succeeded since", problem);
     } else if (change->kind == CHANGE_RECOVERED && key_is_summary(change->key)) {
-        (void)fputs("is no longer failing", out); /* not "recovered": a summary's ids may have been purged or paused */
+        /* This subject stands for many lock ids (bulk.h). The text avoids "recovered", because the jobs with these ids
+         * may have been purged or paused without ever succeeding. */
+        (void)fputs("is no longer failing", out);
     } else if (change->kind == CHANGE_RECOVERED) {
         (void)fputs(strcmp(state_name(change), "up") == 0 ? "has recovered and is back" : "has recovered", out);
     } else {

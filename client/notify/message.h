@@ -23,7 +23,7 @@ struct message_format {
     unsigned halvings; /* how often to halve the size limit, because the webhook has refused longer messages */
 };
 
-/* The maximum length of a message's text in bytes, after the halvings. */
+/* The maximum length of a message's text in bytes, after the halvings. It is at least MESSAGE_SHORTEST_BYTES. */
 size_t message_text_limit(const struct message_format *format);
 
 struct message {

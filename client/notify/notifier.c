@@ -1,3 +1,7 @@
+/* The main loop of `baton notify`. The *active* notifier holds a lock, and the others stand by. It repeatedly reads the
+ * service's state (an *observation*), and sends each *receiver* (the webhook and the command) a *digest* of what has
+ * changed. It stores two things in the service: the *record* of what the receivers have been told (record.h), and a
+ * *report* that shows that it works (report.h). */
 #include "notify/notifier.h"
 
 #include <errno.h>
@@ -34,7 +38,7 @@ struct delivery {
     enum outage_news news;
 };
 
-/* Tracks how long a receiver has been owed a message without accepting one. Only a successful delivery ends a backlog,
+/* Tracks how long a receiver has been owed a message without accepting one. A backlog lasts until a delivery succeeds,
  * even if the message has become obsolete meanwhile. */
 struct backlog {
     uint64_t since_ms; /* when the backlog began; 0: there is none */
@@ -201,8 +205,8 @@ static struct message outage_message(const struct notifier *notifier, struct rec
     return message_of_notice(receiver_format(receiver), has_ended ? &ended : &began);
 }
 
-/* Whether a new problem would reach the receivers now. Only then is the heartbeat URL (a dead man's switch)
- * requested. */
+/* Whether a new problem can be expected to reach the receivers: the active notifier has worked recently, and no message
+ * has waited for REPORT_UNDELIVERED_MS. Only then is the heartbeat URL (a dead man's switch) requested. */
 static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
 {
     int64_t undelivered_ms =

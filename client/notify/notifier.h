@@ -1,5 +1,6 @@
 /* notifier: the main loop of `baton notify`. A notifier stands by until it gets the lock that elects the active
- * notifier. While it holds the lock, it reads the status, sends messages, and records what it has sent. */
+ * notifier. While it holds the lock, it reads GET /status, sends messages about problems and recoveries, and records
+ * what it has sent. */
 #ifndef BATON_NOTIFY_NOTIFIER_H
 #define BATON_NOTIFY_NOTIFIER_H
 
@@ -18,8 +19,8 @@ struct notifier_setup {
     struct log log;
 };
 
-/* Runs the notifier until SIGTERM or SIGINT, and returns the exit code. It also returns if the service rejects the API
- * token or the name, but only if the service has never accepted them. */
+/* Runs the notifier until SIGTERM or SIGINT, and returns the exit code. It also returns if it can't start, or if the
+ * service rejects the API token or the name without ever having accepted them. */
 int notifier_run(struct notifier_setup *setup);
 
 #endif

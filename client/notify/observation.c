@@ -1,3 +1,5 @@
+/* An *observation* is the notifier's reading of the service's state at one moment. It lists *subjects*: the jobs,
+ * hosts, agents and faults that a message can be about (observation.h). */
 #include "notify/observation.h"
 
 #include <stdio.h>

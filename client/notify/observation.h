@@ -28,7 +28,7 @@ enum subject_kind {
 enum { SUBJECT_KEY_BYTES = 2 * BATON_NAME_MAX + 3 };
 
 /* Whether the key names a fault of the cluster or of a host. Such a subject exists only while its problem does, so the
- * problem is over when an observation lacks the subject. */
+ * problem is over when an observation lacks the subject. For a host's fault, that holds only with `has_whole_list`. */
 static inline bool key_is_fault(const char *key)
 {
     return key[0] == SUBJECT_CLUSTER || key[0] == SUBJECT_HOST_FAULT;
@@ -77,13 +77,14 @@ struct subject {
     int64_t since_ms;     /* when the present state began */
     int64_t problem_ms;   /* the time of the last failure, miss or loss of heartbeats */
     int64_t success_ms;   /* the time of a job's last success */
-    int64_t halted_ms;    /* when a job's present halt began */
+    int64_t halted_ms;    /* since when a failed or down host has been halting a rolling job */
     int64_t grace_ms;     /* the problem is reported only after it has lasted this long */
     uint64_t in_a_row;    /* the number of consecutive failures and misses up to `problem_ms` */
     char *culprit;        /* the host that a rolling job's problem is about, or NULL */
     char *root;           /* the key of the subject whose problem has caused this one, or NULL */
     /* Whether the subject's own data shows a present problem, which `details` then describes. The subject stays in
-     * STATE_SILENT until the service's list of problems confirms the problem. */
+     * STATE_SILENT until the service's list of problems confirms the problem, unless that list is truncated or
+     * missing. */
     bool shows_problem;
     bool is_acknowledged;
     bool is_in_use;     /* a job has a timetable, or a host has a job */
@@ -93,8 +94,8 @@ struct subject {
     size_t order;       /* the order of adding; of two subjects with the same key, the later one is kept */
 };
 
-/* A zeroed struct is an empty observation. If the record has an episode for a job, host or agent that the complete
- * observation lacks, that subject was deleted. */
+/* A zeroed struct is an empty observation. If the notifier is tracking a problem of a job, host or agent (record.h),
+ * and the complete observation lacks that subject, the subject was deleted. */
 struct observation {
     int64_t now_ms; /* the service's time before the first list was read */
     /* The latest `problem_ms` that any job can have, from the response's `quiet_since`; 0: no job has had a problem, or
@@ -156,9 +157,10 @@ void subject_leave_out(struct subject *job, const char *host, bool is_drained);
 
 /* ---- problems.c ---- */
 
-/* Marks the subjects that the service's list of problems names as broken, adds those that are missing, and sorts the
- * observation. Call it after adding the jobs and hosts. `problems` is an array of entries as in GET /status. The
- * problem `notifier_down` of the notifier `own_name` is ignored. */
+/* Marks the subjects that the service's list of problems names as broken, unless they are acknowledged, and sorts the
+ * observation. Adds the listed jobs and faults that are missing from it. Call it after adding the jobs and hosts.
+ * `problems` is an array of entries as in GET /status. The problem `notifier_down` of the notifier `own_name` is
+ * ignored. */
 void observation_apply_problems(struct observation *observation, const json_t *problems, const char *own_name);
 
 #endif

@@ -1,5 +1,5 @@
-/* outage: decides when the receivers must be told that the notifier can't use the service, and that the outage has
- * ended. Pure; times are CLOCK_BOOTTIME milliseconds. */
+/* outage: decides when the receivers (the webhook and the command) must be told that the notifier can't use the
+ * service, and that the outage has ended. Pure; times are CLOCK_BOOTTIME milliseconds. */
 #ifndef BATON_NOTIFY_OUTAGE_H
 #define BATON_NOTIFY_OUTAGE_H
 

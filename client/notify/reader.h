@@ -1,4 +1,5 @@
-/* reader: reads an observation from the service. While all is well, that takes one request. */
+/* reader: reads an *observation* from the service: the present state of the jobs, hosts and faults that messages may be
+ * about (observation.h). While all is well, that normally takes one request. */
 #ifndef BATON_NOTIFY_READER_H
 #define BATON_NOTIFY_READER_H
 
@@ -20,9 +21,9 @@ struct reader {
     struct baton_result result; /* out: the error if reader_run fails */
 };
 
-/* Fills the observation with every subject that is broken, that had a problem after the record's watermarks, or that
- * has an episode in the record. Returns false if a request failed. The observation is then incomplete and must not be
- * used. */
+/* Fills the observation with the subjects that are broken, that had a problem which `record` has not yet processed, or
+ * whose problem `record` is tracking. Many similar lock ids become one subject (bulk.h). Returns false if a request
+ * failed. The observation is then incomplete and must not be used. */
 bool reader_run(struct reader *reader);
 
 #endif

@@ -54,8 +54,8 @@ void receiver_start(struct receiver *receiver, struct message message, int done_
  * accepted. */
 bool receiver_finish(struct receiver *receiver);
 
-/* Returns the delay before the next attempt after `failures` consecutive failures: an exponential backoff, or the
- * server's Retry-After if that is longer. */
+/* Returns the delay before the next attempt after `failures` consecutive failures: an exponential backoff of up to
+ * RETRY_MAX_MS, or the server's Retry-After, up to RETRY_AFTER_MAX_MS, if that is longer. */
 uint64_t receiver_back_off_ms(uint64_t failures, uint64_t retry_after_ms);
 
 /* Reads the secret URL from `receiver->url_file` (webhook_curl.c). The caller must wipe `url`. Returns false if the

@@ -21,12 +21,13 @@ struct audience {
 /* A zeroed struct is a new record. With it, the notifier reports what is broken now, but no past problems. */
 struct record {
     /* Watermarks: the problems of jobs, the problems of hosts, and the deletions up to these times have been processed.
-     * A watermark moves only when there is a problem, so the record of a quiet cluster never changes. */
+     * Once set, a watermark advances only after a problem or a deletion, so the record of a quiet cluster needs no
+     * writes. */
     int64_t jobs_ms;
     int64_t hosts_ms;
     int64_t unused_ms;
-    /* The watermark for the notes `job_removed`. It starts at 0, so that the first notifier reports all removals that
-     * still have a note. */
+    /* The watermark for the notes `job_removed`, by which GET /status lists removed jobs. It starts at 0, so that the
+     * first notifier reports all removals that still have a note. */
     int64_t removed_ms;
     struct audience audiences[RECEIVERS];
     struct episode *episodes; /* in order of key */

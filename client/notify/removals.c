@@ -1,3 +1,5 @@
+/* Reports jobs that were removed from all hosts. GET /status lists them in *notes*, entries that are not faults, with
+ * the code `job_removed`. Each such job becomes a *subject* for the notifier's messages (observation.h). */
 #include "notify/removals.h"
 
 #include "lib/result.h"
@@ -28,7 +30,8 @@ static bool is_being_reported(const struct record *record, const char *job)
     return episode != NULL && episode->problem == PROBLEM_DOWN && episode_has_begun(episode);
 }
 
-/* Returns the details for the job that the note is named after, and NULL for the other jobs that share the note. */
+/* A "job_removed" note of GET /status can list several removed jobs, but its details describe only the job in its
+ * "name" field. Returns these details as a new object if `job` is that job, and NULL otherwise. */
 static json_t *details_of(const json_t *note, const char *job)
 {
     if (!result_has_string(note, "name", job)) {
@@ -39,8 +42,9 @@ static json_t *details_of(const json_t *note, const char *job)
                      json_object_get(note, "alternative"));
 }
 
-/* Adds a subject for each job of a note. The subjects stay in STATE_SILENT until the note is due, so that a job that
- * was failing is not reported as deleted before it is reported as removed. */
+/* Adds a subject for each job of a new note, and for each job of an older note whose removal is still being reported.
+ * The subjects stay in STATE_SILENT until the note is due, so that a job that was failing is not reported as deleted
+ * before it is reported as removed. */
 static void note_observe(struct observation *observation, const struct record *record, const json_t *note,
                          int64_t due_ms)
 {

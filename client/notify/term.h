@@ -1,5 +1,6 @@
 /* term: the period during which one notifier is the active one. This module takes and releases the lock that elects
- * that notifier, and reads and writes the record (record.h) that the service stores for the lock's holder. */
+ * that notifier. It also reads and writes the text that the service stores for the lock's holder: the *record* of what
+ * has been reported (record.h), and the *report*, a line that shows that the notifier works (report.h). */
 #ifndef BATON_NOTIFY_TERM_H
 #define BATON_NOTIFY_TERM_H
 
@@ -28,7 +29,7 @@ bool term_is_live(const struct term *term);
  * REPORT_INTERVAL_MS old, or the two reports disagree on whether messages are undeliverable. */
 enum baton_status term_store(struct term *term, const struct report *report, struct baton_result *result);
 
-/* Releases the lock, if there is one. */
+/* Releases the lock, if there is one. A lock that has expired is only freed locally. */
 void term_end(struct term *term);
 
 void term_close(struct term *term);
