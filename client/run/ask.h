@@ -1,5 +1,7 @@
 /* ask: sends the acquire requests of `baton run`. It manages their idempotency key and TTL, and stores the resulting
- * grant. */
+ * grant.
+ *
+ * A *grant* is the service's award of the lock. It lapses unless the client confirms it in time. */
 #ifndef BATON_RUN_ASK_H
 #define BATON_RUN_ASK_H
 
@@ -30,7 +32,8 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms);
 /* Like `ask_send`, but takes the grant that the agent has handed over instead of sending a request. */
 enum baton_status ask_adopt(struct ask *ask, struct run *run);
 
-/* Declares the timetable without asking for the lock. */
+/* Sends the job's timetable to the service without requesting the lock. Does nothing with --keep-timetable, or if the
+ * schedule id is invalid. */
 void ask_declare(struct run *run);
 
 #endif

@@ -1,5 +1,11 @@
 /* Runs and supervises the command while its lock is held, including its retries. This file also handles the lock's
- * events, and passes signals from users on to the command. */
+ * events, and passes signals from users on to the command.
+ *
+ * An *attempt* is all that happens under one grant of the lock, and a *retry* is a further start of the command
+ * within it (--retry). The *checks* are `skip_if`, `only_if` and the stage command, which prints the host's *stage*:
+ * a number that orders the hosts of a rolling job. A *turn* is one host's part of a firing of a rolling job,
+ * including any reboot and health check. The lock's *record* is a file on this host from which a later agent can
+ * continue (record/record.h). A *drain* asks this process to start nothing new (control.h). */
 #include "run/attempt.h"
 
 #include <errno.h>
@@ -276,9 +282,9 @@ static void open_record(struct attempt *attempt)
     record_open(&attempt->record, run->handover.records, &lock);
 }
 
-/* Repeats the checks under the grant, because their result may have changed while the host waited for the lock. Checks
- * that have only just passed are not repeated, unless the job has a stage command. The lock is given back if the checks
- * don't pass, or if the stage differs from the one that the request reported. */
+/* Repeats the checks once the lock is held, because their result may have changed while the host waited for the lock.
+ * Checks that have only just passed are not repeated, unless the job has a stage command. The lock is given back if the
+ * checks don't pass, or if the stage differs from the one that the acquire request reported. */
 static enum firing_event check_again(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -333,8 +339,10 @@ static enum firing_event conclude(struct attempt *attempt)
     return event;
 }
 
-/* Finishes the attempt after the reboot, or after a successful command that needs no reboot. `began_ms` is the time up
- * to which `report.duration_ms` has been counted. */
+/* Continues after the command has succeeded; `reboot` is the result of the reboot step. With REBOOT_LEFT, leaves the
+ * lock and the record to the next agent, and reports no outcome to the service. Otherwise ends the attempt, after
+ * running `verify` in the case of REBOOT_DONE. `began_ms` is the time up to which `report.duration_ms` has been
+ * counted. */
 static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboot, uint64_t began_ms)
 {
     struct run *run = attempt->run;

@@ -1,3 +1,5 @@
+/* Detects requests to stop or to drain `baton run` (see control.h). To *drain* means to start nothing new, while a
+ * running command may finish. */
 #include "run/control.h"
 
 #include <errno.h>

@@ -37,7 +37,8 @@ int control_next_signal(struct control *control);
  * `control_is_stopping`. */
 bool control_poll(struct control *control);
 
-/* Whether a stop or a drain was requested, so that nothing more may start. */
+/* Whether a stop or a drain was requested. Nothing new may start then, except that a drain lets a rolling job finish
+ * what it has begun on this host, such as retrying its command. */
 bool control_is_stopping(const struct control *control);
 
 /* Sleeps for `ms`, or until a stop or a drain is requested. */

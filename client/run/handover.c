@@ -1,3 +1,4 @@
+/* Encodes and decodes the messages between `baton agent` and a `baton run` that it starts (see handover.h). */
 #include "run/handover.h"
 
 #include <errno.h>

@@ -10,7 +10,11 @@
  * - "reboot_if" has the exit code of that check, unless the check fails the turn.
  * - "exited" comes last, and has the status of the process.
  *
- * With --report-output, the "ended" event of a failure carries the descriptor of a file with the end of the output. */
+ * With --report-output, the "ended" event of a failure carries the descriptor of a file with the end of the output.
+ *
+ * The *checks* are the job's helper commands, such as `only_if`. One that keeps this host from running the firing
+ * *declines* it. To *drain* means to start nothing new. A *turn* is one host's part of a firing of a rolling job,
+ * including any reboot and health check. */
 #ifndef BATON_RUN_HANDOVER_H
 #define BATON_RUN_HANDOVER_H
 
@@ -45,13 +49,14 @@ struct handover {
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec);
 
-/* Sends a `message` that an earlier process, perhaps of an older release, has received and stored. Only its grant and
- * its firing are kept, and the rest comes from `handover` and `spec`. A job could have modified the stored file, so
- * nothing in it may decide what runs. */
+/* Sends a `message` that an earlier process, perhaps of an older release, has received and stored. What it says about
+ * the grant and the firing, including the timetable and the endpoint, is kept. The job's settings and commands come
+ * from `handover` and `spec`. A job could have modified the stored file, so nothing in it may decide what runs. */
 bool handover_send_stored(int channel, const struct handover *handover, json_t *message, const struct spec *spec);
 
-/* Reads the message into `handover`. Also fills the times and rules of `firing`, and `declaration`, which points into
- * the message. Returns false if no valid message is waiting. */
+/* Reads the message into `handover`. Also sets those fields of `firing` that the message carries, such as the planned
+ * time, the window and the stage; of its rules, only `has_timetable`, `is_participant` and `jitter_ms`. Sets `cron` and
+ * `timezone` in `declaration`, which then point into the message. Returns false if no valid message is waiting. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,
                       struct baton_timetable *declaration);
 
@@ -62,8 +67,8 @@ bool handover_get_commands(const struct handover *handover, struct spec *spec, s
 /* Frees what `handover_receive` has allocated. */
 void handover_close(struct handover *handover);
 
-/* These write and read the decline in an "exited" event, for checks that declined under the grant. The reader returns
- * false if the checks did not decline. */
+/* These write and read the decline in an "exited" event, for checks that declined when `baton run` repeated them with
+ * the lock held. The reader returns false if the checks did not decline. */
 void handover_write_decline(json_t *event, const struct decline *decline);
 bool handover_read_decline(const json_t *event, struct decline *decline);
 

@@ -1,5 +1,9 @@
 /* The main loop of `baton run`. It performs the step that the firing's state calls for, one blocking step at a time. If
- * the firing does not start on this host, it reports why. */
+ * the firing does not start on this host, it reports why.
+ *
+ * The states are those of firing/firing.h. A *grant* is the service's award of the lock, which this process confirms
+ * before it starts the command. A firing is one time at which the job is due, and its *window* is how late it may
+ * start. A *drain* asks this process to start nothing new (control.h). */
 #include <stdio.h>
 #include <string.h>
 
@@ -43,7 +47,8 @@ static void tell_terminal(const struct loop *loop, const char *state, const char
     run_tell_terminal(loop->run, state, why);
 }
 
-/* Announces a refusal or an outage, unless it repeats the last one. */
+/* Announces a refusal or an outage. While the host keeps trying (`goes_on`), a repetition of the last one is not
+ * announced. */
 static void announce(struct loop *loop, const struct baton_result *result, bool goes_on)
 {
     struct run *run = loop->run;

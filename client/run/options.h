@@ -1,5 +1,8 @@
 /* options: the options of `baton run`, and the checks of their combinations. The options that are also job keys are
- * defined in run/spec/keys.c, and the others in cli/cmd/run.c. */
+ * defined in run/spec/keys.c, and the others in cli/cmd/run.c.
+ *
+ * *Job keys* are the settings that a job of the agent has too. A *standby* is a host that keeps requesting the lock
+ * while another host runs the firing, so that it can make the next attempt. */
 #ifndef BATON_RUN_OPTIONS_H
 #define BATON_RUN_OPTIONS_H
 
@@ -11,7 +14,8 @@
 #include "run/spec/command_line.h"
 
 enum {
-    RUN_TTL_MS = 60000, /* the default TTL of a firing without an estimate */
+    /* The usual default TTL of a firing without an estimate. ttl.c has the exceptions. */
+    RUN_TTL_MS = 60000,
     /* The time from SIGKILL to the lock's deadline. It is reduced to an eighth of the TTL, or to what --kill-after
      * leaves of half the TTL, but never below JOB_REAP_MS. */
     RUN_REAP_MS = 5000,

@@ -1,4 +1,8 @@
-/* Turns the result of an attempt into an exit code, a message, and a report to the service. */
+/* Turns the result of an attempt into an exit code, a message, and a report to the service.
+ *
+ * An *attempt* is all that happens under one grant of the lock. A *guard* is a process that supervises the command.
+ * The *ledger* is the service's record of each firing. A rolling job is *halted* while its other hosts may not
+ * start, because one has failed or is down. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -211,8 +215,9 @@ static const char *reason_of(const struct run *run, const struct verdict *verdic
 }
 
 /* Returns how long after the lock's deadline the process keeps trying to report a success. Even a late success keeps
- * another host from running the firing again, and ends the halt that the expiry has caused. A process that the agent
- * has started need not try for as long, because the agent takes over the report when the process gives up. */
+ * another host from running the firing again, and ends the halt that the expiry has caused. The result is 0 if no
+ * attempts are left, except for a rolling job with --window that runs without the agent. A process that the agent has
+ * started need not try for as long, because the agent takes over the report when the process gives up. */
 static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
 {
     bool holds_round = run->options.spec.is_rolling && run->options.spec.window_ms != 0 && !run->options.is_agents;
@@ -225,7 +230,7 @@ static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
     return MIN(beyond_ms, holds_round ? 24 * CLOCK_HOUR_MS : CLOCK_HOUR_MS);
 }
 
-/* Appends a count of background processes to the report's text. The note goes on the first line of the message, which
+/* Appends a count of background processes to the report's text. The count goes on the first line of the message, which
  * is baton's own, so that quoted output always begins on the second line. */
 static void note_children(struct run_report *facts, const char *fate, unsigned count)
 {

@@ -4,8 +4,8 @@
 #include "lib/result.h"
 #include "run/run.h"
 
-/* Whether `runs` lists a finished attempt of `firing` whose field `key` equals `value`. An attempt that is listed as
- * running doesn't count, because its command may never start. */
+/* Whether `runs` lists a finished attempt of `firing` whose field `key` equals `value`. An abandoned attempt doesn't
+ * count. Nor does one that is listed as running, because its command may never start. */
 static bool has_attempt(const char *firing, const json_t *runs, const char *key, const char *value)
 {
     const json_t *list = json_object_get(runs, "runs");

@@ -1,4 +1,6 @@
-/* The messages of a running `baton run`: its log, its warnings, and one JSON line for each event on --progress-fd. */
+/* The messages of a running `baton run`: its log, its warnings, and one JSON line for each event on --progress-fd.
+ *
+ * To *yield* means to let other hosts go first after a failed attempt. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

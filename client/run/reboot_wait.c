@@ -1,6 +1,9 @@
 /* Waits for the service's permission to reboot, by polling. The service decides whether the host is waiting or
  * rebooting. It knows every reason to wait except the host's shutdown inhibitors, which the requests report. Each
- * request also renews the lock. */
+ * request also renews the lock.
+ *
+ * A *turn* is one host's part of a firing of a rolling job, including any reboot and health check. A *drain* asks
+ * this process to start nothing new (control.h). */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>

@@ -3,7 +3,12 @@
  *
  * One process serves one firing: loop.c carries out the decisions of run/firing/firing.h. A process that `baton agent`
  * starts begins with a grant (handover.h). Where a standalone process would ask for the lock again, it exits and leaves
- * that to the agent. */
+ * that to the agent.
+ *
+ * An *attempt* is all that happens under one grant of the lock. The *checks* are commands such as `only_if`, which
+ * *decline* a firing that this host must not run. The *ledger* is the service's record of each firing. A schedule's
+ * *policy* is its settings in the service. A rolling job is *halted* while its other hosts may not start, because
+ * one has failed or is down. A *drain* asks this process to start nothing new (control.h). */
 #ifndef BATON_RUN_RUN_H
 #define BATON_RUN_RUN_H
 
@@ -90,15 +95,16 @@ struct run {
     struct run_report report;
     bool has_attempted;
     bool has_explained_skip;
-    bool hands_back;                     /* the process exits so that the agent can ask again */
+    bool hands_back;                     /* the process exits; the agent requests the lock again */
     bool lacks_user;                     /* the job's account is missing or has expired */
     uint64_t warnings[RUN_WARNINGS_MAX]; /* hashes of recent warnings, so that they are not repeated */
     unsigned warning_count;
     int dies_of; /* the signal that `baton run` raises on itself when it exits, or 0 */
 };
 
-/* prepare.c: computes the latest start time that lets the command finish within --window, warns of likely mistakes, and
- * sets the random delay of the first request. Returns false after printing an error. */
+/* prepare.c: computes the latest start time that lets the command finish within --window. Without --progress-fd, it
+ * also warns of likely mistakes, and sets the random delay of the first request. Returns false after printing an
+ * error. */
 bool run_prepare(struct run *run);
 
 /* prepare.c: returns the schedule's policy, which is read once and then cached. While the service is unavailable, it
@@ -145,7 +151,8 @@ enum firing_event run_check_conditions(struct run *run);
 /* Like `run_check_conditions`, but while the lock is held. It also declines if the job was halted during the checks. */
 enum firing_event run_recheck_conditions(struct run *run);
 
-/* attempt.c: runs the command under `run->grant`, and releases the lock. Returns the event for `firing_decide`. */
+/* attempt.c: runs the command under `run->grant`, and normally releases the lock (see `run_conclude`). For a reboot, it
+ * leaves the lock to the next agent. Returns the event for `firing_decide`. */
 enum firing_event run_attempt(struct run *run);
 
 /* capture.c: opens `run->relay` if the options need one. On failure, returns false and sets errno. */
@@ -165,8 +172,8 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES]);
  * closes. Returns -1 if there is no such output. */
 int run_capture_export(const struct run *run);
 
-/* outcome.c: fills `run->report` from `result`, and reports the outcome to the service. Returns the event for
- * `firing_decide`. */
+/* outcome.c: fills `run->report` from `result`, and releases the lock with that outcome. It lets the lock expire
+ * instead if that is unsafe, as when processes may still run. Returns the event for `firing_decide`. */
 enum firing_event run_conclude(struct run *run, const struct job_result *result);
 /* Releases a lock under which nothing has started, with the reason in `run->decline`. `message` may be NULL. */
 void run_abandon(struct run *run, const char *message);
@@ -189,12 +196,12 @@ void run_describe_refusal(const struct run_options *options, const struct baton_
  * a new firing. */
 void run_check_repeat(struct run *run, const json_t *problem);
 
-/* progress.c: these two send a warning as an event on --progress-fd, or to standard error without that option. A
- * repeated warning is dropped. */
+/* progress.c: these two send a warning as an event on --progress-fd. Without that option, they print it to standard
+ * error if the log level allows. A repetition of a recent warning is dropped. */
 void run_warn(struct run *run, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void run_warn_as(struct run *run, const char *code, const char *text);
-/* If standard error is a terminal, prints why the job is "skipped" or "waiting". It prints nothing otherwise, because
- * cron would mail the line. */
+/* Prints why the job is "skipped" or "waiting", but only if standard error is a terminal, because cron would mail the
+ * line. Prints nothing at the log level BATON_ERROR, or at BATON_DEBUG, where the reason is logged anyway. */
 void run_tell_terminal(const struct run *run, const char *state, const char *why);
 /* The `command_sink` of `baton run`. `context` is its `struct run_options`. A stalled log never blocks it for long. */
 void run_log(void *context, const char *level, const char *text);

@@ -1,3 +1,5 @@
+/* Chooses the TTL that `baton run` requests. The *estimate* is the job's expected duration, and the *margin* is
+ * added to it for safety. A schedule's *policy* is its settings in the service. */
 #include "run/ttl.h"
 
 #include <string.h>
@@ -11,9 +13,9 @@ static uint64_t at_least_stoppable(const struct run_options *options, uint64_t t
     return ttl_ms > least_ms ? ttl_ms : least_ms;
 }
 
-/* A job with `reboot_if` gets a TTL of at least `verify_timeout` plus the margin. Its command is typically a system
- * upgrade, which should not be stopped because an outage of the service prevents renewals. The long TTL costs little: a
- * host that dies during its reboot holds its turn for that long anyway. */
+/* Without --ttl, a job with `reboot_if` gets a TTL of at least `verify_timeout` plus the margin. Its command is
+ * typically a system upgrade, which should not be stopped because an outage of the service prevents renewals. The long
+ * TTL costs little: a host that dies during its reboot keeps the job's other hosts waiting for that long anyway. */
 static uint64_t default_with_reboot_ms(const struct spec *spec)
 {
     uint64_t usual_ms = spec->estimate_ms != 0 ? spec->estimate_ms + spec->margin_ms : RUN_TTL_MS;

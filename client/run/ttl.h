@@ -1,4 +1,6 @@
-/* ttl: the TTL that is requested for a run. Pure. */
+/* ttl: the TTL that is requested for a run. Pure.
+ *
+ * The *estimate* is the job's expected duration. A schedule's *policy* is its settings in the service. */
 #ifndef BATON_RUN_TTL_H
 #define BATON_RUN_TTL_H
 
@@ -12,8 +14,8 @@ struct ttl {
 
 struct ttl ttl_choose(const struct run_options *options);
 
-/* If `refusal` rejects the TTL as missing or outside the policy's bounds, replaces it with an acceptable one. Returns
- * whether the TTL has changed. */
+/* If `ttl->may_adapt` is set and `refusal` rejects the TTL as missing or outside the bounds of the schedule's policy,
+ * replaces the TTL with the default or with that bound. Returns whether the TTL has changed. */
 bool ttl_adapt(struct ttl *ttl, const struct run_options *options, const struct acquire_reply *refusal);
 
 #endif

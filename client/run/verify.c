@@ -1,5 +1,8 @@
 /* Runs `verify`, and has the helpers that it shares with the reboot. Both steps come after the command has succeeded,
- * and can still fail the attempt. */
+ * and can still fail the attempt.
+ *
+ * `verify` is the job's health check. A lock is *extended* if it was set to outlast a reboot, and is not renewed in
+ * the background. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
