@@ -1,3 +1,9 @@
+/* The state machine of one firing on one host (see firing.h). To *ask* means to request the lock, and a *grant* is
+ * the service's award of it. The *checks* are `skip_if`, `only_if` and the stage command, which prints the host's
+ * *stage*: a number that orders the hosts of a rolling job. A host *declines* a firing if its checks or the job's
+ * `limit` of concurrent runs keep it from running. Its next request then only records that reason. A *slot* is room
+ * for one run within the `limit`. A *turn* is one host's part of a firing of a rolling job, which runs on every
+ * host. */
 #include "run/firing/firing.h"
 
 #include <sys/param.h>
@@ -16,8 +22,9 @@ enum {
     YIELD_FIRST_MS = 15000,
     YIELD_AGAIN_MS = 2000, /* the same after later failures: a host that missed its first chance is probably down */
     PEER_CHECK_MS = 500,
-    CHECK_FRESH_MS = 2000, /* checks that passed longer ago are repeated under the grant */
-    RESERVED_MS = 50,      /* how often a reserved slot is checked again */
+    /* If `only_if` and `skip_if` passed longer ago than this, they are run again once the lock has been granted. */
+    CHECK_FRESH_MS = 2000,
+    RESERVED_MS = 50, /* how often a reserved slot is checked again */
 };
 
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms)

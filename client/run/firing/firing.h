@@ -41,7 +41,11 @@
  * make the next attempt. A *participant* is a host of a rolling job.
  *
  * A `baton run` that the agent starts has its own `struct firing`, which goes from WAITING straight to STARTING with
- * the event GRANTED. After a failure, that process does the YIELDING, while the agent's firing is in ENDING. */
+ * the event GRANTED. After a failure, that process does the YIELDING, while the agent's firing is in ENDING.
+ *
+ * To *ask* means to request the lock. A *turn* is a participant's part of a firing, and its *stage* is a number that
+ * orders the participants. The job's `limit` caps the concurrent runs on this host. A *constraint* makes a job wait
+ * for other hosts or jobs, such as its group or its *parents* (`after`). */
 #ifndef BATON_RUN_FIRING_FIRING_H
 #define BATON_RUN_FIRING_FIRING_H
 
@@ -60,7 +64,7 @@ enum {
     /* How long a host stands by during another host's last attempt. This is twice the lifetime of a provisional
      * grant. */
     FIRING_LAST_ATTEMPT_MS = 10000,
-    FIRING_RECHECK_MS = 30000,        /* the time from a decline until the next check */
+    FIRING_RECHECK_MS = 30000,        /* the usual time from a decline until the next check */
     FIRING_WAIT_MOST_MS = 3600000,    /* the longest time for which one request waits in the queue */
     FIRING_TRIGGER_WAIT_MS = 3600000, /* the `wait` that an agent uses for a triggered firing */
 };
@@ -159,7 +163,9 @@ struct firing {
     /* Fields that `firing_decide` maintains. An agent that has just started also initializes them from the firing's
      * record in the ledger. */
     bool is_attempted; /* some host has made an attempt at this firing */
-    bool awaits_turn;  /* the last obstacle, not counting drains, was a constraint or the job's `limit` */
+    /* The firing was last held up by a constraint or by the job's `limit`. A drain, an outage or another error leaves
+     * this unchanged. */
+    bool awaits_turn;
 
     /* Fields that belong to `firing_decide`: after its first call, the caller must not write them. They may all start
      * as zero. Times are on CLOCK_BOOTTIME. */
@@ -173,7 +179,7 @@ struct firing {
     struct decline decline;  /* the decline that the next request records */
     bool declines_plainly;   /* a node up to 0.6.0 has rejected `stage_failed`, so send `declined` instead */
     bool is_checked;         /* the checks have passed for the next attempt */
-    uint64_t fresh_until_ms; /* from this time on, the checks must be repeated under the grant */
+    uint64_t fresh_until_ms; /* from this time on, the checks are repeated once the lock is held */
     struct stage stage;      /* the stage that the next request reports */
     uint64_t declined_ms;
     uint64_t busy_until_ms; /* when to record DECLINE_BUSY again; 0: the firing is not waiting for a slot */
@@ -237,8 +243,8 @@ bool firing_awaits_slot(const struct firing *firing);
  * slot of its `limit` is not considered. */
 bool firing_is_due(const struct firing *firing, const struct firing_host *host);
 
-/* Whether the firing is to be skipped under `overlap: skip`, because `result` says that an earlier run holds the
- * lock. */
+/* Whether the firing is to be skipped under `overlap: skip`, because `result` says that an earlier run holds the lock.
+ * False if the firing has already had an attempt. */
 bool firing_skips_overlap(const struct firing *firing, const struct baton_result *result);
 
 /* Sets the decline, flags and stage of the firing's next request. `request` then points into `firing`. `constraints`
@@ -252,8 +258,8 @@ const char *decline_reason_name(enum decline_reason reason);
 /* Returns the time left until `last_start_ms`. 0 means that nothing may start any more. */
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms);
 /* Returns how much time the firing's checks may take. That is the rest of the window, unless the firing has been
- * blocked or the checks run under a grant. Then it is WAIT_FOREVER, because a time-out at the end of the window would
- * hide the reason why the firing had to wait. */
+ * blocked or the host already holds the lock. Then it is WAIT_FOREVER, because a time-out at the end of the window
+ * would hide the reason why the firing had to wait. */
 uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms);
 
 /* For how long after its planned instant a firing is on time. */

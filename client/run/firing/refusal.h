@@ -1,4 +1,9 @@
-/* refusal: what a response other than a grant means for a firing. Pure. */
+/* refusal: what a response other than a grant means for a firing. Pure.
+ *
+ * A *pause* is an operator's order that a job starts on no host, and a *drain* that a host starts no new runs. A
+ * rolling job is *halted* while its other hosts may not start, because one has failed or is down. A *parent* is a
+ * job that must succeed first (`after`). A *stage* is a number that orders the hosts of a rolling job, and the *turn
+ * pause* is the delay between two hosts' runs. */
 #ifndef BATON_RUN_FIRING_REFUSAL_H
 #define BATON_RUN_FIRING_REFUSAL_H
 
@@ -8,7 +13,7 @@
 
 enum refusal_kind {
     REFUSAL_SKIP,        /* the job runs elsewhere, has run, or must not run now */
-    REFUSAL_DENIED,      /* the API token was refused */
+    REFUSAL_DENIED,      /* the API token was refused (HTTP 401, 403 or 429) */
     REFUSAL_INVALID,     /* the request is invalid, or the endpoints are */
     REFUSAL_UNAVAILABLE, /* another request may succeed */
 };

@@ -1,3 +1,10 @@
+/* Decides what follows a response other than a grant (see response.h). To *ask* means to request the lock. A
+ * *standby* is a host that keeps requesting the lock while another host runs the firing, so that it can make the
+ * next attempt. The *checks* are `skip_if`, `only_if` and the stage command, which prints the host's *stage*: a
+ * number that orders the hosts of a rolling job. A host *declines* a firing if its checks or the job's `limit` of
+ * concurrent runs keep it from running. A *pause* is an operator's order that a job starts on no host, and a *drain*
+ * that a host starts no new runs. A *turn* is one host's part of a firing of a rolling job, which runs on every
+ * host. A firing also *waits for its turn* if it waits for a group's slot or for another job. */
 #include "run/firing/response.h"
 
 #include <string.h>
@@ -140,7 +147,7 @@ static bool drops_decline(const struct step *step)
     if (firing->decline.reason == DECLINE_SKIP && step->rules->has_stage && step_is_persistent(step)) {
         return false;
     }
-    /* Only a standby repeats its decline, and only until the next check is due. */
+    /* In all other cases, only a standby repeats its decline, and only until the next check is due. */
     return !step->rules->stands_by || step->now->boot_ms >= firing->declined_ms + FIRING_RECHECK_MS;
 }
 
@@ -162,7 +169,8 @@ static void handle_decline_response(const struct step *step, const struct firing
     uint64_t delay_ms = recheck_ms(step, response);
     bool goes_on = standby_outlasts_decline(step, response);
     if (firing->decline.reason == DECLINE_BUSY) {
-        /* The firing asks as soon as its `limit` has a slot. Until then it only repeats the decline. */
+        /* The job's `limit` of concurrent runs is reached. The host requests the lock as soon as a slot is free. Until
+         * then, it only reports DECLINE_BUSY to the service again every `delay_ms`. */
         firing->busy_until_ms = firing->declined_ms + delay_ms;
     } else {
         /* The host repeats its checks only if the job has a timetable, and the firing may still start after the

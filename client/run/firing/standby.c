@@ -1,3 +1,11 @@
+/* Computes until when a host keeps requesting the lock, from the table in wait_table.c (see standby.h). A *standby*
+ * is a host that keeps requesting the lock while another host runs the firing, so that it can make the next attempt.
+ * A *round* is one firing of a rolling job, which runs on every host, and a *turn* is one host's part of it. A
+ * firing also *waits for its turn* if it waits for a group's slot or for a *parent*, a job that must succeed first.
+ * A *pause* is an operator's order that a job starts on no host, and a *drain* that a host starts no new runs. A
+ * rolling job is *halted* while its other hosts may not start, because one has failed or is down. A host *declines*
+ * a firing if its checks or the job's `limit` of concurrent runs keep it from running. The *checks* are commands
+ * such as `only_if`. A *plain lock* has neither a timetable nor a standby. */
 #include "run/firing/standby.h"
 
 #include <string.h>
@@ -241,7 +249,7 @@ static uint64_t service_until_ms(const struct step *step, const struct baton_res
     return limit_until_ms(step, WAIT_FOR_SERVICE);
 }
 
-/* An outage does not shorten the wait of a firing that was already waiting for its turn. */
+/* For a job with constraints, an outage does not shorten the wait that an earlier refusal has started. */
 uint64_t standby_outage_until_ms(const struct step *step, const struct baton_result *result)
 {
     uint64_t until_ms = service_until_ms(step, result);

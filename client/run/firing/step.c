@@ -1,3 +1,5 @@
+/* Helpers that the files of the firing's state machine share (see step.h). A host is *persistent* if it requests the
+ * lock again after an outage or a lost grant. */
 #include "run/firing/step.h"
 
 #include <sys/param.h>

@@ -2,7 +2,13 @@
  *
  * The state machine of firing.h follows the table. It is also used by an agent that picks up open firings after its
  * start, for the limits that an agent declares to the service, and by `baton next`. A test compares the table with its
- * copy in docs/reference/waiting.md. */
+ * copy in docs/reference/waiting.md.
+ *
+ * To *ask* means to request the lock. A host *stands by* if it keeps asking while another host runs the firing. A
+ * *round* is one firing of a rolling job, which runs on every host, and a *turn* is one host's part of it. A *stage*
+ * is a number that orders those hosts. A rolling job is *halted* while its other hosts may not start, because one
+ * has failed or is down. A *parent* is a job that must succeed first (`after`). A *pause* is an operator's order
+ * that a job starts on no host, and a *drain* that a host starts no new runs. */
 #ifndef BATON_RUN_FIRING_WAIT_TABLE_H
 #define BATON_RUN_FIRING_WAIT_TABLE_H
 
@@ -39,7 +45,8 @@ enum wait_obstacle {
 };
 
 /* How long the host waits: the cells of the table. If several columns apply to a job, the highest of their values in
- * this enum wins. No wait outlasts the firing's window, and a job's `wait` extends the wait for any refusal. */
+ * this enum wins. No wait outlasts the firing's window. After a temporary refusal, the host normally waits at least for
+ * the job's `wait`; `standby_until_ms` has the exceptions. */
 enum wait_limit {
     WAIT_NO,
     WAIT_BRIEFLY,     /* FIRING_LAST_ATTEMPT_MS from the first refusal */
@@ -49,7 +56,9 @@ enum wait_limit {
     WAIT_HOUR,        /* until an hour after the planned instant */
     WAIT_HOUR_DELAYS, /* as WAIT_HOUR, plus `jitter` and `wait` */
     WAIT_WINDOW,      /* until the window ends; without an explicit one, until the next firing */
-    WAIT_TURN,        /* as WAIT_WINDOW, but also in a `baton run` that does not stand by */
+    /* Like WAIT_WINDOW, but also in a `baton run` that does not stand by. `turn_limit_ms` shortens this wait for a job
+     * without a timetable, and if --wait is the only limit given. */
+    WAIT_TURN,
 };
 
 #define WAIT_FOREVER UINT64_MAX
