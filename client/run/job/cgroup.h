@@ -1,8 +1,8 @@
 /* cgroup: a separate control group for one job, if cgroup v2 is mounted and this process may create a group.
  *
  * A job can be ended without a cgroup, but a cgroup can do what signals can't: kill all processes at once, kill other
- * users' processes, and kill those that are left after both guards (see job.h) were killed. If there is no cgroup, the
- * functions here do nothing. */
+ * users' processes, and kill those that are left after both of the job's supervisor processes (the *guards*; see job.h)
+ * were killed. If there is no cgroup, the functions here do nothing. */
 #ifndef BATON_RUN_JOB_CGROUP_H
 #define BATON_RUN_JOB_CGROUP_H
 
@@ -24,7 +24,8 @@ void cgroup_join(const struct cgroup *cgroup);   /* moves the calling process in
 void cgroup_kill(const struct cgroup *cgroup);   /* sends SIGKILL to all processes in the cgroup */
 bool cgroup_remove(const struct cgroup *cgroup); /* true if the cgroup was removed, so all its processes are dead */
 
-/* Moves the cgroup's processes to the parent group, and removes the cgroup. Async-signal-safe. */
+/* Moves the cgroup's processes to the parent group, and removes the cgroup. Gives up after about 100 ms if it can't be
+ * removed. Async-signal-safe. */
 void cgroup_dissolve(const struct cgroup *cgroup);
 
 void cgroup_close(struct cgroup *cgroup); /* also removes the cgroup, if it is empty */

@@ -1,7 +1,11 @@
-/* The outer guard forks the inner guard, which forks the command. After forking its child, each guard detaches from the
- * caller: it starts a new session, changes to /, redirects its standard streams to /dev/null, and closes the
- * descriptors that it doesn't need. It then loops: it sleeps until a child exits, the caller wakes it or dies, or its
- * timer fires, and checks the job's whole state again. */
+/* The two *guards*: supervisor processes that end a command and its descendants (the *job*) by a deadline (see job.h).
+ * "The caller" is the process that called `job_start`. A *round* of killing finds the job's processes and sends them
+ * SIGKILL.
+ *
+ * The caller forks the outer guard. That forks the inner guard, which forks the command. After forking its child, each
+ * guard detaches from the caller: it starts a new session, changes to /, redirects its standard streams to /dev/null,
+ * and closes the descriptors that it doesn't need. It then loops: it sleeps until a child exits, the caller wakes it or
+ * dies, or its timer fires, and checks the job's whole state again. */
 #include "run/job/guard.h"
 
 #include <errno.h>

@@ -1,4 +1,5 @@
-/* guard: the two supervisor processes between a caller and its command. job.h explains their purpose.
+/* guard: the two supervisor processes between the caller of `job_start` and its command. They end the command and its
+ * descendants (the *job*) by a deadline; see job.h.
  *
  * The guards are forks of the caller, which may have threads, so this code never allocates, locks or prints. The caller
  * and the guards communicate through shared memory, so that a frozen process never blocks the others. Each guard also

@@ -1,5 +1,8 @@
-/* The caller's side of a job. It forks the outer guard, and passes stop requests, signals and new deadlines to both
- * guards. As a last resort, it kills the job itself if neither guard has done so by the deadline. */
+/* The caller's side of a job, which is a command and its descendants. Two supervisor processes, the *guards*, run
+ * between the caller and the command (see job.h). A guard is *frozen* if it is suspended, as by SIGSTOP.
+ *
+ * The caller forks the outer guard, and passes stop requests, signals and new deadlines to both guards. As a last
+ * resort, it kills the job itself if neither guard has done so by the deadline. */
 #include "run/job/job.h"
 
 #include <errno.h>
@@ -326,7 +329,7 @@ bool job_poll(struct job *job, struct job_result *result)
     bool inner_died = job_hear(job, job->inner_socket);
     bool over = atomic_load(&job->shared->over);
     if (over) {
-        /* a guard has already ended the job */
+        /* the job is already over, so there is nothing to kill */
     } else if (outer_died && inner_died) {
         over = job_is_abandoned(job);
     } else if (guard_now_ns() >= job_last_ns(job)) {

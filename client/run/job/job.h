@@ -114,15 +114,16 @@ bool job_poll(struct job *job, struct job_result *result);
 /* Moves the deadline, to a later or an earlier time. Thread-safe. */
 void job_extend(struct job *job, uint64_t deadline_ns);
 
-/* Stops the job: all its processes get the stop signal, and SIGKILL after `kill_after_ms`. A second call has them
- * killed at once. Async-signal-safe and thread-safe. */
+/* Stops the job: all its processes get the stop signal, and SIGKILL after `kill_after_ms`. SIGKILL comes sooner if the
+ * deadline requires that, and at once after a second call. Async-signal-safe and thread-safe. */
 void job_stop(struct job *job);
 
 /* Turns `keeps_children` off, so that processes that outlive the command are stopped after all. The command itself is
  * not stopped. */
 void job_keep_nothing(struct job *job);
 
-/* Forwards a signal to the command, but not to its descendants. Async-signal-safe and thread-safe. */
+/* Forwards a signal to the command, but not to its descendants. Does nothing once the command has ended.
+ * Async-signal-safe and thread-safe. */
 void job_signal(struct job *job, int number);
 
 #endif

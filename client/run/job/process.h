@@ -1,5 +1,5 @@
-/* process: the steps with which a forked child sets itself up as the command, a guard or another helper process. This
- * code makes only async-signal-safe calls. */
+/* process: the steps with which a forked child sets itself up as a job's command, as a *guard* (a process that
+ * supervises the command; see job.h) or as another helper process. This code makes only async-signal-safe calls. */
 #ifndef BATON_RUN_JOB_PROCESS_H
 #define BATON_RUN_JOB_PROCESS_H
 
@@ -8,7 +8,8 @@
 #include "run/job/guard.h"
 
 /* Executes the command in the calling process, which is a fork of the inner guard, whose pid is `guard`. The command
- * gets the signal settings and descriptors in `setup->options.heritage`, and is killed if that guard dies. On failure,
+ * gets the signal settings and descriptors in `setup->options.heritage`, except that another user's command gets only
+ * the standard streams and `kept_fds`. It has SIGKILL as its parent-death signal, in case that guard dies. On failure,
  * stores errno in `setup->shared` and exits. */
 _Noreturn void process_become(const struct guard_setup *setup, pid_t guard);
 

@@ -1,9 +1,10 @@
 /* tree: finds all descendants of a process by scanning /proc, and signals or kills them.
  *
  * The descendants may fork while they are being killed. So they are first suspended with SIGSTOP, normally parents
- * before their children, until a scan finds no new process. Only then do they get SIGKILL. A suspended parent neither
- * forks nor reaps, so the pids of its children cannot be reused. Where the kernel allows it, a signal is also sent
- * through a descriptor of the process that was examined, so that it cannot hit another process with the same pid.
+ * before their children, until a scan finds no new process or a limit of scans is reached. Only then do they get
+ * SIGKILL. A suspended parent neither forks nor reaps, so the pids of its children cannot be reused. Where the kernel
+ * allows it, a signal is also sent through a descriptor of the process that was examined, so that it cannot hit another
+ * process with the same pid.
  *
  * This code makes only async-signal-safe calls, because it runs in a fork of a process that may have threads. */
 #ifndef BATON_RUN_JOB_TREE_H
@@ -14,8 +15,8 @@
 #include <sys/types.h>
 
 /* Gives a process the highest scheduling priority (nice -20), if that is permitted. A `pid` of 0 means the caller. On a
- * busy machine, a guard needs this to kill in time. So does the process that is killed, because it needs CPU time to
- * finish its current system call before it dies. */
+ * busy machine, a job's supervisor process (guard.h) needs this to kill in time. So does the process that is killed,
+ * because it needs CPU time to finish its current system call before it dies. */
 void process_hurry(pid_t pid);
 
 struct tree_process;
@@ -54,7 +55,8 @@ enum { TREE_NAME_BYTES = 16 };
  * the process is gone, the result is 0 and `name` is empty. */
 pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES]);
 
-/* Kills all descendants of `root`, and returns how many were still alive. Call it again until it returns 0. */
+/* Sends SIGKILL to the descendants of `root`, and returns how many were still alive. Call it again until it returns 0,
+ * which may never happen if a process belongs to another user (`foreign`) or is stuck in the kernel. */
 unsigned tree_kill(struct tree *tree, pid_t root);
 
 /* Calls `each` for every process in /proc. Returns false if /proc can't be read. */

@@ -38,7 +38,7 @@ static const struct passwd *user_find_account(const char *name, struct account *
 }
 
 /* Returns whether this process is root and has the capabilities to run a command as another user. That includes
- * CAP_KILL, without which the guards could not stop the command when its lock ends. */
+ * CAP_KILL, without which the command's supervisor processes (job.h) could not stop the command when its lock ends. */
 static bool may_switch_user(void)
 {
     const uint32_t needed = 1u << CAP_SETUID | 1u << CAP_SETGID | 1u << CAP_KILL;

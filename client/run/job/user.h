@@ -1,7 +1,7 @@
 /* user: the account that a command runs as.
  *
- * Only the command's process switches to that user. The caller and the guards (see job.h) keep their own user, so the
- * command can neither signal them nor read their memory. */
+ * Only the command's process switches to that user. The caller and the command's supervisor processes (job.h) keep
+ * their own user, so an unprivileged command of another user can neither signal them nor read their memory. */
 #ifndef BATON_RUN_JOB_USER_H
 #define BATON_RUN_JOB_USER_H
 
