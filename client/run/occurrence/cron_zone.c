@@ -94,9 +94,10 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
     return zone_host_name(!has_daemon, name, why, why_size);
 }
 
-/* The marker "DST=cron" is added only to expressions whose minute or hour field begins with a wildcard, because for the
- * others BusyBox's cron behaves differently from Debian's and cronie. It is added only near a clock change, because a
- * 0.4.0 server rejects a declaration with the marker. */
+/* The marker "DST=cron" makes a cron expression handle daylight saving time as the cron daemon does. It is added only
+ * to expressions whose minute or hour field begins with a wildcard, because for the others BusyBox's cron behaves
+ * differently from Debian's and cronie. It is added only near a clock change, because a 0.4.0 server rejects a
+ * timetable with the marker. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES])
 {

@@ -1,5 +1,6 @@
 /* cron_zone: for a process that cron has started, finds the time zone in which cron interprets the crontab line, and
- * adapts the timetable to how cron handles daylight saving time. */
+ * adapts the timetable to how cron handles daylight saving time. A *timetable* says when a job is due, and each such
+ * time is a *firing*. */
 #ifndef BATON_RUN_OCCURRENCE_CRON_ZONE_H
 #define BATON_RUN_OCCURRENCE_CRON_ZONE_H
 
@@ -13,9 +14,10 @@
 bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, size_t why_size);
 
 /* Makes `timetable`, which was parsed from `text`, follow cron's rule for daylight saving time. This applies only if a
- * cron daemon is an ancestor of this process, and a clock change affects the current or the next firing. It then
- * returns true, and writes the expression with "DST=cron" to `marked`, for declaring to the service. Otherwise it
- * returns false and changes nothing. */
+ * cron daemon is an ancestor of this process, the minute or hour field begins with a wildcard, the expression doesn't
+ * follow that rule already, and a clock change affects the current or the next firing. The function then returns true,
+ * and writes the expression with "DST=cron" to `marked`, for declaring to the service. Otherwise it returns false and
+ * changes nothing. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES]);
 
