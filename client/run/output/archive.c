@@ -136,8 +136,8 @@ int archive_begin(const char *state_directory, const struct archive_run *run, ui
     return fd;
 }
 
-/* The file is unlocked explicitly. A relay that keeps running for the job's background processes shares the descriptor,
- * and would keep the file locked after a mere close. */
+/* The file is unlocked explicitly. The process that writes the output (relay.h) shares the descriptor. It may keep
+ * running for the job's background processes, and would keep the file locked after a mere close. */
 void archive_end(int fd)
 {
     if (fd >= 0) {

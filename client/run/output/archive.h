@@ -2,7 +2,7 @@
  *
  *     STATE_DIRECTORY/output/SCHEDULE.d/NUMBER-PLANNED-TOKEN.log
  *
- * NUMBER counts a schedule's runs, PLANNED is the firing's planned time in Unix seconds, and TOKEN is the fencing
+ * NUMBER counts a schedule's runs, PLANNED is the time when the run was due, in Unix seconds, and TOKEN is the fencing
  * token. Only the agent's user can enter the directories. A file is locked while its run is in progress. No symbolic
  * link below STATE_DIRECTORY is followed, because root may be reading files that another user has written.
  *
@@ -18,7 +18,7 @@
 
 enum {
     ARCHIVE_HEAD_BYTES = 16 << 20, /* a run's output is kept in full up to this size, and beyond it only its end */
-    ARCHIVE_FILE_BYTES = 17 << 20, /* the size limit of a file, including the last output of command and checks */
+    ARCHIVE_FILE_BYTES = 17 << 20, /* the size limit of a file, including the end of any longer output */
     ARCHIVE_ORPHAN_DAYS = 30,
 };
 

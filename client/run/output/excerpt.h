@@ -1,7 +1,8 @@
 /* excerpt: turns the last lines of a job's output into a short text with secrets masked, which may be sent off the
- * host. This module does no I/O.
+ * host. This module does no I/O. A *screen* is the text that the output would leave on a terminal (screen.h).
  *
- * Secrets are masked in the whole output before it is shortened, so the cut never exposes a part of a secret. */
+ * Secrets are masked in the whole screen before it is shortened, so that the cut doesn't make a secret
+ * unrecognizable. */
 #ifndef BATON_RUN_OUTPUT_EXCERPT_H
 #define BATON_RUN_OUTPUT_EXCERPT_H
 
@@ -19,8 +20,9 @@ enum { EXCERPT_SECRET_BYTES_MIN = 4 };
 bool excerpt_is_plain_setting(const char *variable);
 
 /* Writes the last lines of `screen` to `text`, with secrets masked. `variables` is a NULL-terminated list of
- * "NAME=value"; a value is masked wherever it appears if its name contains a word such as PASS or TOKEN. Text that
- * looks like a secret is masked too, such as PASSWORD=x, a bearer token or the password in a URL.
+ * "NAME=value"; a value is masked wherever it appears if its name contains a word such as PASS or TOKEN, unless the
+ * value is very short or the name is PWD or OLDPWD. Text that looks like a secret is masked too, such as PASSWORD=x, a
+ * bearer token or the password in a URL.
  *
  * The result is valid UTF-8 of less than `size` bytes, and its only control characters are the newlines between lines.
  * It is empty if memory runs out. */

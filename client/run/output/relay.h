@@ -5,9 +5,9 @@
  *
  * The tail is the last RELAY_TAIL_BYTES of the output. The screen is what a terminal would show of it (screen.h).
  *
- * If the log blocks, the relay blocks, and then the command, but never the caller. The relay runs until every writer
- * has closed the pipes, even if the caller exits, so no writer gets SIGPIPE. If a write to the log fails, that output
- * is dropped. */
+ * If the log blocks, the relay blocks, and then the command. The caller waits only a limited time, in `relay_finish`
+ * and `relay_flush`. The relay runs until every writer has closed the pipes, even if the caller exits, so no writer
+ * gets SIGPIPE. If a write to the log fails, that output is dropped. */
 #ifndef BATON_RUN_OUTPUT_RELAY_H
 #define BATON_RUN_OUTPUT_RELAY_H
 
@@ -28,7 +28,7 @@ struct relay_options {
     /* True if the command keeps running after `relay_close`, as `on_failure` does. The relay then keeps waiting for the
      * end of an incomplete line, instead of treating that line as the last one. */
     bool is_detached;
-    struct mail *mail; /* gets the output too, and is sent after `relay_finish`; NULL: none */
+    struct mail *mail; /* gets the output too, and is sent at the end unless it is empty or cancelled; NULL: none */
     int archive;       /* a descriptor from `archive_begin` that gets the output too; 0: none */
     const char *schedule;
     const char *occurrence;  /* NULL: none */

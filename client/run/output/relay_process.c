@@ -1,5 +1,10 @@
-/* The relay process (see relay.h). In each round it drains both pipes, adds the complete lines to the tail, and writes
- * the output to the log. It is a fork of a caller that may have threads, so this code never allocates or locks. */
+/* The relay process, which reads a command's stdout and stderr from pipes and passes them on to the log (see relay.h).
+ * It is a fork of "the caller", which may have threads, so this code never allocates or locks.
+ *
+ * Each *round* of its main loop drains both pipes and writes the output to the log. Complete lines also go to:
+ * - the *tail*, a ring buffer with the most recent output, for error reports;
+ * - the *screen*, the text that a terminal would show (screen.h);
+ * - the mail, and the *archive* file for `baton logs`, if the job has them. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -32,7 +37,9 @@ struct stream {
     int destination;
     char *bytes;
     size_t len;
-    size_t complete; /* the bytes before this offset were added to the tail; the rest is an incomplete line */
+    /* The bytes before this offset have been passed on by `read_round`, for example to the buffer of recent output. The
+     * rest is an incomplete line. */
+    size_t complete;
     size_t written;
 };
 
@@ -46,7 +53,7 @@ struct process {
     bool has_finished;
     size_t archived;       /* the size of the archive file */
     size_t left_out;       /* bytes that were not archived because the file had reached ARCHIVE_HEAD_BYTES */
-    size_t dropped;        /* bytes that are missing at the file's end, and that no note in it reports yet */
+    size_t dropped;        /* bytes that are missing at the file's end, and that no "left out" line reports yet */
     struct log_line batch; /* complete log records, collected for a single write */
 };
 
@@ -170,7 +177,8 @@ static size_t find_complete(const struct stream *stream)
 }
 
 /* Reads both pipes, and adds their complete lines to the screen, the tail, the mail and the archive. With `is_last`,
- * incomplete lines are added too. Returns whether any bytes were read.
+ * incomplete lines are added too. The screen and the tail get nothing more once `has_finished` is set. Returns whether
+ * any bytes were read.
  *
  * The order of writes to two pipes is unknown, so the stream that became readable first is added first. But if stdout
  * has more than SHORT_BYTES, it always goes first, since it would otherwise bury an error message. Stdout is read after
@@ -308,8 +316,8 @@ static void write_round(struct process *process)
 
 /* ---- setup, mail and the main loop ---- */
 
-/* Detaches the relay process from the caller, and sets up its signals. Like the job's guards, it starts its own
- * session, so that signals from the terminal or to the job's process group don't reach it. */
+/* Detaches the relay process from the caller, and sets up its signals. Like the job's supervisor processes (job.h), it
+ * starts its own session, so that signals from the terminal or to the job's process group don't reach it. */
 static void settle(const struct relay_setup *setup)
 {
     const int kept[] = {setup->pipes[0],

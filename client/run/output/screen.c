@@ -1,3 +1,4 @@
+/* A minimal terminal emulator, which computes the text that a job's output would leave on a terminal (see screen.h). */
 #include "run/output/screen.h"
 
 #include <string.h>
@@ -200,8 +201,8 @@ void screen_change_writer(struct screen *screen)
     screen->top = screen->end;
 }
 
-/* The length is limited to SCREEN_BYTES because `end - begin` can be larger if the relay process was killed in the
- * middle of `screen_write`. */
+/* The length is limited to SCREEN_BYTES because `end - begin` can be larger if the process that writes to the shared
+ * screen (relay.h) was killed in the middle of `screen_write`. */
 size_t screen_copy_text(const struct screen *screen, char text[SCREEN_BYTES])
 {
     size_t len = (size_t)MIN(screen->end - screen->begin, (uint64_t)SCREEN_BYTES);
