@@ -12,7 +12,9 @@
  *     turn             the handover message (run/handover.h) of a turn that has to be resumed after a reboot
  *
  * run/reboot.c stores further keys for its own use. A newer release may read the file after a reboot, so the meaning of
- * a key must never change. */
+ * a key must never change.
+ *
+ * A *turn* is one host's part of a firing of a rolling job, including any reboot and health check. */
 #ifndef BATON_RUN_RECORD_RECORD_H
 #define BATON_RUN_RECORD_RECORD_H
 
@@ -80,7 +82,9 @@ enum record_state {
     RECORD_GONE,
 };
 
-/* Reads the record like `record_read`, and returns whether its job is still alive or gone. */
+/* Reads the record like `record_read`, and returns the state of its job, or RECORD_NONE. Once the flock is free and a
+ * note says that the command has ended, the job is gone even if it has left processes behind. A file that exists but
+ * can't be opened gives RECORD_ALIVE. */
 enum record_state record_inspect(const char *path, struct record_content *content);
 
 /* Returns whether `directory` has a record for this lock. Returns false if the file is missing, describes another lock,
