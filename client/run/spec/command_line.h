@@ -1,5 +1,5 @@
-/* command_line: converts between job keys and the options of `baton run`. It reads options into a spec, and builds the
- * arguments for the `baton run` that the agent starts. */
+/* command_line: converts between job keys (a job's settings, listed in keys.c) and the options of `baton run`. It reads
+ * options into a `struct spec`, and builds the arguments for the `baton run` that the agent starts. */
 #ifndef BATON_RUN_SPEC_COMMAND_LINE_H
 #define BATON_RUN_SPEC_COMMAND_LINE_H
 
@@ -28,8 +28,8 @@ void spec_options_close(struct spec_options *options);
  * the error and returns false. */
 bool spec_options_read(const struct spec_options *options, const struct spec_reader *reader, struct spec *spec);
 
-/* Appends an option to `arguments` for each key with KEY_IN_RUN whose value is not the default. Commands are left out;
- * see `key_is_run_command`. */
+/* Appends an option to `arguments` for each key that the agent passes to `baton run` (KEY_IN_RUN), if its value is not
+ * the default. Keys whose value is a command are left out; see `key_is_run_command`. */
 void spec_add_arguments(const struct spec *spec, struct words *arguments);
 
 #endif

@@ -1,5 +1,5 @@
-/* The file is read in a child process, because a child can switch to another user, and can be killed if a mount
- * hangs. */
+/* Reads a job's `environment_file`, a file of NAME=value lines. The file is read in a child process, because a child
+ * can switch to another user, and can be killed if a mount hangs. */
 #include "run/spec/environment_file.h"
 
 #include <errno.h>

@@ -27,8 +27,8 @@ struct environment_file {
  *
  * If the job comes from a user's own crontab, `owner` names that user, and the file is read with that user's
  * permissions. If `owner` is NULL, the file is read with the permissions of this process, unless somebody other than
- * root may have redirected the path with a link. In that case the permissions of `user` apply, which is the job's user
- * or NULL. */
+ * root may have redirected the path with a link. In that case the permissions of `user`, the job's user, apply. With a
+ * NULL `user`, links are not examined. */
 bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user);
 
 /* Parses `text` into `file`, which must be empty. `text` is modified in the process. */

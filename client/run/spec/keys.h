@@ -1,5 +1,5 @@
-/* keys: the table of job keys. All code that names, reads, documents, compares or forwards a job's settings iterates
- * over this table:
+/* keys: the table of job keys, which are the settings that a job can have. The code for these purposes iterates
+ * over it:
  *
  *     reading YAML, crontab comments and --set                    agent/config/keys.c
  *     options and --help of `baton run`; the agent's arguments    command_line.h
@@ -35,14 +35,14 @@ enum key_type {
 
 enum key_flag {
     /* where and how the key may be given */
-    KEY_NEEDS_EACH = 1 << 0,  /* only in a rolling job (`hosts: each`) */
+    KEY_NEEDS_EACH = 1 << 0,  /* only in a job that runs on every host (`hosts: each`) */
     KEY_NO_DEFAULTS = 1 << 1, /* not allowed in a file's `defaults` */
     KEY_NULLABLE = 1 << 2,    /* a job may set it to null or "" to cancel a value from `defaults` */
     KEY_BARE_OPTION = 1 << 3, /* for a KEY_SWITCH: its command-line option takes no value */
-    KEY_OR_NUMBER = 1 << 4,   /* a number may be given instead of the command, and sets a fixed stage */
+    KEY_OR_NUMBER = 1 << 4,   /* for `stage`: a fixed number may be given instead of a command */
     /* what the value affects */
-    KEY_IN_REQUEST = 1 << 5,   /* if a reload changes it, the agent requests the lock again */
-    KEY_IN_CONDITION = 1 << 6, /* if a reload changes it, the agent runs the checks again */
+    KEY_IN_REQUEST = 1 << 5,   /* if a reload changes it, a pending lock request is out of date */
+    KEY_IN_CONDITION = 1 << 6, /* if a reload changes it, results of checks such as `only_if` are out of date */
     /* The agent passes the value of a key with KEY_IN_RUN to the `baton run` that it starts. That is not supported for
      * KEY_ID, KEY_IDS, KEY_WORDS or KEY_HOST_COUNT. A key may have both KEY_IN_RUN and KEY_NEEDS_EACH only if it is a
      * KEY_COMMAND. */
@@ -85,8 +85,8 @@ bool key_is_named(const struct key *key, const char *name);
 const char *key_describe_default(const struct key *key); /* NULL if the key has no default */
 
 /* Returns whether the key is a command that the agent passes to `baton run`, such as `verify`. These commands are sent
- * in the handover message (run/handover.h) rather than as arguments, because every user can read a process's
- * arguments. */
+ * in the agent's message to that process (run/handover.h) rather than as arguments, because every user can read a
+ * process's arguments. */
 static inline bool key_is_run_command(const struct key *key)
 {
     return key->type == KEY_COMMAND && (key->flags & KEY_IN_RUN) != 0;

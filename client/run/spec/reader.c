@@ -1,3 +1,5 @@
+/* Parses and checks the values of *keys*, which are settings in the agent's file, in a crontab comment or on the
+ * command line (keys.h). A *switch* is a key that takes one of two words. */
 #include "run/spec/reader.h"
 
 #include <stdarg.h>
@@ -142,8 +144,9 @@ static bool read_host_count(struct spec_reader *reader, const struct key *key, c
                       most);
 }
 
-/* Decides whether a stage is meant as a number or as a command. Texts such as -1 and 1.5 count as numbers, so that they
- * are rejected as mistakes rather than run as commands. */
+/* Decides whether the value of `stage`, which orders the hosts of a job, is meant as a number or as a command that
+ * prints one. Texts such as -1 and 1.5 count as numbers, so that they are rejected as mistakes rather than run as
+ * commands. */
 static bool looks_like_number(const char *text)
 {
     return text[strspn(text, "0123456789+-., \n")] == 0;

@@ -1,6 +1,6 @@
-/* reader: parses the value that a user wrote for a key, checks it against the key's type and range, and stores it in
- * the key's field. On failure, a function returns false or NULL, and leaves a message in the reader's `why`. The
- * message begins with `label`, unless memory ran out. */
+/* reader: parses the value that a user wrote for a key (a setting; see keys.h), checks it against the key's type and
+ * range, and stores it in the key's field. On failure, a function returns false or NULL, and leaves a message in the
+ * reader's `why`. The message begins with `label`, unless memory ran out. */
 #ifndef BATON_RUN_SPEC_READER_H
 #define BATON_RUN_SPEC_READER_H
 
@@ -29,7 +29,8 @@ struct spec_reader {
  * to a command's `words`, so those must outlive it. */
 bool spec_read(struct spec_reader *reader, const struct key *key, const char *text, char **words, void *record);
 
-/* Returns whether `key` applies to this job. A key with KEY_NEEDS_EACH applies only to a rolling job. */
+/* Returns whether `key` applies to this job. A key with KEY_NEEDS_EACH applies only to a rolling job, which runs on
+ * every host. */
 static inline bool spec_takes(const struct spec *spec, const struct key *key)
 {
     return spec->is_rolling || (key->flags & KEY_NEEDS_EACH) == 0;
@@ -40,8 +41,8 @@ char **spec_read_shell_line(struct spec_reader *reader, const char *line);
 bool spec_check_program(struct spec_reader *reader, const char *program);
 
 /* Call this after the last key was read. It sets the defaults that depend on other keys, and returns the id of the
- * schedule that `holder` has to lock: the job's id, or JOB@HOST for a rolling job. On an error, it returns NULL, and
- * sets `reader->label` to the key at fault. */
+ * schedule that `holder` has to lock: the job's id, or JOB@HOST for a rolling job (one that runs on every host). On an
+ * error, it returns NULL, and sets `reader->label` to the key at fault, unless memory ran out. */
 const char *spec_complete(struct spec_reader *reader, struct spec *spec, const char *holder);
 
 #endif
