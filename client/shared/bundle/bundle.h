@@ -45,8 +45,10 @@ struct bundle {
     const char *token;
     const char *cluster;                                  /* the value of BATON_CLUSTER; only in a node's bundle */
     const char *certificate, *key, *cluster_key, *tokens; /* the contents of files; only in a node's bundle */
-    const char *holder, *join_token, *webhook, *notify_command; /* each may be NULL */
-    json_t *json;                                               /* owns all the strings above */
+    /* Each may be NULL. `holder` is the only name under which `token` may hold locks, `join_token` lets a new node join
+     * the cluster, and the other two say where `baton notify` sends its messages. */
+    const char *holder, *join_token, *webhook, *notify_command;
+    json_t *json; /* owns all the strings above */
 };
 
 /* Reads and validates the bundle at `path`. Prints the reason and returns false if the file is unreadable, damaged, in
