@@ -188,8 +188,9 @@ static int groups_read(FILE *answer, const char *user, gid_t primary, gid_t *gro
     return count;
 }
 
-/* Unlike the other lookups, this one runs getent before it reads the files. A list from /etc/group may be incomplete,
- * because a local user can also belong to groups in a directory service such as LDAP. */
+/* Unlike the other lookups, this one prefers getent to the files, unless nsswitch.conf names no other source. A list
+ * from /etc/group may be incomplete, because a local user can also belong to groups in a directory service such as
+ * LDAP. */
 int __wrap_getgrouplist(const char *user, gid_t primary, gid_t *groups, int *count)
 {
     bool asks = carries_glibc() && !getent_is_redundant("group");
