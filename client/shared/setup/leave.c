@@ -11,8 +11,8 @@ struct membership {
     int other_voters, other_voters_up;
 };
 
-/* Returns the body of GET /cluster, or NULL if no node provides it. Prefers a node that knows a leader, since the view
- * of any other node may be stale. */
+/* Returns the body of GET /cluster, or NULL if no node provides it. Prefers a node that knows a leader, since a node
+ * without one may have a stale view. */
 static const json_t *cluster_fetch(struct setup *setup)
 {
     const json_t *cluster = NULL;

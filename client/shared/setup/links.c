@@ -1,6 +1,8 @@
 /* Manages the symbolic links /usr/bin/baton and /usr/sbin/batond, which point to the archive's programs in /usr/local.
  * A package would install the programs themselves at these paths. The links are needed because cron, the agent's
- * crontabs and RHEL's sudo don't have /usr/local in their PATH. */
+ * crontabs and RHEL's sudo don't have /usr/local in their PATH.
+ *
+ * The archive is baton's release tarball, which setup installs in /usr/local. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>

@@ -1,6 +1,9 @@
 /* Plans in memory which files a bundle installs, and their text. A host can have several bundles, such as a node's and
  * a job host's. The files that they share are generated from the record (see `struct setup`), so the order in which the
- * bundles are set up does not matter. */
+ * bundles are set up does not matter.
+ *
+ * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. A job host is a machine that
+ * runs jobs. The record is the JSON object that setup keeps between runs, in the file setup.state. */
 #include <string.h>
 #include <unistd.h>
 
@@ -108,9 +111,9 @@ static void plan_node(struct setup *setup)
     }
 }
 
-/* Plans three files: the one with the API token, client.env, and on a new job host agent.yaml. If several bundles are
- * installed in the directory, client.env uses the admin's token if there is one, else the job host's, else the
- * node's. */
+/* Plans client.env and the file with the API token, except that a node's token does not replace a job host's. On a new
+ * job host, it also plans agent.yaml, unless the setup is for one user only. If several bundles are installed in the
+ * directory, client.env uses the admin's token if there is one, else the job host's, else the node's. */
 static void plan_client(struct setup *setup)
 {
     const struct bundle *bundle = &setup->bundle;

@@ -1,5 +1,9 @@
 /* The checks that refuse to install a valid bundle on this host. Each `_fault` function returns an error message, or
- * NULL if its check passes. */
+ * NULL if its check passes.
+ *
+ * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. The record is the JSON object
+ * that setup keeps between runs, in the file setup.state. A holder is the name under which a host takes locks. An
+ * API token may be bound to one holder. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
@@ -370,8 +374,8 @@ const char *preflight_replaced_holder(struct setup *setup)
     return bound != NULL && strcmp(holder, bound) != 0 && replaced_token(setup) != NULL ? holder : NULL;
 }
 
-/* Refuses to change this host's holder while it runs jobs, or while agent.yaml is invalid. Running jobs would pick up
- * the new token, which can't renew their locks. */
+/* Refuses to change this host's holder while it holds locks, other than those of `baton notify`, or while agent.yaml is
+ * invalid. Running jobs would pick up the new token, which can't renew their locks. */
 static const char *holder_fault(struct setup *setup)
 {
     const char *old = replaced_token(setup);

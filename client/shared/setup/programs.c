@@ -7,7 +7,9 @@
  *
  *   version     the installed archive's version
  *   files       the installed paths below the prefix, as keys
- *   restarts    the units that still run replaced programs, each with its `restart_mark` */
+ *   restarts    the units that still run replaced programs, each with its `restart_mark`
+ *
+ * The agent, whose units this file also handles, is the service that starts a host's jobs. */
 #include <elf.h>
 #include <fcntl.h>
 #include <limits.h>

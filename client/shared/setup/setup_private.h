@@ -1,6 +1,10 @@
 /* A setup has four steps: plan the files in memory (plan.c), refuse an unsafe setup (preflight.c), write the files
  * (install.c), and start and check the services (verify.c). The first two steps change nothing on the host. A function
- * that reports a failure, as false or as an exit code, has already printed the reason. */
+ * that reports a failure, as false or as an exit code, has already printed the reason.
+ *
+ * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. A job host is a machine that
+ * runs jobs, which its agent starts. A holder is the name under which a host takes locks. An API token may be bound
+ * to one holder. The archive is baton's release tarball, which setup installs in /usr/local. */
 #ifndef BATON_SHARED_SETUP_SETUP_PRIVATE_H
 #define BATON_SHARED_SETUP_SETUP_PRIVATE_H
 
@@ -154,7 +158,8 @@ int verify_notifier(struct setup *setup);
 
 /* Before an uninstall, prints whether the cluster still counts on this machine, and the commands that remove it. */
 void leave_advise(struct setup *setup);
-/* Returns false if the bundle's node already runs at another address. It must then not be started here too. */
+/* Returns false if the cluster reports the bundle's node as a reachable voter at another address. The node must then
+ * not be started here too. */
 bool leave_check_not_moved(struct setup *setup);
 
 /* ---- programs.c, tree.c, accounts.c, restart.c: the release archive ---- */
@@ -190,7 +195,8 @@ enum restart_result { RESTART_DONE, RESTART_DEFERRED, RESTART_FAILED };
 
 /* Returns the unit's InvocationID, which changes each time the unit starts. */
 const char *restart_mark(struct setup *setup, const char *unit);
-/* Restarts a unit, unless it is stopped or has been restarted since `restart_mark` returned `mark`. */
+/* Restarts a unit, unless it is stopped, not loaded, or has been restarted since `restart_mark` returned `mark`.
+ * Returns RESTART_DEFERRED instead if the restart would end running jobs. */
 enum restart_result restart_unit(struct setup *setup, const char *unit, const char *mark);
 
 /* ---- units.c ---- */
