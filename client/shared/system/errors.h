@@ -6,7 +6,7 @@
  * also exit with the code of the command that it ran. */
 enum command_exit {
     EXIT_DONE = 0,
-    EXIT_REFUSED = 1, /* the service refused: the lock is held by somebody else, frozen, not found, … */
+    EXIT_REFUSED = 1, /* the service refused: the lock is held or not found, the job is paused, … */
     EXIT_USAGE = 64,  /* the command line is invalid, or the service rejects a value as invalid */
     EXIT_OUTPUT = 74, /* a file or standard output couldn't be written or read */
     EXIT_LOST = 76,   /* the lock isn't held any more */
