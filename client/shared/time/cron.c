@@ -1,3 +1,6 @@
+/* Computes the firings of a cron expression, which are the instants at which it is due. An instant is a Unix time, and
+ * a local time is the reading of the zone's wall clock, also in seconds. A span is the time between two clock changes.
+ * cron.h has the rules for times that such a change skips or repeats. */
 #include "shared/time/cron.h"
 
 #include <sys/param.h>
@@ -197,8 +200,8 @@ static int64_t span_end_s(const struct zone *zone, int i)
     return i + 1 < zone->count ? zone->spans[i + 1].from_s : zone->end_s;
 }
 
-/* The earliest local time in `span` at which the expression may fire after the instant `after_s`. Unless the expression
- * follows the clock, this skips the local times that are repeated because the clock went back. */
+/* The earliest local time in `span` at which the expression may fire after the instant `after_s`. Unless
+ * `follows_clock` is set, this skips the local times that are repeated because the clock went back. */
 static int64_t span_first_local_s(const struct cron *cron, const struct zone_span *span, int64_t after_s)
 {
     int64_t from_s = MAX(after_s + 1, span->from_s) + span->offset_s;

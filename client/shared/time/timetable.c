@@ -1,3 +1,4 @@
+/* A timetable says when a job is due, and each such time is a firing. */
 #include "shared/time/timetable.h"
 
 #include <stdio.h>

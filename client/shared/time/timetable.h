@@ -12,7 +12,7 @@
 
 enum {
     TIMETABLE_EARLY_MS = 60000,
-    TIMETABLE_AT_WINDOW_MS = 3600000, /* the default window of an @at timetable */
+    TIMETABLE_AT_WINDOW_MS = 3600000, /* how late an @at firing may start by default */
     TIMETABLE_MARKED_BYTES = 257,     /* the service stores expressions of up to 256 bytes */
 };
 
@@ -33,8 +33,9 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size);
 
 /* Switches a timetable that was parsed from `text` to the rule of Debian's cron for clock changes (see cron.h), and
- * writes `text` with the marker "DST=cron" to `marked`. Returns false and leaves the timetable unchanged if both rules
- * give the same firings from `after_s` to `until_s` in the timetable's zone, or if `marked` is too small. */
+ * writes `text` with the marker "DST=cron" to `marked`. Returns false and leaves the timetable unchanged if it already
+ * has that rule, if no clock change from `after_s` to `until_s` affects a time that it matches, or if `marked` is too
+ * small. */
 bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t after_s, int64_t until_s,
                         char marked[TIMETABLE_MARKED_BYTES]);
 
@@ -50,8 +51,9 @@ bool timetable_previous(const struct timetable *timetable, int64_t until_s, int6
 /* The number of firings in (`after_s`, `until_s`]. Neither time may be before 1970. */
 uint64_t timetable_count(const struct timetable *timetable, int64_t after_s, int64_t until_s);
 
-/* Whether the timetable fires at fixed local times, once each even when the clocks change. False for a timetable that
- * counts elapsed time or follows the clock (see cron.h). */
+/* Whether the timetable fires at fixed local times: only once if a clock change repeats such a time, and at the moment
+ * of the change if it skips one. False for a period that counts elapsed time, and for a cron expression that fires
+ * twice in a repeated hour and not at all in a skipped one, such as @hourly (see cron.h). */
 bool timetable_has_fixed_times(const struct timetable *timetable);
 
 bool timetable_is_manual(const struct timetable *timetable);

@@ -1,3 +1,4 @@
+/* Builds and searches a time zone's table of spans. A span is a stretch of time in which the UTC offset is constant. */
 #include "shared/time/zone.h"
 
 #include <stdio.h>

@@ -14,9 +14,9 @@ struct zone_cache_entry {
     struct stat file; /* the zone file's status just before it was read; zeros if it was not found */
 };
 
-/* Rebuilds the cached zone, unless its file is known to be unchanged and its table is at most a day old. A file that
- * had only just been written when it was read may have changed unnoticed, because a second write could have had the
- * same timestamp. Such a file is read again. */
+/* Rebuilds the cached zone, unless its file is known to be unchanged and its table of UTC offsets is at most a day old.
+ * A file that had only just been written when it was read may have changed unnoticed, because a second write could have
+ * had the same timestamp. Such a file is read again. */
 static bool zone_update(struct zone_cache_entry *cached, const char *name, int64_t now_s, char *why, size_t why_size)
 {
     struct stat file = {0};

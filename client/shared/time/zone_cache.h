@@ -15,13 +15,13 @@ struct zone_cache {
 const struct zone *zone_cache_get(struct zone_cache *cache, const char *name, int64_t now_s, char *why,
                                   size_t why_size);
 
-/* Updates each zone in place if its file has changed or its table is a day old. Each zone is checked at most once per
- * value of `now_s`, which costs one `stat` if it is unchanged. A zone whose file is missing or damaged keeps its
- * rules. */
+/* Updates each zone in place if its file has changed or its table of UTC offsets is over a day old. Each zone is
+ * checked at most once per value of `now_s`, which costs one `stat` if it is unchanged. A zone whose file is missing or
+ * damaged keeps its rules. */
 void zone_cache_refresh(struct zone_cache *cache, int64_t now_s);
 
-/* Copies every zone of `from` to `to`. A zone that `to` already has is overwritten in place. This lets another thread
- * refresh a copy of a cache, which is then copied back. */
+/* Copies every zone of `from` to `to`, except new ones for which there is no memory. A zone that `to` already has is
+ * overwritten in place. This lets another thread refresh a copy of a cache, which is then copied back. */
 void zone_cache_copy(struct zone_cache *to, const struct zone_cache *from);
 
 void zone_cache_close(struct zone_cache *cache);
