@@ -1,5 +1,6 @@
-/* access: the role that each route requires of an API token, and the routes that need a newer feature version. The
- * first switch has no default case, so the compiler reports a route that is missing from it. */
+/* access: the role that each route requires of an API token, and the routes that need a newer feature version (the
+ * level of behaviour that all nodes support). The first switch has no default case, so the compiler reports a route
+ * that is missing from it. */
 #include "api/api.h"
 
 enum api_access api_route_access(enum api_route route)
@@ -43,7 +44,7 @@ enum api_access api_route_access(enum api_route route)
     case API_RENEW:
     case API_RELEASE:
     case API_RENEW_BATCH:
-    case API_TIMETABLE_PUT: /* the state machine lets only admins change an enforced timetable */
+    case API_TIMETABLE_PUT: /* the state machine restricts a timetable marked `enforced` to admins */
     case API_TIMETABLE_DELETE:
     case API_HEARTBEAT:
     case API_NOTIFIER_PUT:

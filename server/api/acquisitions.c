@@ -20,7 +20,7 @@ static bool parse_item(const struct given *given, json_t *object, struct api_req
 }
 
 /* Parses one item of the batch. If the item is invalid, its error body is stored in `item->problem`, to be returned as
- * the item's result. Returns false only if the arena is full. */
+ * the item's result. Returns false only if that error body doesn't fit into the arena. */
 static bool take_item(const struct given *given, json_t *object, struct api_acquisition *item)
 {
     *item = (struct api_acquisition){.request = {.route = API_ACQUIRE, .command.kind = COMMAND_ACQUIRE}};

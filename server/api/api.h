@@ -7,8 +7,12 @@
  * The module keeps no state between calls and does no I/O: the caller owns the input, the arena and the response. It
  * defines the tables of routes, body fields and error codes, which a test compares with the OpenAPI file.
  *
- * In this header, a "problem" is an error response in the format of RFC 9457. A slice is "absent" if its base is
- * NULL. */
+ * In this header, a "problem" is an error response in the format of RFC 9457. A slice is "absent" if its base is NULL.
+ *
+ * A command is a request in the form that the lock table takes, and an outcome is the table's decision about it. A
+ * schedule is a named lock, and its policy holds its settings. A timetable says when a job is due, and each such time
+ * is a firing. A freeze blocks new grants for the schedule ids in its scope. A feature version is the level of
+ * behaviour that all nodes of the cluster support. */
 #ifndef BATON_API_API_H
 #define BATON_API_API_H
 
@@ -46,7 +50,8 @@ struct api_input {
     struct slice fleet_lock_protocol; /* the fleet-lock-protocol header; absent if not sent */
 };
 
-/* The prefix of the schedule ids that FleetLock clients lock before they reboot (fleetlock.c). */
+/* FleetLock is a third-party protocol for coordinating reboots (fleetlock.c). Before a machine reboots, it locks a
+ * schedule whose id has this prefix. */
 #define API_REBOOT_PREFIX "reboot."
 
 enum api_route {
@@ -165,20 +170,21 @@ struct api_events {
     /* Set by a client that can poll instead of reading a stream. Such a client is refused first when the node runs
      * short of streams. */
     bool is_background;
-    uint64_t recent;          /* without Last-Event-ID, the stream starts this many events in the past */
+    uint64_t recent;          /* without Last-Event-ID, the stream first replays up to this many events */
     bool has_last_id;         /* the header Last-Event-ID was sent */
     bool last_id_is_readable; /* the header has the form GENERATION-INDEX-N; if not, the client gets a `reset` event */
     struct api_event_id last_id;
 };
 
 /* The timetable in the body of an acquire, as the client wrote it. The service validates it before adding it to the
- * command. A PUT of a timetable uses only `has_replace` and `replace`. */
+ * command. A PUT of a timetable stores its `replace` and `calendar` here, but the timetable itself in its command. */
 struct api_inline_timetable {
     bool is_given;
     bool has_replace;
     bool replace;
     /* The request's field `calendar`. If the cluster's feature version is too old for timetables, the service normally
-     * drops the timetable and goes on with the acquire. With this flag, it refuses the request. */
+     * drops the timetable and goes on with the acquire. With this flag, or for a timetable @manual or @at, it refuses
+     * the request instead. */
     bool calendar;
     /* If this is set, an invalid timetable fails the request instead of being dropped. It is set for forms, because
      * their one-line response has no place for `problem`. */
@@ -212,10 +218,12 @@ struct api_request {
     struct origin origin;     /* who sent an admin request, and why; see api_complete_origin */
     struct list_query list;   /* which page of a list to return; the list of runs uses only `limit` */
     struct api_filter filter;
-    /* The number of jobs that were removed from a heartbeat because the client's API token doesn't cover them. */
+    /* The number of jobs that were removed from an agent's heartbeat because the client's API token doesn't cover
+     * them. */
     uint64_t n_ignored_jobs;
-    /* A heartbeat's field `rejected_prefix`: the prefix of the job ids that the agent's rejected configuration file is
-     * about. The service derives the report's `rejection_prefixes` from it. */
+    /* A heartbeat's field `rejected_prefix`. If the agent (the process that runs a host's jobs) has rejected a
+     * configuration file, this is the prefix of that file's job ids. The service combines it with the API token's
+     * prefixes into the heartbeat's `rejection_prefixes`. */
     struct slice rejected_prefix;
     bool only_overdue;   /* API_SCHEDULE_LIST: the query has overdue=true */
     bool only_triggered; /* API_TIMETABLE_LIST: the query has triggered=true */
@@ -227,7 +235,7 @@ struct api_request {
     bool release;
     /* Whether the response to an acquire also gets the optional fields about the firing, such as `attempts_left` (see
      * render_acquire_notes). This is set if the request has a timetable, or the field `constraints`, `provisional` or
-     * `standby`. */
+     * `standby`. The service may clear it if the feature version is too old for timetables. */
     bool wants_notes;
     struct api_inline_timetable timetable;
     struct api_events events;                   /* for API_EVENTS */
@@ -299,8 +307,8 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
  * absent or conflicts with the request's constraints. */
 bool api_set_holder(struct api_request *request, struct slice holder, struct api_answer *answer) MUST_CHECK;
 
-/* Returns the maximum size of a request's body in bytes. Batches, heartbeats and a notifier's state may be larger than
- * other bodies. */
+/* Returns the maximum size of a request's body in bytes. Batches, heartbeats and the state that a notifier (`baton
+ * notify`) stores may be larger than other bodies. */
 size_t api_body_limit(struct slice method, struct slice path);
 
 /* Renders the outcome of a command, whether it succeeded or was refused. `request` comes from api_parse, and has its
@@ -367,8 +375,8 @@ struct api_schedules {
 void api_render_schedules(const struct api_schedules *page, struct api_answer *answer);
 void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *answer);
 
-/* Renders an error response. `field` (may be NULL) names the offending input, and `detail` tells the client what to
- * do. */
+/* Renders an error response. `field` (may be NULL) names the offending input, unless the response is plain text or in
+ * FleetLock's format. `detail` tells the client what to do. */
 void api_render_problem(enum api_code code, const char *field, const char *detail, struct api_answer *answer);
 /* Renders 503 for a request that needs the cluster feature version `needed`. `awaited` is a message that names the
  * member that doesn't support this version yet. */
@@ -380,7 +388,8 @@ void api_render_unknown(const struct api_request *request, struct slice idempote
  * response offers `new_key` for a retry, which must differ from the idempotency key of that acquire. */
 void api_render_given_back(const struct api_request *request, struct slice new_key, struct api_answer *answer);
 
-/* An item of GET /health: either a reason why a node is unavailable or degraded, or a note. */
+/* An item of GET /health: either a reason why a node is unavailable or degraded, or a note, which only informs the
+ * operator. */
 struct api_reason {
     const char *code;  /* "no_leader", "catching_up", … */
     struct slice text; /* a sentence for the operator, with advice if there is any */
@@ -427,7 +436,7 @@ struct api_cluster {
     const char *leader; /* NULL if no leader is known */
     uint64_t term;
     uint64_t commit_index;
-    uint8_t id[16]; /* the cluster id, which is sent only to a joining node */
+    uint8_t id[16]; /* the cluster id, which only api_render_joining writes */
     const struct api_node *nodes;
     size_t n_nodes;
     const struct member_view *change; /* the membership change in progress; NULL: none */

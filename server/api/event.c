@@ -3,7 +3,7 @@
  *
  * An event consists of an `id` line if it has an id, an `event` line with its type, and a `data` line with a JSON
  * object. The object always fits on one line, because JSON escapes line breaks. As in other responses, a regular field
- * without a value is written as null. Only optional fields, such as `job`, are left out. */
+ * without a value is written as null. Optional fields, such as `job`, are left out instead. */
 #include <inttypes.h>
 
 #include "api/render.h"
@@ -118,8 +118,8 @@ static void put_halt_event(struct json_writer *json, const struct event *event)
     json_put_text_or_null(json, "group", halt->image.group);
     json_put_word(json, "reason", firing_reason_name(halt->image.reason));
     json_put_flag(json, "ended", event->is_gone);
-    /* If a host runs a rolling job under the job's plain id instead of JOB@HOST, `event->job` is absent. The schedule
-     * id is then the job's name. */
+    /* A rolling job runs on every host, normally under the schedule ids JOB@HOST. If the run that halted the job used
+     * the plain id JOB instead, `event->job` is absent, and the schedule id is the job's name. */
     if (!slice_is_present(event->job)) {
         json_put_text(json, "job", halt->schedule_id);
     }

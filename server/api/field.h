@@ -80,7 +80,7 @@ struct given {
 /* ---- fields.c ---- */
 
 /* Returns the row that describes the route's body and command. Returns NULL for a route that is not a write, and for
- * the FleetLock routes, which have their own parser. */
+ * the routes of FleetLock (a protocol for coordinating reboots), which have their own parser. */
 const struct body_row *body_row(enum api_route route);
 /* The fields of one item in a batch of renewals, which are stored in command.renew. */
 const struct field_list *renewal_fields(void);
@@ -124,7 +124,8 @@ struct slice string_of(const json_t *value); /* absent unless the value is a str
 void request_set(struct api_request *request, size_t at, const void *value, size_t size);
 void request_set_number(struct api_request *request, const struct field_row *row, uint64_t number);
 
-/* Each of these validates and stores one value, or renders an error response that names the field and returns false. */
+/* Each of these validates and stores one value, or renders an error response and returns false. take_acquisitions
+ * accepts an invalid item, and stores the error as that item's result. */
 bool take_value(const struct given *given) MUST_CHECK;
 bool take_metadata(const struct given *given) MUST_CHECK;
 bool take_occurrence(const struct given *given, struct slice text) MUST_CHECK;
@@ -133,9 +134,10 @@ bool take_acquisitions(const struct given *given) MUST_CHECK;
 bool take_jobs(const struct given *given) MUST_CHECK;
 bool take_cannot_start(const struct given *given) MUST_CHECK;
 bool take_revision(const struct given *given) MUST_CHECK;
-/* A heartbeat has either a full report, or only the `revision` that stands for the agent's previous report. Checks that
- * it has exactly one of the two. For a full report, also fills in the defaults and checks that the other fields are
- * consistent with the list of jobs. */
+/* An agent's heartbeat has either a full report with its list of jobs, or the `revision` that stands for its previous
+ * report. Rejects a heartbeat with both, and normally one with neither: only an agent that reports a rejected
+ * configuration, and is stopping or over a limit, may omit both. For a full report, also fills in the defaults and
+ * checks that the other fields are consistent with the list of jobs. */
 bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *answer) MUST_CHECK;
 bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* copies and stores a validated string */
 

@@ -1,5 +1,6 @@
-/* fields: for each route, the table of its body's fields, with their types, bounds and defaults. A field that is not in
- * the table, has the wrong type or is out of bounds is rejected with an error that names it. */
+/* fields: for each write route except FleetLock's (fleetlock.c), the table of its body's fields, with their types,
+ * bounds and defaults. A field that is not in the table, has the wrong type or is out of bounds is rejected with an
+ * error that names it. */
 #include "api/field.h"
 #include "base/limits.h"
 

@@ -1,4 +1,6 @@
-/* firings: writes timetables and firings as JSON, including the fields about a firing in the response to an acquire. */
+/* firings: writes timetables and firings as JSON, including the fields about a firing in the response to an acquire.
+ *
+ * A timetable says when a job is due, and each such time is a firing. */
 #include "api/fleetlock.h"
 #include "api/render.h"
 
@@ -145,7 +147,7 @@ static void put_info(struct json_writer *json, const struct job_info *info)
 void render_timetable_fields(struct json_writer *json, const struct timetable_view *view,
                              const struct api_answer *answer)
 {
-    /* The age can be negative, because a follower's estimate of cluster time may lag. */
+    /* The age can be negative, because `now_ms` may be a follower's estimate of the leader's clock, which can lag. */
     int64_t age_ms = (int64_t)answer->now_ms - view->changed_ms;
     render_definition_fields(json, &view->plan);
     json_put_number_or_null(json, "changed_age_ms", view->has_changed, age_ms > 0 ? (uint64_t)age_ms : 0);

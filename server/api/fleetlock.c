@@ -2,8 +2,8 @@
  * reboot, and with the second it reports that it is back. Zincati's documentation describes them under "FleetLock
  * protocol".
  *
- * A FleetLock group maps to the schedule reboot.GROUP, whose slots limit how many machines may reboot at once. The
- * machine's id becomes the lock's holder. The protocol has no TTL, so the lock never expires.
+ * A FleetLock group maps to the lock reboot.GROUP, whose number of slots limits how many machines may reboot at once.
+ * The machine's id becomes the lock's holder. The protocol has no TTL, so the lock never expires.
  *
  * The protocol is defined by another project, so it differs from the rest of the API: unknown fields in a body are
  * ignored, and an error response has only the fields `kind` and `value`. */

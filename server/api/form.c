@@ -2,8 +2,11 @@
  * sends it.
  *
  * A form field is another spelling of a JSON field: ttl=1h means "ttl_ms": 3600000. Each value is converted to JSON and
- * then validated by that JSON field's row in fields.c, so both formats have the same limits and produce the same
- * command. */
+ * then validated by that JSON field's row in fields.c, so both formats have the same limits. A form has only some of
+ * the fields, and a few rules of its own (take_occurrence_word, take_cron, complete_timetable).
+ *
+ * An acquire can carry a timetable, which says when the job is due. Each such time is a firing, and an occurrence is
+ * the name of a firing. */
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -264,7 +267,8 @@ static bool check_without_timetable(const struct form *form)
 }
 
 /* Checks the form's timetable fields. A form with `cron` or `every` declares a timetable, and requests the lock for the
- * current firing unless `occurrence` names another one. */
+ * current firing unless `occurrence` names another one. With a timetable, `occurrence` must not be @minute, @hour or
+ * @day. */
 static bool complete_timetable(const struct form *form)
 {
     struct acquire_command *acquire = &form->request->command.acquire;

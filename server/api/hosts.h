@@ -1,4 +1,8 @@
-/* hosts: requests and responses about agents, hosts, drains and notifiers. */
+/* hosts: requests and responses about agents, hosts, drains and notifiers.
+ *
+ * An agent is the process that runs a host's jobs. Its heartbeats carry a report that lists them. A drained host starts
+ * no new runs, by an admin's order. A notifier is a `baton notify` process. A trigger is an extra firing of a job that
+ * an admin has ordered. */
 #ifndef BATON_API_HOSTS_H
 #define BATON_API_HOSTS_H
 
@@ -7,8 +11,8 @@
 
 /* ---- heartbeat.c ---- */
 
-/* `permit` describes what the client's API token allows. Removes the jobs that it doesn't cover from a heartbeat's
- * report, and counts them in `request->n_ignored_jobs`. Returns false if the arena is full. */
+/* `permit` describes what the client's API token allows. Removes the jobs that the token doesn't cover from a
+ * heartbeat's report, and counts them in `request->n_ignored_jobs`. Returns false if the arena is full. */
 bool api_heartbeat_narrow(struct api_request *request, const struct permit *permit, struct arena *arena) MUST_CHECK;
 
 /* Returns the schedule id at the start of a line of an agent's report: the text up to the first space, or the whole

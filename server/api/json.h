@@ -6,8 +6,8 @@
 
 #include "api/api.h"
 
-/* A writer appends compact JSON to `text`. Each function below writes one field of an object or, if the key is NULL,
- * one item of an array or the outermost value. Commas are added automatically. Keys are not escaped, so they must
+/* A writer appends compact JSON to `text`. Each json_put_* function writes one field of an object or, if the key is
+ * NULL, one item of an array or the outermost value. Commas are added automatically. Keys are not escaped, so they must
  * contain nothing that needs escaping. */
 struct json_writer {
     struct buffer *text;
@@ -42,13 +42,14 @@ void answer_end(struct json_writer *json);
 /* Renders a whole response of one line of plain text, and adds the newline. */
 void answer_line(struct api_answer *answer, unsigned status, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Starts an error response (a "problem" of RFC 9457), and writes the fields that all of them have. `row` is from the
- * table in code.c. For a FleetLock request, uses that protocol's error format instead. */
+ * table in code.c. For a request of the FleetLock reboot protocol, uses that protocol's error format instead. */
 struct json_writer problem_begin(struct api_answer *answer, const struct api_code_row *row, const char *detail);
 /* Writes only the fields that all error responses have, for an error that is nested in another response. */
 void problem_put_fields(struct json_writer *json, const struct api_code_row *row, const char *detail);
 
 /* Renders an error response into `answer` and returns false, so that a parser can `return refuse(…)`. `field` names the
- * offending input, and may be any bytes that the client sent. `detail` is the format of a whole sentence. */
+ * offending input, and may be any bytes that the client sent; plain-text and FleetLock responses omit it. `detail` is
+ * the format of a whole sentence. */
 bool refuse(struct api_answer *answer, enum api_code code, struct slice field, const char *detail, ...)
     PRINTF_LIKE(4, 5);
 

@@ -1,4 +1,5 @@
-/* occurrence: expands @minute, @hour and @day in the `occurrence` of an acquire. */
+/* occurrence: expands @minute, @hour and @day in the `occurrence` of an acquire, the field that names the due time for
+ * which the job is to run. */
 #ifndef BATON_API_OCCURRENCE_H
 #define BATON_API_OCCURRENCE_H
 

@@ -26,8 +26,8 @@ bool parse_origin(const struct api_input *input, struct arena *arena, struct ori
                   "The reason must be at most %u bytes of UTF-8 without NUL, percent-encoded.", LIMIT_REASON_BYTES);
 }
 
-/* Points to a command's own `actor` and `reason`, which some commands have in addition to the request's origin. Both
- * pointers are NULL for other commands. */
+/* Points to a command's own `actor` and `reason`, which some commands have in addition to those in `request->origin`.
+ * Both pointers are NULL for other commands. */
 struct own_fields {
     struct slice *actor;
     struct slice *reason;
@@ -65,7 +65,7 @@ void api_complete_origin(struct api_request *request, struct slice token_name)
         origin->reason = *own.reason = either(*own.reason, origin->reason);
     }
     origin->actor = either(origin->actor, slice_of("anonymous"));
-    if (own.actor != NULL && request->route != API_TRIGGER) { /* only a trigger may lack an actor and a reason */
+    if (own.actor != NULL && request->route != API_TRIGGER) { /* a trigger's command may lack an actor and a reason */
         *own.actor = origin->actor;
         *own.reason = either(origin->reason, slice_of("no reason given"));
     }

@@ -15,7 +15,7 @@ enum { STATUS_CONFLICT = 409 };
 /* Formats a duration, rounded up to whole seconds so that the value shown is never too short. */
 #define SECONDS_TEXT(ms) DURATION_TEXT(((ms) + 999) / 1000 * 1000)
 
-/* Writes why the acquire was refused and, if known, when a retry can succeed. */
+/* Writes why the acquire was refused and, for some refusals, when the client can try again. */
 static void write_skip(const struct api_request *request, const struct outcome *outcome, struct buffer *line)
 {
     int64_t next_s = outcome->notes.next_s;

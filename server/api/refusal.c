@@ -1,5 +1,9 @@
 /* refusal: turns a refusal by the state machine, such as lock_held, into an error response with advice for the client,
- * and into a short reason for the log. */
+ * and into a short reason for the log.
+ *
+ * A firing is one of the times at which a job's timetable says that it is due. An obstacle is the cause that the API
+ * reports in `blocked_by`, such as another host's failed run. An agent is the process that runs a host's jobs.
+ * FleetLock is a third-party protocol for coordinating reboots. */
 #include <string.h>
 
 #include "api/render.h"
@@ -178,8 +182,8 @@ static bool field_is(const char *field, const char *name)
     return field != NULL && strcmp(field, name) == 0;
 }
 
-/* Returns the `detail` text for an invalid_field error that the state machine reports. The parser has already caught
- * the errors that don't depend on the state. */
+/* Returns the `detail` text for an invalid_field error that the state machine reports. The parser catches most errors
+ * earlier, so these mainly depend on what the lock table has stored. */
 static const char *field_detail(enum api_route route, const char *field)
 {
     if (field_is(field, "ttl_ms") && route == API_FLEETLOCK_LOCK) {
@@ -234,7 +238,8 @@ static void write_no_ttl_will_do(const struct outcome *outcome, struct buffer *d
         (unsigned long long)outcome->minimum_ms, (unsigned long long)outcome->maximum_ms, LIMIT_TTL_MS);
 }
 
-/* Appends a `detail` text that names the group, and counts the policies and locks that prevent its deletion. */
+/* Appends a `detail` text that names the group, and counts the policies (settings of schedules) and locks that prevent
+ * its deletion. */
 static void write_group_in_use(const struct group_view *group, struct buffer *detail)
 {
     buffer_printf(detail, "Group %.*s is in use: ", SLICE_PRINT(group->name));
@@ -373,8 +378,8 @@ static void write_capacity(const struct api_request *request, const char *field,
     }
 }
 
-/* Some refusals about timetables, firings and purges have a different cause than their code's row in `refusals`
- * describes. Returns the `detail` text for such a refusal, or NULL for any other. */
+/* Some refusals about timetables, firings and purges (deletions of a whole schedule) have a different cause than their
+ * code's row in `refusals` describes. Returns the `detail` text for such a refusal, or NULL for any other. */
 static const char *firing_detail(const struct api_request *request, const struct outcome *outcome)
 {
     bool is_timetable = request->route == API_TIMETABLE_PUT || request->route == API_TIMETABLE_DELETE;

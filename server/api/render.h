@@ -1,5 +1,8 @@
 /* render: the functions that write the JSON objects that several responses share, such as a lock or a run. They write
- * fields in the order of the OpenAPI file. */
+ * fields in the order of the OpenAPI file.
+ *
+ * A timetable says when a job is due, and each such time is a firing. An outcome is the lock table's decision about a
+ * command. */
 #ifndef BATON_API_RENDER_H
 #define BATON_API_RENDER_H
 
@@ -45,7 +48,8 @@ const char *declaration_detail(enum declaration_status status);
 /* Appends the message of declaration_detail. If a cluster-wide limit was the cause, appends a message that names the
  * limit instead. */
 void declaration_write_detail(const struct outcome *outcome, struct buffer *detail);
-/* Writes the fields about the firing into the response to an acquire, whether it was granted or refused. */
+/* Writes the fields about the firing into the response to an acquire, whether it was granted or refused with 409. Some
+ * of them are written only if `request->wants_notes` is set. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 /* Writes the fields `phase` and `phase_since`, or nothing for PHASE_NONE. */
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms);
@@ -57,7 +61,7 @@ void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obs
 
 /* Writes a number of hosts, such as 2, "25%" or "all". */
 void render_host_count(struct json_writer *json, const char *key, uint32_t amount, bool is_percent);
-/* Writes max_failures, stage and reboots, unless they have their defaults. */
+/* Writes the constraints `max_failures`, `stage` and `reboots`, each unless it has its default. */
 void render_round_keys(struct json_writer *json, const struct constraints *constraints);
 /* Writes the field `constraints`, or nothing if the constraints are empty. */
 void render_constraints(struct json_writer *json, const struct constraints *constraints);
@@ -65,7 +69,7 @@ void render_constraints(struct json_writer *json, const struct constraints *cons
 /* ---- refusal.c ---- */
 
 /* render_refusal renders the error response for a refusal by the state machine. render_refusal_fields writes only the
- * fields of that error, for one result of a batch. */
+ * fields of that error, without braces, so that it also serves for one result of a batch. */
 void render_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
 void render_refusal_fields(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 /* Appends the `detail` text of a refusal, which tells the client what to do, followed by a zero byte. */

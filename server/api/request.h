@@ -11,7 +11,7 @@
 /* ---- event.c ---- */
 
 /* Parses the Last-Event-ID header, which may be absent. A malformed id doesn't fail the request: the client gets a
- * `reset` event instead. */
+ * `reset` event instead, which tells it that it may have missed events. */
 void parse_last_event_id(struct slice header, struct api_events *events);
 extern const char *const event_type_names[API_EVENT_TYPES]; /* NULL for a number that is no event type */
 
@@ -62,8 +62,8 @@ bool form_parse(struct slice body, struct arena *arena, struct api_request *requ
 bool body_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                 struct api_answer *answer) MUST_CHECK;
 
-/* Converts a timestamp to Unix time. Returns false unless the timestamp is after the epoch, has a UTC offset, and is a
- * whole second. */
+/* Converts a timestamp to Unix time. Returns false unless the timestamp is after the epoch and before FIRING_NEVER_S,
+ * has a UTC offset, and is a whole second. */
 bool whole_instant_parse(struct slice text, int64_t *at_s);
 
 #endif

@@ -1,7 +1,8 @@
 /* route: the table of routes, and api_parse, where the parsing of every request begins.
  *
  * api_parse finds the route by method and path, and then parses the name in the path, the query, the headers and the
- * body. Paths are matched as they were sent; only the segment that fills a placeholder is percent-decoded. */
+ * body. The two routes of the FleetLock protocol have their own parser (fleetlock.c). Paths are matched as they were
+ * sent; only the segment that fills a placeholder is percent-decoded. */
 #include <stdio.h>
 #include <string.h>
 
