@@ -1,4 +1,5 @@
-/* hosts: renders hosts and notifiers as JSON. */
+/* hosts: renders hosts, with their agents, and notifiers as JSON. An agent is the process that runs a host's jobs. A
+ * notifier is a `baton notify` process. */
 #include "api/hosts.h"
 
 #include "api/render.h"

@@ -26,7 +26,8 @@ struct api_jobs_summary {
     const uint64_t *counts; /* the number of jobs in each state, indexed by enum job_state */
     struct slice next;      /* the cursor for the next page; absent: this is the last page */
     int64_t wall_ms;
-    /* No job has had a new problem since `jobs_quiet_wall_ms`. It is 0 if no job has a problem on record. */
+    /* None of the jobs in `counts` has had a problem, such as a failed run, after `jobs_quiet_wall_ms`. It is 0 if none
+     * of them has a problem on record. */
     int64_t jobs_quiet_wall_ms;
     int64_t hosts_quiet_wall_ms;
     bool lists_removals;

@@ -1,3 +1,5 @@
+/* rounds: renders the rounds of a rolling job, as JSON and as one-line texts. A round is one firing (due time) of a
+ * rolling job, which runs on every host. A turn is one host's part of a round. */
 #include "api/status/rounds.h"
 
 #include "api/render.h"
@@ -96,8 +98,9 @@ static void describe_note(const struct round_note *note, struct buffer *text)
     }
 }
 
-/* Returns the number of hosts that joined the job after the round began, and have no part in it. Returns 0 for a retry,
- * which is a trigger for one host or for the remaining hosts, and so is not meant to run on all hosts. */
+/* Returns the number of hosts that joined the job after the round began, and have no part in it. Returns 0 for a round
+ * that an admin started for only one host, or for the hosts that have yet to succeed, because it is not meant to run on
+ * all hosts. */
 static size_t count_latecomers(const struct round *round)
 {
     return round->is_whole ? round->n_late : 0;
