@@ -1,6 +1,6 @@
 /* csrf: keeps a foreign web site from using a visitor's browser to reach this node (docs/internals/http.md, "Browser
  * requests"). The service calls csrf_refuse for every parsed request, before it checks the API token. The function is
- * pure, and passes all requests that don't come from a browser. */
+ * pure, and passes any request whose headers show no sign of a browser. */
 #ifndef BATON_AUTH_CSRF_H
 #define BATON_AUTH_CSRF_H
 

@@ -1,3 +1,5 @@
+/* Filters and merges the sorted job lists that agents report. A *scope* is a set of prefixes, and *covers* the job ids
+ * that begin with one of them. */
 #include "auth/scoped_jobs.h"
 
 #include "auth/scoped_list.h"

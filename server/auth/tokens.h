@@ -52,7 +52,8 @@ struct tokens {
 };
 
 /* Both create a set, which the caller frees with tokens_close. They reject the whole file if a line is invalid, a name
- * or a secret appears twice, or there is no token. The error gives the line number and the reason. */
+ * or a secret appears twice, or there is no token or more than LIMIT_TOKENS. The error gives the reason and, if one
+ * line is at fault, its number. */
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error) MUST_CHECK;
 enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error) MUST_CHECK;
 /* The two steps of tokens_read. tokens_load appends the file's content to `text`, and may be called on any thread. */
