@@ -3,7 +3,20 @@
  *
  * Each comment says what is bounded and, after "Past it:", what happens beyond the bound. There, "400 `invalid_field`"
  * is the HTTP status and error code of the response, and "exit 64" is batond's exit code. tests/checks/limits.py checks
- * these comments, and that tests/limits.txt names a test that reaches each bound. */
+ * these comments, and that tests/limits.txt names a test that reaches each bound.
+ *
+ * A *schedule* is the state kept for one job or lock id. Its *policy* is an admin's settings for it, and its *slots*
+ * are the number of grants that it allows at once. Its *timetable* says when the job is due. Each such time is a
+ * *firing*, which may start late within its *window*. An *occurrence* is a firing's name, usually its planned time
+ * (an *instant*). The *ledger* records what became of each firing. A *standby* is an acquire that waits to take
+ * over a firing from another host.
+ *
+ * An *agent* runs a host's jobs, and lists them in its *heartbeats*. A *rolling job* runs on every host. Each host
+ * is a *participant*, and its part of a firing is its *turn*. In a *halt*, the other hosts may not start, because
+ * one has failed or is down. A *notifier* is a `baton notify` process, which sends alerts.
+ *
+ * A *frame* is a message between nodes. An *operation* is a client's command on its way into the Raft log, and its
+ * *outcome* is the result. */
 #ifndef BATON_BASE_LIMITS_H
 #define BATON_BASE_LIMITS_H
 
@@ -146,14 +159,15 @@
 /* Cost of the items of one batch that are submitted together, in bytes of the schedules that they touch
  * (service/portion.h). Past it: the remaining items are submitted when these have been decided. */
 #define LIMIT_PORTION_COST  (32u * 1024u * 1024u)
-/* Groups. Past it: 507 `capacity` for a new one. */
+/* Groups, whose slots several schedules share. Past it: 507 `capacity` for a new one. */
 #define LIMIT_GROUPS        10000u
 /* Slots of a group. Past it: 400 `invalid_field`. */
 #define LIMIT_GROUP_SLOTS   10000u
 /* Holders that are listed when a full group refuses an acquire. Past it: the oldest are listed, and `held` counts
  * all. */
 #define LIMIT_GROUP_HOLDERS 64u
-/* Freezes. Past it: 507 `capacity` for a new one. */
+/* Freezes. A freeze, or pause, blocks new grants for the schedules in its scope. Past it: 507 `capacity` for a new
+ * one. */
 #define LIMIT_FREEZES       1000u
 /* Milliseconds of a freeze, a drain or an acknowledgement, a year. Past it: 400 `invalid_field`. */
 #define LIMIT_FREEZE_MS     (365ull * 24u * 3600u * 1000u)
@@ -186,9 +200,10 @@
 /* Prefixes that each get their own LIMIT_FIRING_WARNINGS in one minute. Past it: all further prefixes share one such
  * allowance. */
 #define LIMIT_WARNING_PREFIXES 100u
-/* Declarers, the hosts that have sent a timetable, that the timetable lists by name. Past it: a new declarer replaces
- * the one that was seen longest ago, if that was a day ago or the new one has changed the definition. Otherwise the new
- * one is not listed. */
+/* Declarers that a timetable lists by name. A declarer is a host that has sent the timetable. Past it: a new declarer
+ * replaces the one that was seen longest ago, if that was at least a day ago or the new one has changed the definition.
+ * Otherwise the new one is not listed. If only one listed declarer has the stored definition, a new declarer with
+ * another definition never replaces that one. */
 #define LIMIT_DECLARERS        16u
 /* Declarers that don't fit into a timetable's list (LIMIT_DECLARERS) and are not agents. The timetable keeps a hash of
  * each one's name, so that it is not deleted while they use it. Past it: further ones share one hash and can't
@@ -205,20 +220,23 @@
 /* Milliseconds by which an occurrence may lie ahead of the service's clock. Past it: 409 `outside_window` under an
  * enforced timetable; otherwise it is granted, and marked `ahead`. */
 #define LIMIT_AHEAD_MS         3600000u
-/* Planned firings of a schedule that are open at once. Past it: the oldest is closed before its window ends. */
+/* Planned firings of a schedule that are open at once. Past it: the oldest one that is waiting for a run is closed
+ * before its window ends. */
 #define LIMIT_OPEN_FIRINGS     64u
 /* Consecutive firings that were missed for the same reason and have a record each. Past it: they become one record with
  * a count. */
 #define LIMIT_SINGLE_MISSES    16u
-/* Triggers of a schedule that are open or running. Past it: 507 `capacity`. */
+/* Triggers of a schedule that are open or running. A trigger is an extra firing that an admin opens. Past it: 507
+ * `capacity`. */
 #define LIMIT_TRIGGERS         8u
-/* Firings that one tick command opens. Past it: the rest goes into the next tick, or is recorded as one gap of missed
- * firings. */
+/* Firings that one tick opens. A tick is the leader's command that opens and closes firings. Past it: the rest goes
+ * into the next tick, or is recorded as one gap of missed firings. */
 #define LIMIT_TICK_INSTANTS    16u
 /* Acquires that wait as standbys for one firing. Past it: a further acquire is tried once without waiting, and its
- * refusal has `"standby": false`. */
+ * refusal has `"standby": false`, unless old standbys can be dismissed to make room (`standby_admit`). */
 #define LIMIT_STANDBYS         8u
-/* Milliseconds in which a provisional grant must be confirmed. Past it: it ends as `abandoned`. */
+/* Milliseconds in which the holder of a provisional grant must confirm it with a renewal; less if the TTL is shorter.
+ * Past it: the grant ends as `abandoned`. */
 #define LIMIT_PROVISIONAL_MS   5000u
 /* Outages of the cluster that are remembered, to correct cool-downs and `overdue` for the lost time. Past it: the
  * shortest outage is merged into the one before it. */
@@ -244,9 +262,10 @@
 #define LIMIT_CANNOT_START        16u
 /* Milliseconds of an agent's forget_after, a year. Past it: 400 `invalid_field`. */
 #define LIMIT_AGENT_FORGET_MS     (365ull * 24u * 3600u * 1000u)
-/* Milliseconds without a heartbeat. Past it: the agent is down. */
+/* Milliseconds without a heartbeat from an agent that is up. A new leader counts them from when it began to serve. Past
+ * it: the agent is down. */
 #define LIMIT_HEARTBEAT_MS        30000u
-/* Drained hosts. Past it: 507 `capacity` for a new one. */
+/* Drained hosts, which an admin has told to start no new runs. Past it: 507 `capacity` for a new one. */
 #define LIMIT_DRAINS              10000u
 /* Recorded admin actions of each of two classes: changes of settings, and all other operations. Past it: the oldest
  * action of that class is dropped. */
@@ -254,7 +273,7 @@
 /* Recorded admin actions of each class for one job, scope, host, group or member. Past it: that subject's oldest action
  * of the class is dropped. */
 #define LIMIT_SUBJECT_ACTIONS     64u
-/* Acknowledged jobs. Past it: 507 `capacity` for a new one. */
+/* Acknowledged jobs, whose problems an admin has marked as known. Past it: 507 `capacity` for a new one. */
 #define LIMIT_ACKS                10000u
 /* Pairs of a cause and a host that one acknowledgement covers. Past it: 400 `invalid_field`. */
 #define LIMIT_ACK_CAUSES          1000u
@@ -265,13 +284,13 @@
 #define LIMIT_REMOVALS            10000u
 /* Participants of one rolling job. Past it: 507 `capacity` for a new one. */
 #define LIMIT_JOB_HOSTS           10000u
-/* The highest stage of a participant. Past it: 400 `invalid_field`. */
+/* The highest stage of a participant. Hosts with a lower stage go first. Past it: 400 `invalid_field`. */
 #define LIMIT_STAGE               1000000u
 /* Milliseconds for which a waiting participant of a rolling job yields to another one whose last start is older, but
- * which has not requested the lock yet. This is longer than an agent's longest delay between polls. Past it: the
- * waiting participant takes the turn. */
+ * which has not requested the lock yet; at most half of the request's wait. This is longer than an agent's longest
+ * delay between polls. Past it: the waiting participant takes the turn. */
 #define LIMIT_TURN_HOLD_MS        5000u
-/* Parents of a job. Past it: 400 `invalid_field`. */
+/* Parents of a job, the jobs in its `after` key. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u
 /* Milliseconds of the TTL of a notifier's lock since feature version 6, unless the policy's minimum is higher. Past it:
  * the TTL is cut to this value. */
@@ -397,8 +416,8 @@
 
 /* Backups that are being read from one node. Past it: 503 `overloaded`. */
 #define LIMIT_BACKUPS        1u
-/* Milliseconds for which a snapshot that is due waits for a client that is reading a backup. Past it: the download is
- * aborted, and the partial backup can't be restored. */
+/* Milliseconds for which a snapshot that is due waits for a client that is reading a backup. On a full disk it doesn't
+ * wait. Past it: the download is aborted, and the partial backup can't be restored. */
 #define LIMIT_BACKUP_HOLD_MS 60000u
 
 /* ---- Bodies of frames between members ---- */
