@@ -18,7 +18,7 @@ struct certificate_change {
     const char *node;         /* this node's name */
     const char *http_address; /* the HOST:PORT that it advertises to clients */
     const char *peer_host;    /* its host in the member list; NULL: no TLS between nodes */
-    bool is_confirmed;        /* after SIGHUP: `next` may lack the advertised host or the intermediates */
+    bool is_confirmed;        /* after SIGHUP: `next` may lack the advertised host or intermediate CAs */
 };
 
 /* Returns ERROR_INVALID if the new certificate must not be used. The message says whether its validity period, its

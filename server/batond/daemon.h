@@ -1,5 +1,7 @@
 /* daemon: struct node, which holds all modules of a running batond, and the functions that this folder's files
- * share. */
+ * share.
+ *
+ * The replica is the module that runs Raft. EXIT_ASKED is the exit code 0. */
 #ifndef BATON_BATOND_DAEMON_H
 #define BATON_BATOND_DAEMON_H
 
@@ -63,8 +65,8 @@ struct node {
  * closes the modules that are already open. */
 int node_start(struct node *node) MUST_CHECK;
 
-/* Joins the cluster that --join names, for a node with an empty data directory. Retries until the cluster responds.
- * Returns EXIT_ASKED on success, and otherwise the exit code. */
+/* Joins the cluster that --join names, for a node whose data directory belongs to no cluster yet. Retries until a
+ * member accepts the node. Returns EXIT_ASKED on success, and otherwise the exit code. */
 int node_join(struct node *node) MUST_CHECK;
 
 /* The callbacks of storage and of the replica; `arg` is the node. */

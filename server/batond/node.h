@@ -2,7 +2,9 @@
  *
  * main() calls node_run once. It opens the event loop, storage, the service, the HTTP server, the peer network and the
  * replica, and connects their callbacks (startup.c). It then runs the event loop until the node is asked to stop, and
- * shuts the modules down (daemon.c). */
+ * shuts the modules down (daemon.c).
+ *
+ * The replica is the module that runs Raft, and the service is the one that handles the API's requests. */
 #ifndef BATON_BATOND_NODE_H
 #define BATON_BATOND_NODE_H
 

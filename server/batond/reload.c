@@ -1,3 +1,5 @@
+/* reload: polls the tokens file and the TLS files, and applies their changes to the running node. The tokens file is
+ * one group, and the certificate, key and CA are another. */
 #include "batond/reload.h"
 
 #include <stdlib.h>

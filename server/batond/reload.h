@@ -2,9 +2,9 @@
  *
  * A pool thread reads the files once a second, so a file system that hangs doesn't stall the event loop. It opens them
  * by path, so they may be rewritten, renamed or swapped behind a symlink. A change is applied when two reads in a row
- * agree, and exactly the bytes that were read are applied. The TLS files change together or not at all. If a change is
- * rejected, the node keeps its current settings, logs the reason once, and reports /health as degraded until the file
- * is corrected. */
+ * agree, or at once on SIGHUP, and exactly the bytes that were read are applied. The TLS files change together or not
+ * at all. If a change is rejected, the node keeps its current settings, logs the reason once (and again for each
+ * SIGHUP), and reports /health as degraded until a reload succeeds. */
 #ifndef BATON_BATOND_RELOAD_H
 #define BATON_BATOND_RELOAD_H
 

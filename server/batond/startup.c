@@ -1,7 +1,10 @@
 /* startup: opens a node's modules in order: storage, which holds the node's identity; the service and the HTTP server;
  * the peer network; and the replica. The HTTP port opens before the cluster is bootstrapped, so that GET /health can
  * say what the node is waiting for. A new node that joins a cluster does so earlier, before its HTTP port opens. If a
- * step fails, the shutdown in daemon.c closes what is already open. */
+ * step fails, the shutdown in daemon.c closes what is already open.
+ *
+ * The replica runs Raft, and the service handles the API's requests. The identity is the file in a data directory
+ * that names its node and cluster. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,8 +89,9 @@ static int start_storage(struct node *node)
     return failed == ERROR_NONE ? EXIT_ASKED : start_fail_data(node, failed, &error);
 }
 
-/* Takes the node's name and member list from the data directory, if it has them. They take precedence over the defaults
- * and over --cluster, and a --node that differs is an error. */
+/* Takes the node's name and member list from the data directory, if it has them. They take precedence over the
+ * defaults, and a --node that differs is an error. The stored list also overrides --cluster, once the directory belongs
+ * to a cluster. */
 static int start_identity(struct node *node)
 {
     struct error_text error;
@@ -116,8 +120,8 @@ static int start_identity(struct node *node)
                         options->data_dir, why.text);
         return start_fail(node, EXIT_DATA, &error);
     }
-    /* A node that joined or was restored has no founders in its identity. Its stored list has only its own entry, by
-     * which the other members know it. */
+    /* A node that joined or was restored has no founders (the cluster's initial members) in its identity. Its stored
+     * member list has only its own entry, by which the other members know it. */
     bool has_joined = identity->initialised && !slice_is_present(identity->founders);
     node->spec_is_default = node->spec.n_members == 1 && !options->has_cluster && !has_joined;
     if (spec_find(&options->moved, options->node) != NULL) {
