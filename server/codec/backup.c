@@ -1,3 +1,5 @@
+/* backup: writes and reads a backup file, part by part: a header, one record for each chunk of the snapshot, and an
+ * end record. */
 #include "codec/backup.h"
 
 #include <inttypes.h>

@@ -39,9 +39,9 @@ struct backup_info {
     uint64_t bytes; /* the size of the file */
 };
 
-/* Loads the whole backup into the empty `table`. Returns ERROR_CORRUPT with the offset in `text`, ERROR_VERSION if a
- * newer build wrote it, or the source's error. After an error, the table may only be closed, and `info` has what was
- * read until then. */
+/* Loads the whole backup into the empty `table`. Returns ERROR_CORRUPT with the offset in `text`, ERROR_VERSION if the
+ * backup needs a newer build, or the source's error. After an error, the table may only be closed, and `info` has what
+ * was read until then. */
 enum error backup_read(const struct backup_source *source, struct lock_table *table, struct backup_info *info,
                        struct error_text *text) MUST_CHECK;
 

@@ -1,5 +1,9 @@
-/* Converts commands to and from their protobuf messages, for log entries and for forwarding to the leader. Each kind of
- * command has a layout table (layout.h), and some have a function that validates combinations of fields. */
+/* Converts commands to and from their protobuf messages, for log entries and for forwarding to the leader. A command is
+ * a request in the form that the lock table takes. Each kind except COMMAND_NOOP has a layout table (layout.h), and
+ * some have a function that validates combinations of fields.
+ *
+ * A timetable says when a job is due, and each such time is a firing. Facts are values that the leader works out, for
+ * example from a cron expression, and adds to a command. */
 #include "codec/layouts.h"
 #include "core/model/feature_version.h"
 
@@ -40,9 +44,9 @@ static const struct layout firing_facts_layout = {&wire__firing_facts__descripto
                                                   FIELDS(firing_facts_fields), .is_empty = firing_facts_are_empty,
                                                   .is_valid = firing_facts_are_valid};
 
-/* For a timetable that a command declares, the leader computes a hash and the next firing. In the struct, these two are
- * in the command's `facts`, but on the wire they belong to the `Declaration` message. `wire` is NULL if the command
- * declares no timetable. */
+/* For a timetable that a command carries ("declares"), the leader computes a hash and the next firing. In the struct,
+ * these two are in the command's `facts`, but on the wire they belong to the `Declaration` message. `wire` is NULL if
+ * the command declares no timetable. */
 static void declared_facts_to_wire(const struct firing_facts *facts, Wire__Declaration *wire)
 {
     if (wire != NULL) {
@@ -679,8 +683,9 @@ void command_to_wire(const struct command *command, struct wire_writer *writer, 
     if (slice_is_present(command->origin.actor)) {
         wire->origin = layout_encode(&origin_layout, &command->origin, writer);
     } else {
-        /* Without an origin, the message has only one field: the one for the command's kind. These fields are numbered
-         * from 1 without a gap, so the field's index in the descriptor is its number minus 1. */
+        /* Without an `origin` (who sent an admin command, and why), the message has only one field: the one for the
+         * command's kind. These fields are numbered from 1 without a gap, so the field's index in the descriptor is its
+         * number minus 1. */
         wire_writer_narrow(writer, &wire->base, wire->kind_case - 1, 1);
     }
     if (command->kind == COMMAND_NOOP) {

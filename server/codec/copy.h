@@ -1,9 +1,9 @@
-/* copy: makes deep copies of commands and outcomes. These structs don't own their strings, which point into a received
- * frame or into the lock table, for example. A command or outcome must therefore be copied if it is to outlive the
- * frame or the table's next change.
+/* copy: makes deep copies of commands (requests to the lock table) and outcomes (its decisions). These structs don't
+ * own their strings, which point into a frame (a message from another node) or into the lock table, for example. A
+ * command or outcome must therefore be copied if it is to outlive the frame or the table's next change.
  *
- * Only the parts that would be encoded are deep-copied. For example, an outcome's `grant` is skipped unless `has_grant`
- * is set. */
+ * In general, only the parts that would be encoded are deep-copied. For example, an outcome's `grant` is skipped unless
+ * `has_grant` is set. */
 #ifndef BATON_CODEC_COPY_H
 #define BATON_CODEC_COPY_H
 
@@ -12,8 +12,8 @@
 
 /* Deep-copies a command into `arena`. Returns false if the arena's limit is reached. */
 bool copy_command(struct arena *arena, const struct command *from, struct command *to) MUST_CHECK;
-/* Deep-copies an outcome into `arena`, which must have no limit. If `shared` is not NULL, it is an outcome with the
- * same holders, and the copy points to its array of holders instead of duplicating it. */
+/* Deep-copies an outcome into `arena`, which must have no limit. If `shared` is not NULL, it must list the same lock
+ * holders as `from`, and the copy then points to `shared->holders` instead of duplicating that array. */
 void copy_outcome(struct arena *arena, const struct outcome *from, const struct outcome *shared, struct outcome *to);
 bool outcomes_show_same_holders(const struct outcome *a, const struct outcome *b);
 

@@ -1,8 +1,9 @@
-/* entry: encodes and decodes one Raft log entry, which holds a batch of commands and the leader's time.
+/* entry: encodes and decodes one Raft log entry, which holds a batch of commands (requests to the lock table) and the
+ * leader's time. A feature version is the level of behaviour that all nodes of the cluster support.
  *
  * server/codec converts between the plain structs of core and bytes, using protobuf-c: log entries (this file),
- * messages between members (frame.h), snapshots (snapshot.h) and backups (backup.h). It validates in both directions
- * and does no I/O.
+ * messages between members (frame.h), snapshots (snapshot.h) and backups (backup.h). It validates what it decodes and,
+ * except for snapshots, what it encodes. It does no I/O.
  *
  * The leader (replica/requests/batches.c) adds commands with entry_commands_add, and finishes the entry with
  * entry_encode_with. Every node calls entry_decode when it applies the committed entry (replica/requests/apply.c). A
@@ -24,7 +25,7 @@ struct entry {
     /* The entry's number among those that this process has proposed. When the entry is applied, the process uses the
      * number to find the requests that wait for its outcomes. */
     uint64_t batch;
-    uint64_t now_ms; /* the leader's cluster time */
+    uint64_t now_ms; /* cluster time: the leader's monotonic count of milliseconds */
     int64_t wall_ms;
     bool no_growth;
     /* Whether a majority of the voters agrees on `wall_ms` (see `struct apply_context`). This flag needs feature

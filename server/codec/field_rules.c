@@ -12,7 +12,8 @@ static bool is_json_object(struct slice text)
     return text.base[0] == '{' && text.base[text.len - 1] == '}' && text_is_utf8(text);
 }
 
-/* The scope of a freeze is "*", a schedule id, or a prefix of a schedule id followed by '*'. */
+/* A freeze blocks new locks for the ids in its scope. A scope is "*", a schedule id, or a prefix of a schedule id
+ * followed by '*'. */
 static bool is_scope(struct slice scope)
 {
     if (scope.base[scope.len - 1] == '*') {
@@ -53,7 +54,7 @@ const struct rule firing_reason_rule = {.most = FIRING_REASONS - 1};
 const struct rule phase_rule = {.most = PHASE_WAITING_TO_REBOOT};
 const struct rule obstacle_name_rule = {1, LIMIT_NAME_BYTES, text_is_utf8};
 const struct rule gap_count_rule = {.most = SECONDS_MAX};
-/* The next two rules set no maximum length, because core limits these texts. */
+/* The next two rules set no maximum length, because the lock table (server/core) limits these texts. */
 const struct rule job_list_rule = {0, INT64_MAX, is_job_list};
 const struct rule cannot_start_rule = {0, INT64_MAX, text_is_utf8};
 const struct rule agent_version_rule = {0, LIMIT_AGENT_VERSION_BYTES, text_is_utf8};

@@ -1,4 +1,5 @@
-/* Dispatches the encoding and decoding of frames. One table gives each kind its name, size limit, encoder and decoder.
+/* Dispatches the encoding and decoding of frames, the messages between the members of a cluster. One table gives each
+ * kind its name, size limit, encoder and decoder.
  *
  * This file implements the frames for the handshake, bootstrap, clocks, time zones and agents' heartbeats. Raft's
  * frames are in frame_raft.c, those of forwarded requests in frame_operations.c, and health reports in
@@ -115,8 +116,8 @@ static bool hints_from_wire(const Wire__Hello *wire, struct arena *arena, struct
     return true;
 }
 
-/* A hello is the only frame in which unknown fields are ignored, because different builds use it to agree on their
- * versions. */
+/* The hello, which opens a connection, is the only frame in which unknown fields are ignored, because different builds
+ * use it to agree on their versions. */
 static bool frame_decode_hello(struct slice body, struct arena *arena, struct frame *frame)
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
@@ -199,7 +200,8 @@ static bool frame_decode_founding_question(struct slice body, struct arena *aren
            wire_take_fixed(wire->incarnation, question->incarnation, sizeof question->incarnation);
 }
 
-/* A response must list 1 to LIMIT_MEMBERS founders in the state FOUNDING_LIST, and none in the other two states. */
+/* A response must list 1 to LIMIT_MEMBERS founders (initial members of the cluster) in the state FOUNDING_LIST, and
+ * none in the other two states. */
 static bool founders_are_valid(int state, size_t n_founders)
 {
     return state == FOUNDING_LIST ? n_founders >= 1 && n_founders <= LIMIT_MEMBERS
@@ -393,8 +395,8 @@ size_t frame_limit(unsigned kind)
     return frame_kind_is_valid(kind) ? frame_rules[kind].limit : 0;
 }
 
-/* Outcomes need a higher factor. An almost empty outcome, such as the result of one renewal in a batch, takes more than
- * a hundred times its encoded size once it is decoded. */
+/* A frame of outcomes (the leader's decisions about forwarded commands) needs a higher factor. An almost empty outcome,
+ * such as the result of one renewal in a batch, takes more than a hundred times its encoded size once it is decoded. */
 size_t frame_memory_factor(enum frame_kind kind)
 {
     return kind == FRAME_OUTCOMES ? 256 : 64;

@@ -8,7 +8,10 @@
  * depends on libraft. Input is untrusted: each decoder is bounded by its kind's size limit and by its arena.
  *
  * A *run id* identifies one process of a node, and an *incarnation* identifies its data directory. The *founders* are
- * the initial members of a cluster. In names, `rules` means the feature version. */
+ * the initial members of a cluster. In names, `rules` means the feature version, the level of behaviour that all nodes
+ * support. A command is a request in the form that the lock table takes, and an outcome is the table's decision about
+ * it. An *operation* is a command that a follower forwards to the leader. An *agent* is the process that runs a host's
+ * jobs. */
 #ifndef BATON_CODEC_FRAME_H
 #define BATON_CODEC_FRAME_H
 
@@ -199,8 +202,8 @@ struct frame_clock {
 /* Returns false if `wall_ms` is so far from the epoch that sums of such times could overflow. */
 bool frame_clock_is_valid(const struct frame_clock *clock);
 
-/* The leader's list of the agents from which it has received a heartbeat since it last sent this frame
- * (replica/presence/seen.h). */
+/* The leader's list of the agents from which it has received a heartbeat since it last sent this frame, so that other
+ * members can show when each agent was last seen (replica/presence/seen.h). */
 struct frame_seen {
     const uint64_t *keys; /* for each agent, a checksum of its host and name */
     size_t n_keys;        /* 1 … LIMIT_AGENTS */
@@ -215,7 +218,8 @@ struct frame_zones {
     size_t n_zones;          /* 1 … LIMIT_COMPARED_ZONES */
 };
 
-/* One problem or note in the sender's health report. The receiver also accepts a `code` that it doesn't know. */
+/* One problem, or one note that only informs the operator, in the sender's health report. The receiver also accepts a
+ * `code` that it doesn't know. */
 struct frame_health_reason {
     struct slice code;
     struct slice node; /* the node that is affected; absent: the whole cluster */
@@ -276,9 +280,9 @@ enum operation_status {
 
 /* The leader's result for one forwarded operation.
  *
- * If all slots of a schedule are taken, each refusal for that schedule lists the same holders, and there can be
- * hundreds of them. So the results in one frame may share the array of holders. It is then sent once, and shared again
- * after decoding. */
+ * A lock can have many slots, each with one holder. If all are taken, each refusal of that lock lists the same holders,
+ * and there can be hundreds of them. So the results in one frame may share the array of holders. It is then sent once,
+ * and shared again after decoding. */
 struct frame_operation_result {
     uint64_t number;
     enum operation_status status;
@@ -387,9 +391,9 @@ void frame_encode(const struct frame *frame, struct buffer *body);
 /* Decodes and validates the body of a frame. The decoded frame points into `body`, and into `arena`, whose limit the
  * caller sets (frame_memory_factor). Log entries and chunks are not copied, and may have any alignment.
  *
- * Returns ERROR_INVALID unless the bytes are exactly one well-formed body of this kind. Lengths, counts and
- * enumerations are all checked here, so the caller need not check them. An unknown field is an error, except in a
- * hello. */
+ * Returns ERROR_INVALID unless the bytes are exactly one well-formed body of this kind. Lengths, counts and names are
+ * checked here. The contents of log entries, snapshot chunks and a Raft configuration are not, and some ranges within a
+ * command are left to the lock table. An unknown field is an error, except in a hello. */
 enum error frame_decode(enum frame_kind kind, struct slice body, struct arena *arena, struct frame *frame,
                         struct error_text *text) MUST_CHECK;
 

@@ -1,6 +1,6 @@
-/* Fills a struct from its protobuf-c message by walking its layout, and validates it. The message is untrusted, so the
- * length of a list is checked before its items are stored. Decoding continues after an invalid value, because an
- * unknown field (ERROR_VERSION) takes precedence. */
+/* Fills a struct from its protobuf-c message by walking its layout (the table of its fields, layout.h), and validates
+ * it. The message is untrusted, so the length of a list is checked before its items are stored. Decoding continues
+ * after an invalid value, because an unknown field (ERROR_VERSION) takes precedence. */
 #include "codec/layout.h"
 
 static void decode_message(struct wire_reader *reader, const struct layout *layout, const void *message, void *record);

@@ -1,4 +1,4 @@
-/* Builds the protobuf-c message of a struct from its layout. */
+/* Builds the protobuf-c message of a struct from its layout, the table of its fields (layout.h). */
 #include "codec/layout.h"
 
 void wire_writer_init(struct wire_writer *writer, bool validates)

@@ -1,5 +1,8 @@
 /* layouts: declares the layouts and value rules (layout.h) that several files of codec use, and the functions that
- * convert commands and outcomes to and from protobuf-c messages. Private to codec. */
+ * convert commands and outcomes to and from protobuf-c messages. Private to codec.
+ *
+ * A layout is a table that maps a struct to its protobuf message. A command is a request in the form that the lock
+ * table takes, and an outcome is the table's decision about it. A frame is a message between members. */
 #ifndef BATON_CODEC_LAYOUTS_H
 #define BATON_CODEC_LAYOUTS_H
 
@@ -23,7 +26,7 @@ extern const struct rule pause_start_rule;
 extern const struct rule drain_ttl_rule;
 extern const struct rule group_slots_rule;
 extern const struct rule seconds_rule;   /* an instant, in seconds since the epoch */
-extern const struct rule gap_count_rule; /* how many past firings a tick command reports as one range */
+extern const struct rule gap_count_rule; /* how many of a job's past due times a tick command reports as one range */
 extern const struct rule run_outcome_rule;
 extern const struct rule firing_reason_rule;
 extern const struct rule phase_rule;
@@ -41,9 +44,9 @@ bool quota_is_valid(struct slice prefixes, uint64_t most);
 extern const struct layout policy_layout, constraints_layout, report_layout, definition_layout, job_info_layout,
     declaration_layout, firing_layout, reboot_obstacle_layout;
 
-/* Validates a timetable that the lock table has already accepted, as it appears in an outcome or a snapshot. The
- * definition's numbers must be in range. `unplanned_occurrence` and `unplanned_holder` must be both present or both
- * absent. */
+/* Validates a timetable (when a job is due) that the lock table has already accepted, as it appears in an outcome or a
+ * snapshot. The definition's numbers must be in range. `unplanned_occurrence` and `unplanned_holder` must be both
+ * present or both absent. */
 bool stored_timetable_is_valid(const struct timetable_definition *definition, struct slice unplanned_occurrence,
                                struct slice unplanned_holder);
 
@@ -66,8 +69,8 @@ enum error command_from_wire(const Wire__Command *wire, struct arena *arena, str
 
 extern const struct layout outcome_layout, grant_layout;
 
-/* Converts an outcome to its message. If `shared` is not NULL, it is an earlier outcome in the same frame that has the
- * same holders. The message then omits the holders, and `outcome_from_wire` takes them from its `shared`. */
+/* Converts an outcome to its message. If `shared` is not NULL, it is an earlier outcome in the same frame that lists
+ * the same lock holders. The message then omits the holders, and `outcome_from_wire` takes them from its `shared`. */
 Wire__Outcome *outcome_to_wire(const struct outcome *outcome, const struct outcome *shared, struct wire_writer *writer);
 enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *shared, struct arena *arena,
                              struct outcome *outcome) MUST_CHECK;
@@ -79,8 +82,8 @@ enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *sh
 #define OUTCOME_FIELD_BYTES LIMIT_NAME_BYTES
 
 bool outcome_is_valid(const struct outcome *outcome, const struct outcome *shared);
-/* Returns true if the outcome needs no `AcquireNotes` message. That message holds `notes`, and also the obstacle that
- * follows from the outcome's code (core/model/released_outcome.h). */
+/* Returns true if the outcome needs no `AcquireNotes` message. That message holds `notes`, and also the obstacle (the
+ * API's `blocked_by`) that follows from the outcome's code (core/model/released_outcome.h). */
 bool notes_are_empty(const struct outcome *outcome);
 
 /* ---- snapshot_layouts.c ---- */

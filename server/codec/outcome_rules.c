@@ -1,5 +1,6 @@
-/* Checks that an outcome has the parts that its code requires, so that a response can be rendered from it. When an
- * outcome is encoded, a failed check means a bug, and aborts the process. When it is decoded, the frame is rejected. */
+/* Checks that an outcome (the lock table's decision about a command) has the parts that its code requires, so that a
+ * response can be rendered from it. When an outcome is encoded, a failed check means a bug, and aborts the process.
+ * When it is decoded, the frame is rejected. */
 #include "codec/layouts.h"
 #include "core/model/released_outcome.h"
 
@@ -13,8 +14,9 @@ bool notes_are_empty(const struct outcome *outcome)
            notes->refused_wall_ms == 0 && notes->start_left_ms == 0;
 }
 
-/* Checks the list of holders that a refusal shows. They must have no metadata. Holders that come from `shared` were
- * already checked with that outcome, so they only have to be the same array. */
+/* Checks the list of holders that a refusal shows. They must have no metadata. `shared`, if not NULL, is an earlier
+ * outcome with the same holders. They were already checked with that outcome, so they only have to be the same
+ * array. */
 static bool holders_are_valid(const struct outcome *outcome, const struct outcome *shared)
 {
     if (outcome->n_holders > LIMIT_SLOTS || (outcome->code == OUTCOME_LOCK_HELD && outcome->n_holders == 0)) {
@@ -31,8 +33,8 @@ static bool holders_are_valid(const struct outcome *outcome, const struct outcom
     return true;
 }
 
-/* Returns true if the run has a flag that reports what a revoke did. Only the runs in an outcome's `runs` may have such
- * a flag. */
+/* Returns true if the run (the record of one grant) has a flag that reports what a revoke did. Only the runs in an
+ * outcome's `runs` may have such a flag. */
 static bool run_has_news(const struct run_view *run)
 {
     return run->is_newly_revoked || run->is_newly_freed;
@@ -44,8 +46,8 @@ static bool runs_are_valid(const struct outcome *outcome)
     return outcome->n_runs == 0 || (outcome->code == OUTCOME_DONE && outcome->n_holders == 0);
 }
 
-/* Checks that a refusal includes its cause, if that is a freeze, a group, or a `blocker` (the job and host that keep a
- * firing from starting). */
+/* Checks that a refusal includes its cause, if that is a freeze (a block on new grants), a group, or a `blocker` (the
+ * job and host that keep this run from starting). */
 static bool terms_are_valid(const struct outcome *outcome)
 {
     if (outcome_has_blocker(outcome->code)) {

@@ -1,4 +1,8 @@
-/* The layouts of the parts that commands, outcomes and snapshots share. */
+/* The layouts of the parts that commands, outcomes and snapshots share.
+ *
+ * A layout (layout.h) is a table that maps a struct to its protobuf message. A command is a request in the form that
+ * the lock table takes, and an outcome is the table's decision about it. A timetable says when a job is due, and each
+ * such time is a firing. A timetable's settings are its definition, and a command carries them in a declaration. */
 #include "codec/layouts.h"
 
 SAME_NUMBER(RUN_RUNNING, WIRE__RUN_OUTCOME__RUN_RUNNING);
@@ -206,8 +210,8 @@ const struct layout declaration_layout = {&wire__declaration__descriptor, sizeof
 
 static const struct rule firing_state_rule = {.most = FIRING_MISSED};
 
-/* One firing record can stand for a range of missed firings. `first_s` and `count` are written only for such a
- * range. */
+/* One firing record can stand for a range of missed firings. `first_s` and `count` are omitted if they have the values
+ * of a single firing: `planned_s` and 1. */
 static void firing_to_wire(const void *record, void *message)
 {
     const struct firing_image *firing = record;

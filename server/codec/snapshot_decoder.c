@@ -1,5 +1,6 @@
 /* Loads the chunks of a snapshot into a lock table. The chunks are untrusted, because they may come from another node.
- * The decoder checks that each name and value is valid, and core checks that together they form a consistent table. */
+ * The decoder checks that each name and value is valid, and server/core checks that together they form a consistent
+ * table. */
 #include "codec/snapshot.h"
 
 #include <stdlib.h>
@@ -51,8 +52,8 @@ static enum error refuse_newer(struct error_text *text)
     return error_set(text, ERROR_VERSION, "the snapshot has content unknown to this build: install the newer batond");
 }
 
-/* Checks that the format fits the feature version. A table under feature version 1 must be in format 1, and has neither
- * groups nor freezes. Later feature versions need a later format. */
+/* Checks that the format fits the feature version, the level of behaviour that all nodes support. A table under feature
+ * version 1 must be in format 1, and has neither groups nor freezes. Later feature versions need a later format. */
 static bool format_is_sound(const Wire__TableImage *wire)
 {
     bool has_groups = wire->has_groups || wire->has_freezes;
