@@ -136,7 +136,7 @@ void spec_address_print(const char *host, uint16_t port, struct address_text *te
     (void)snprintf(text->text, sizeof text->text, "%s%s%s:%u", brackets ? "[" : "", host, brackets ? "]" : "", port);
 }
 
-/* ---- SPEC ---- */
+/* ---- member lists ---- */
 
 static enum error member_parse(struct slice text, struct spec *spec, struct replica_member *member,
                                struct error_text *error)

@@ -1,5 +1,5 @@
-/* endpoints: derives the addresses on which a node listens and the one that it advertises, and checks that those which
- * other hosts can reach require authentication. */
+/* endpoints: derives the addresses on which a node listens and the one that it advertises. Unless --insecure is set, it
+ * checks that the addresses which other hosts can reach require authentication. */
 #include "config/options.h"
 
 #include <string.h>

@@ -51,7 +51,7 @@ struct options {
     const char *tls_cert;    /* with tls_key: HTTPS for clients; NULL: plain HTTP */
     const char *tls_key;
     const char *tls_ca;       /* with `tls_cert` and `tls_key`: mutual TLS between nodes; NULL: none */
-    bool fleetlock;           /* serve the FleetLock protocol */
+    bool fleetlock;           /* serve FleetLock, the protocol by which machines coordinate reboots */
     struct slice allow_hosts; /* further host names that browsers may use, comma-separated; absent: none */
     unsigned election_timeout_ms;
     unsigned heartbeat_ms;
@@ -59,7 +59,7 @@ struct options {
     unsigned request_timeout_ms;
     bool http_compat; /* use only documented calls of libmicrohttpd, whatever its version */
     enum disk_uv_io disk_io;
-    uint64_t state_hash_every; /* log a hash of the state every so many entries; 0: never */
+    uint64_t state_hash_every; /* log a hash of the replicated state every so many entries; 0: never */
     enum log_level log_level;
     enum log_writer_format log_format;
     struct arena strings; /* trimmed copies of variables */
