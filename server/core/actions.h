@@ -1,5 +1,7 @@
 /* actions: read-only access to the table's audit log of admin actions, which api/status renders. The images point into
- * the table, and are valid until its next change. */
+ * the table, and are valid until its next change.
+ *
+ * An *image* is a stored action as a plain struct. A *permit* is the permissions of the client's API token. */
 #ifndef BATON_CORE_ACTIONS_H
 #define BATON_CORE_ACTIONS_H
 
@@ -8,7 +10,7 @@
 
 struct action_query {
     /* The reader's access rights. Actions on hosts and on members of the cluster are shown only if the permit covers
-     * all schedules. */
+     * all schedules, and other actions only if it overlaps their subject. */
     const struct permit *permit;
     /* Selects the actions on this job, on its hosts' schedules, and on scopes that cover it. Absent: all actions. */
     struct slice job;

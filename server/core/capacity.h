@@ -1,6 +1,8 @@
 /* capacity: reports how close the table is to the cluster's limits on names, timetables and bytes of state.
  * server/problems uses it to warn, and server/service to explain a CAPACITY refusal. It only reads, and apply never
- * calls it. */
+ * calls it.
+ *
+ * The *state* is all data that the table replicates, and a *name* is a schedule id. */
 #ifndef BATON_CORE_CAPACITY_H
 #define BATON_CORE_CAPACITY_H
 

@@ -3,7 +3,11 @@
  * produces, and should accept nothing else.
  *
  * One rule is not checked in general, because it would take an index that nothing else needs: that no fencing token
- * appears in two schedules. Such a duplicate is detected only if both grants take slots of the same group. */
+ * appears in two schedules. Such a duplicate is detected only if both grants take slots of the same group.
+ *
+ * An *image* is stored state as a plain struct, and *apply* is the code that applies committed log entries. A
+ * *schedule* is everything that is stored under one lock name. Each grant of its lock starts a *run*, and an
+ * *occurrence* is the name of the firing that the run is for. */
 #include "core/load.h"
 
 #include "core/commands/apply.h"

@@ -1,7 +1,10 @@
 /* The two steps of applying a committed log entry. lock_table_advance moves the state time, and is the only place where
  * a lock expires (end_grant). lock_table_apply then dispatches each command to its function in core/commands. A command
  * unpacks its schedule into the table's draft, decides, and stores the draft with table_keep if anything has changed.
- * Only a bug or a lack of memory can make either step fail, and both abort the process (law 8). */
+ * Only a bug or a lack of memory can make either step fail, and both abort the process (law 8).
+ *
+ * A *schedule* is everything that is stored under one lock name. The *state time* is the latest leader's time that an
+ * applied entry has carried. The laws are listed in ARCHITECTURE.md. */
 #include "core/lock_table.h"
 
 #include <stdlib.h>
@@ -93,7 +96,8 @@ static struct schedule_due second_due(const struct lock_table *table)
     return second;
 }
 
-/* Ends a grant whose deadline has been reached, and frees its slot. An unconfirmed provisional grant "lapses". */
+/* Ends a grant whose deadline has been reached, and frees its slot. A provisional grant that its holder has not
+ * confirmed *lapses*: its run is abandoned, and uses up no attempt. */
 static void end_grant(struct lock_table *table, struct schedule_draft *draft, uint64_t token)
 {
     struct grant_image *grant = draft_find_grant(draft, token);

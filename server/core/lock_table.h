@@ -13,7 +13,13 @@
  * The table does no I/O, reads no clock, and knows nothing of Raft, JSON or the encoding (codec). Each entry carries
  * the leader's cluster time, and the table's *state time* is the largest such time that has been applied. A lock
  * expires when an entry moves the state time to its deadline or beyond, so it never expires between entries or by the
- * wall clock. */
+ * wall clock.
+ *
+ * A *firing* is a time at which a job is due, an *occurrence* is its name, and a *trigger* is an extra firing. The
+ * *ledger* is a schedule's record of what became of each firing. A *freeze* (or pause) blocks new grants in a scope,
+ * and a *drain* blocks them for one host. A *rolling job* runs on every host, and each host is a *participant* with its
+ * own schedule JOB@HOST. A *round* is one firing of such a job, and a *turn* is one host's part of a round. The *agreed
+ * time* is the wall-clock time of a majority of voters. */
 #ifndef BATON_CORE_LOCK_TABLE_H
 #define BATON_CORE_LOCK_TABLE_H
 
@@ -81,7 +87,7 @@ struct lock_table_counts {
     uint64_t agents_up;
     uint64_t drains;
     uint64_t state_bytes; /* the size of the state, counted the same way on every node */
-    uint64_t expirations; /* locks that ended by their deadline, since this process loaded the table */
+    uint64_t expirations; /* runs that ended as `expired`, since this process loaded the table */
     uint32_t rules_version;
     bool wall_is_agreed; /* a majority of voters agreed on the last entry's wall clock */
 };
@@ -113,10 +119,11 @@ struct schedule_statistics {
 };
 void lock_table_statistics(struct lock_table *table, struct slice schedule_id, struct schedule_statistics *statistics);
 /* Whether a lock may expire before its job ends, because p99 plus the margin exceeds the TTL that the policy's estimate
- * gives. */
+ * gives. False if the policy has no estimate, or no run counts. */
 bool schedule_estimate_is_risky(const struct policy *policy, const struct schedule_statistics *statistics);
 
-/* Selects one page of a list. A page costs O(limit + log n) for n items in the table, however few of them match. */
+/* Selects one page of a list. In the lists of this header, a page costs O(limit + log n) for n items in the table,
+ * however few of them match. */
 struct list_query {
     struct slice prefix;   /* what the schedule id, name or scope must begin with; absent: anything */
     struct slice holder;   /* only for lists of locks: their holder; absent: any */
@@ -161,7 +168,7 @@ struct probe {
      * constraints or stage report, the reason why the firing didn't start, or an occurrence that the timetable doesn't
      * plan. The other fields describe the state without the request's timetable. */
     bool needs_entry;
-    /* For a participant of a rolling job: the round that it asks for (0: none), and its place in that round. The lowest
+    /* For a participant of a rolling job: the round that it requests (0: none), and its place in that round. The lowest
      * rank goes first. */
     uint64_t round;
     uint64_t rank;
@@ -230,8 +237,9 @@ bool lock_table_next_timetable(struct lock_table *table, const struct list_query
  * most FIRINGS_MAX. */
 size_t lock_table_firings(struct lock_table *table, struct slice schedule_id, size_t max, struct firing_view *views);
 
-/* The next three functions read a timetable's plan, from which the leader builds ticks. They unpack no schedule, and
- * cost O(log n) for n timetables. They return false if there is no such timetable. */
+/* The next three functions read a timetable's plan, from which the leader builds ticks, the commands that open and
+ * close firings. They unpack no schedule, and cost O(log n) for n timetables. They return false if there is no such
+ * timetable. */
 bool lock_table_plan(const struct lock_table *table, struct slice schedule_id, struct timetable_plan *plan);
 /* Finds the next timetable after `after_id` (absent: the first) in the order of schedule ids, for a sweep over all
  * timetables. */
@@ -241,12 +249,13 @@ bool lock_table_plan_after(const struct lock_table *table, struct slice after_id
 bool lock_table_next_due(const struct lock_table *table, uint64_t *position, struct timetable_plan *plan);
 
 /* True if applying the command at this wall-clock time would be DONE and change nothing, so that it needs no log entry.
- * `outcome` is then its result. The command's facts are ignored. */
+ * `outcome` is then its result. The command's `facts`, which the leader computes from the cron expression, are
+ * ignored. */
 bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms,
                                  struct outcome *outcome);
 
-/* True if the acquire's declaration would be installed, provided that there is room. The declaration must be within its
- * ranges. */
+/* True if the timetable that the acquire declares would be installed, provided that there is room. The declaration's
+ * fields must be within their ranges. */
 bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command);
 
 /* ---- events ---- */
@@ -305,7 +314,7 @@ enum error lock_table_load_end(struct lock_table *table) MUST_CHECK;
  * cluster. The tools in server/tools call it offline. The new cluster has the newest feature version and one member,
  * whose id is the previous `next_member_id`. Known locks keep their remaining time.
  *
- * The old cluster may have granted locks that this state lacks. So a freeze of "*" blocks all grants for LIMIT_TTL_MS,
+ * The old cluster may have granted locks that this state lacks. So a freeze of "*" blocks all jobs for LIMIT_TTL_MS,
  * the longest that such a lock can live, or until an existing freeze of "*" ends if that is later. If there are already
  * LIMIT_FREEZES, it replaces the freeze that would end first. */
 #define REVIVAL_ACTOR "batond" /* the actor of that freeze, which a later freeze can extend but not shorten */

@@ -1,4 +1,6 @@
-/* pause_list: reads the planned pauses that have not begun, a page at a time. */
+/* pause_list: reads the planned pauses that have not begun, a page at a time.
+ *
+ * A *planned pause* blocks new grants in a scope from a given start time. */
 #ifndef BATON_CORE_PAUSE_LIST_H
 #define BATON_CORE_PAUSE_LIST_H
 

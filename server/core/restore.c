@@ -2,8 +2,8 @@
  * cluster's first log entry.
  *
  * The old cluster may have granted locks after the state was saved, and these are unknown here. So fencing tokens
- * continue above any that it can have issued, and a freeze blocks all new grants until such a lock must have
- * expired. */
+ * continue above any that it can have issued, and a *freeze* (a pause of all jobs) blocks new grants until such a lock
+ * must have expired. Only the lock of a notifier, which sends alerts, is exempt. */
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
 #include "core/store/fleet.h"

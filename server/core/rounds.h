@@ -2,7 +2,11 @@
  * is one firing on all hosts of the job, and a turn is one host's part in it. docs/reference/status.md has the rules.
  *
  * A job may have thousands of hosts, so it is read in steps, and the table may change between them. The caller owns the
- * reader, which copies what it needs and never points into the table. */
+ * reader, which copies what it needs and never points into the table.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. The *ledger* is
+ * a schedule's record of what became of each firing. A *trigger* is an extra firing that an admin has opened. Hosts
+ * with a lower *stage* go first. */
 #ifndef BATON_CORE_ROUNDS_H
 #define BATON_CORE_ROUNDS_H
 
@@ -44,7 +48,9 @@ struct round_key {
     uint64_t trigger;
 };
 
-/* The two candidates for the round that a job's status shows. Retries are not candidates. */
+/* The two candidates for `whole_round` in a job's status: `running` is chosen if there is one, and otherwise `newest`.
+ * Only rounds for all hosts are considered, not retries. A *retry* is a trigger for one host, or for the remaining
+ * hosts of an earlier round. */
 struct round_choice {
     struct round_key newest;
     struct round_key running; /* the newest round that is running */

@@ -6,7 +6,13 @@
  * replicated state, and the current time is an argument. Slices are valid until the table's next change.
  *
  * In a job's history, a *problem* is a firing or run that failed or was missed. A *note* is a warning that leaves the
- * job's state unchanged. */
+ * job's state unchanged.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one
+ * firing of such a job, and a *turn* is one host's part of a round. Hosts with a lower *stage* go first. In a *halt*,
+ * the other hosts may not start, because one has failed or is down. A *trigger* is an extra firing that an admin has
+ * opened. The *ledger* is a schedule's record of what became of each firing. A job's *parents* are the jobs in its
+ * `after` key. A *drained* host starts no new runs. A *permit* is the permissions of the client's API token. */
 #ifndef BATON_CORE_STATUS_H
 #define BATON_CORE_STATUS_H
 
@@ -91,12 +97,12 @@ struct waiting_firing {
 /* Whether a schedule is running, or will run without another trigger. */
 struct pending_run {
     bool is_running;              /* a firing is running, and no newer firing has ended */
-    bool is_waiting;              /* a host is expected to ask for an open firing */
+    bool is_waiting;              /* a host is expected to request an open firing */
     struct waiting_firing firing; /* the newest such open firing; zero unless `is_waiting` */
-    bool may_be_waiting;          /* a retry is late for no visible reason, so the hosts may have dropped it */
+    bool may_be_waiting;          /* another attempt is late for no visible reason; the hosts may have dropped it */
 };
 
-/* The state of the retry that followed a problem. */
+/* What has become of the last *retry*, a trigger that follows a problem. See retry_state_of in status/retry.c. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
 /* The facts that decide whether status advises a trigger. For a job that is not rolling, only the fields up to `job`
@@ -240,14 +246,15 @@ struct job_notes {
     size_t n_differing; /* hosts with a conflict, or whose job definition differs from the majority's */
     struct slice differing[STATUS_NAMED]; /* the first of these hosts; unused elements are absent */
     struct slice reference;               /* a host whose definition they differ from; may be absent */
-    /* The hosts that are overdue because they skip the job, while other hosts succeed. It points into the summary;
-     * NULL: there are none. */
+    /* The hosts that are overdue because they skip the job, while other hosts succeed. It points into the
+     * `job_summary`; NULL: there are none. */
     const struct overdue_hosts *skipping;
     /* The newest successful run, if it was unusually slow. In a rolling job, the slowest of the hosts' such runs. */
     struct slow_run slow_run;
     int64_t closed_s; /* the first future firing that is already closed; 0: none */
     struct long_lock long_lock;
-    uint64_t early_lead_ms; /* the job's script keeps asking this long before a firing is due; 0: it does not */
+    /* The job's script keeps requesting firings this long before they are due; 0: it does not. */
+    uint64_t early_lead_ms;
 };
 
 /* The causes of a job's problems, in the form that an acknowledgement stores: each is a hash of the cause and its host.
@@ -283,16 +290,18 @@ struct job_status {
     struct constraints constraints; /* the constraints in force */
     struct halt_status halt;
     bool is_halted; /* halted by one of its own hosts, rather than through its group */
-    /* The next three pointers point into the summary. */
+    /* The next three pointers point into the `job_summary`. */
     const struct round *round;       /* the newest running round, or else the newest; it may be a retry */
     const struct round *whole_round; /* the same among the rounds for all hosts, with its retries counted */
     const struct round *problem_round;
-    struct freeze_view freeze;   /* the pause, if the job is paused or is overdue in a pause; else zero */
-    bool is_participant;         /* the id is JOB@HOST */
-    bool is_caused_by_plain;     /* the job is rolling, but its state comes from a host that uses plain JOB */
-    bool has_agent;              /* an agent would run a trigger */
-    bool is_scripted;            /* the job has no agent, so a trigger waits until its script is run */
-    struct job_host absent_host; /* for NO_HOST: a host that is down, or else one that is up but drained */
+    struct freeze_view freeze; /* the pause, if the job is paused or is overdue in a pause; else zero */
+    bool is_participant;       /* the id is JOB@HOST */
+    bool is_caused_by_plain;   /* the job is rolling, but its state comes from a host that uses plain JOB */
+    bool has_agent;            /* an agent would run a trigger */
+    bool is_scripted;          /* the job has no agent, so a trigger waits until its script is run */
+    /* For NO_HOST: a host that is down and not drained, or else one that is up but drained. Zero if neither is
+     * found. */
+    struct job_host absent_host;
     struct freeze_view absent_host_drain;
     size_t n_planned_pauses;
     const struct planned_pause *planned_pauses[LIMIT_JOB_PLANNED_PAUSES]; /* earliest first */
@@ -309,8 +318,8 @@ struct job_status {
 
 /* A rolling job's state is derived from its *parts*: its participants JOB@HOST, and the plain schedule JOB while a host
  * uses that. Each part has a precedence, and the job gets the worst state among the parts with the highest one. So a
- * host that is drained, skipping or paused decides the state only if no host is PRECEDENCE_COUNTED. A host that has a
- * halt or is down always has that highest precedence. */
+ * host that is drained, skipping or paused decides the state only if no host is PRECEDENCE_COUNTED. A host with a halt
+ * or with CAUSE_PARTICIPANT_DOWN has that highest precedence even if it is drained or paused. */
 enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
@@ -422,8 +431,8 @@ struct ancestor_query {
     int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* Finds the jobs that keep a child job from starting: its parents that have not succeeded, and the ancestors that those
- * parents would wait for in turn. */
+/* Finds up to STATUS_ANCESTORS jobs that keep a child job from starting: its parents that have not succeeded, and the
+ * ancestors that those parents would wait for in turn. The parents of a job outside the permit are not followed. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
@@ -534,8 +543,9 @@ struct status_match {
  * and has then filled `match`. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                       struct status_match *match);
-/* Like status_scan_step, but in memory order, and ignoring `prefix` and `only_timetabled`. An unchanged job takes
- * nanoseconds, so that a scrape of the metrics stays fast with many locks. */
+/* Like status_scan_step, but visits the rolling jobs first, and then the other jobs in memory order. It ignores
+ * `prefix`, and `only_timetabled` must be false. An unchanged job takes nanoseconds, so that a scrape of the metrics
+ * stays fast with many locks. */
 bool status_count_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                        struct status_match *match);
 
