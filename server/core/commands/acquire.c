@@ -6,7 +6,12 @@
  *      TTL, counts an attempt at the occurrence, and stores the schedule. Otherwise acquire_show fills the outcome.
  *
  * A refusal stores neither the idempotency key nor the occurrence, so a retry is decided afresh. Only step 1, a stage
- * report and the ledger's note of the refusal are kept. */
+ * report and the ledger's note of the refusal are kept.
+ *
+ * An *occurrence* is the name of a firing. The *ledger* is a schedule's record of what became of each firing. A
+ * *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. *Constraints* are
+ * a job's settings for rolling, its group and its parent jobs. A *stage report* states a participant's place in the
+ * order of hosts. */
 #include "core/commands/acquire.h"
 
 #include "core/commands/apply.h"
@@ -174,8 +179,8 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
 
 /* ---- the grant ---- */
 
-/* The state time, which this entry has set, plus the TTL. A provisional grant gets at most LIMIT_PROVISIONAL_MS until a
- * renewal confirms it. */
+/* Returns the state time, which this entry has set, plus the TTL, or SCHEDULE_NEVER_MS for a lock without a deadline. A
+ * provisional grant gets at most LIMIT_PROVISIONAL_MS until a renewal confirms it. */
 static uint64_t first_deadline_ms(const struct acquisition *acquisition)
 {
     bool is_cut = acquisition->command->is_provisional && acquisition->ttl_ms > LIMIT_PROVISIONAL_MS;

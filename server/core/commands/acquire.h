@@ -2,7 +2,13 @@
  *
  * acquire_decide (acquire_checks.c) runs the checks and records the decision in a struct acquisition. apply_acquire
  * (acquire.c) then stores the grant and fills the outcome. The leader's previews (acquire_preview.c) run the same
- * checks and store nothing. */
+ * checks and store nothing.
+ *
+ * The *draft* is the schedule, unpacked so that a command can change it. An *occurrence* is the name of a firing. A
+ * *trigger* is an extra firing. A *rolling job* runs on every host, and each host is a *participant* with its own
+ * schedule JOB@HOST. A *turn* is one host's part of a firing, and hosts with a lower *stage* go first. In a *halt*, the
+ * other hosts may not start, because one has failed or is down. *Constraints* are a job's settings for rolling, its
+ * group and its *parents*, the jobs that must succeed before it. */
 #ifndef BATON_CORE_COMMANDS_ACQUIRE_H
 #define BATON_CORE_COMMANDS_ACQUIRE_H
 
@@ -77,8 +83,8 @@ bool acquire_is_well_formed(const struct acquire_command *command);
 
 /* Runs the checks and sets `code`. It unpacks the schedule into the table's draft, and changes no stored state. */
 void acquire_decide(struct acquisition *acquisition, bool no_growth);
-/* Returns how many grants the schedule may have, for this request. Runs may overlap only if there is no stored policy,
- * and this request and every live grant have may_overlap. */
+/* Returns how many grants the schedule may have, for this request. That is the policy's `slots`, or LIMIT_SLOTS if the
+ * default policy applies and this request and every live grant have `may_overlap`. */
 uint32_t acquire_count_own_slots(const struct acquisition *acquisition);
 /* The first step of acquire_decide: opens the draft, and finds the policy and the constraints in force. The command
  * needs only a schedule id. */

@@ -3,7 +3,14 @@
  * recognized a repeat of an earlier request. If no check returns true, the acquire is to be granted.
  *
  * The checks change no stored state and fill no outcome, so that apply_acquire and the leader's previews
- * (acquire_preview.c) can share them. */
+ * (acquire_preview.c) can share them.
+ *
+ * The *draft* is the schedule, unpacked so that a command can change it. An *occurrence* is the name of a firing. A
+ * *trigger* is an extra firing, and a *rerun* is a trigger that repeats an earlier firing. A *decline* is an acquire by
+ * which a host only reports that it won't run the firing. A *freeze* (or pause) blocks new grants in a scope, and a
+ * *drain* blocks them for one host. A *rolling job* runs on every host, and each host is a *participant* with its own
+ * schedule JOB@HOST. *Constraints* are a job's settings for rolling, its group and its *parents*, the jobs that must
+ * succeed before it. A *notifier* is a `baton notify` process, which sends alerts while it holds its lock. */
 #include <string.h>
 
 #include "core/commands/acquire.h"
@@ -178,7 +185,7 @@ static bool is_same_request(const struct acquire_command *command, const struct 
 }
 
 /* True if a kept run has the idempotency key, which decides the request. A decline is never a repeat, since it must not
- * be granted. */
+ * be granted. Nor is a provisional request whose earlier grant has ended unconfirmed. */
 static bool acquire_is_repeat(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
@@ -214,7 +221,7 @@ static bool acquire_refuses_planned_pause(struct acquisition *acquisition)
 }
 
 /* Refuses if a freeze or a planned pause covers the schedule or its job. A forced trigger is blocked only by the freeze
- * that a restore sets. */
+ * that a restore sets, and a notifier's lock by none. */
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
 {
     if (schedule_is_notifier(acquisition->table, &acquisition->draft->image)) {
@@ -352,7 +359,7 @@ static bool is_named_by_service(const struct acquire_command *command, const str
 }
 
 /* Checks the occurrence `key`. If the time zone's rules have changed, the same firing may already have been granted
- * under another instant. The acquire then asks for that instant instead. */
+ * under another instant. That instant is then checked instead. */
 static bool acquire_refuses_instant(struct acquisition *acquisition, const struct occurrence_key *key)
 {
     const struct acquire_command *command = acquisition->command;

@@ -1,5 +1,10 @@
 /* The checks that decide whether it is a participant's turn in a round of a rolling job: stages, stage reports, and the
- * order within a stage. ledger/stages.h has the rules. */
+ * order within a stage. ledger/stages.h has the rules.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one
+ * firing of such a job, and a *turn* is one host's part of a round. Hosts with a lower *stage* go first. A *decline* is
+ * an acquire by which a host only reports that it won't run the firing. The *ledger* is a schedule's record of what
+ * became of each firing. A *provisional* grant lapses unless its holder confirms it. */
 #include "core/commands/acquire.h"
 #include "core/ledger/rollout.h"
 #include "core/model/feature_version.h"
@@ -88,8 +93,9 @@ bool acquire_refuses_stage_report(struct acquisition *acquisition)
     return acquire_refuses_request(acquisition, is_due && !is_decline, OUTCOME_STAGE_REPORT_DUE);
 }
 
-/* Refuses while an earlier stage holds the participant back. Stages exist only within a round, so a request that has a
- * stage but belongs to no round is invalid, unless it is for a trigger of this host alone. */
+/* Refuses while an earlier stage holds the participant back, unless this is a failed host's retry or a further attempt
+ * at the firing. Stages exist only within a round, so a request that has a stage but belongs to no round is invalid,
+ * unless it is for a trigger of this host alone. */
 bool acquire_refuses_stage(struct acquisition *acquisition)
 {
     if (acquisition->command->constraints.staging != STAGING_NONE && acquisition->turn.round == 0 &&

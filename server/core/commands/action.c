@@ -1,4 +1,6 @@
-/* Records admins' commands in the audit log, and applies the commands that put and delete an acknowledgement. */
+/* Records admins' commands in the audit log, and applies the commands that put and delete an acknowledgement.
+ *
+ * An *acknowledgement* is an admin's statement that a job's current problems are known. */
 #include "core/commands/apply.h"
 
 #include "core/store/actions.h"

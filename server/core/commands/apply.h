@@ -1,7 +1,10 @@
 /* apply: one function for each kind of command, called by lock_table_apply. Each applies its command to the table and
  * fills the outcome, whose code is DONE on entry. `no_growth` is true while the leader is short of disk space, and a
  * command that would enlarge the state is then refused as CAPACITY. A function without that parameter applies its
- * command regardless. Private to core. */
+ * command regardless. Private to core.
+ *
+ * The *draft* is one schedule, unpacked so that a command can change it. A *notifier* is a `baton notify` process,
+ * which sends alerts while it holds its lock. */
 #ifndef BATON_CORE_COMMANDS_APPLY_H
 #define BATON_CORE_COMMANDS_APPLY_H
 
@@ -73,8 +76,8 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
                         struct outcome *outcome);
 void apply_put_ack(struct lock_table *table, bool no_growth, const struct command *command, struct outcome *outcome);
 void apply_delete_ack(struct lock_table *table, struct slice job, struct outcome *outcome);
-/* Call this after every command. It adds an admin's successful command to the audit log, and drops the
- * acknowledgement of a purged job. */
+/* Call this after every command. It adds an admin's command to the audit log if the command names an actor, has
+ * succeeded completely and is no repeat. It also drops the acknowledgement of a purged job. */
 void action_record(struct lock_table *table, const struct command *command, const struct outcome *outcome);
 bool member_change_is_sound(const struct table_image *numbers);
 

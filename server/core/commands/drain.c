@@ -1,4 +1,6 @@
-/* The commands that put and delete a drain. */
+/* The commands that put and delete a drain.
+ *
+ * A *drain* is an admin's order that a host starts no new runs. */
 #include "core/commands/apply.h"
 #include "core/model/wall_end.h"
 #include "core/store/draft.h"

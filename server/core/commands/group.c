@@ -1,4 +1,6 @@
-/* The commands that put and delete a group. */
+/* The commands that put and delete a group.
+ *
+ * A *group* is a number of slots that several schedules share. */
 #include "core/commands/apply.h"
 
 #include "core/store/draft.h"

@@ -6,12 +6,15 @@
  *             ▲─────────── an obstacle ────────┘
  *
  * In WAITING_TO_REBOOT, the host is treated like any other. From REBOOTING until the grant ends, the host is
- * *rebooting*: it gets no new grant, it does not count as absent, and its other rolling jobs wait for it
+ * *rebooting*: it gets no new grant for a job, it does not count as absent, and its other rolling jobs wait for it
  * (acquire_constraints.c). If the grant expires in that time, its run fails as `unverified`.
  *
  * A delayed request must not undo a later one. So only a request with a sequence number can take a grant back to
  * WAITING_TO_REBOOT, or shorten it to the reboot's deadline. Clients of version 0.6.0 send no sequence numbers. For
- * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING. */
+ * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING.
+ *
+ * An *obstacle* is something that a reboot has to wait for (reboot_obstacles.c). A *rolling job* runs on every host,
+ * and each host is a *participant* with its own schedule JOB@HOST. */
 #include "core/commands/phase.h"
 
 #include "core/ledger/reboot_history.h"

@@ -1,5 +1,8 @@
 /* phase: the steps of a renewal that states a phase, such as a request to reboot. phase.c has the rules. In all
- * functions, `grant` belongs to the table's open draft. */
+ * functions, `grant` belongs to the table's open draft.
+ *
+ * The *draft* is the schedule, unpacked so that the command can change it. An *obstacle* is something that a reboot has
+ * to wait for. A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. */
 #ifndef BATON_CORE_COMMANDS_PHASE_H
 #define BATON_CORE_COMMANDS_PHASE_H
 
@@ -31,7 +34,8 @@ bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboot
 struct reboot_obstacle reboot_find_obstacle(struct lock_table *table, const struct grant_image *grant,
                                             const struct reboot_request *request);
 /* Returns, as an obstacle, another job that the grant's host is running with a fencing token below `token_limit`, or
- * REBOOT_AWAITS_NOTHING. Overwrites table->other. */
+ * REBOOT_AWAITS_NOTHING. Notifiers' locks, locks without a deadline and grants that are themselves about to reboot
+ * don't count. Overwrites table->other. */
 struct reboot_obstacle reboot_find_job(struct lock_table *table, const struct grant_image *grant, uint64_t token_limit);
 
 #endif

@@ -1,7 +1,10 @@
 /* Applies renewals and releases. Both name their grant by its fencing token (release_endless: by its holder), which
  * makes them safe to retry without an idempotency key. Neither is ever refused for lack of capacity. A renewal sets the
- * deadline to the state time plus the TTL, unless that would move it earlier (renewal_moves_deadline). Only a holder
- * that reboots can ask for an earlier one (phase.c). */
+ * deadline, if the lock has one, to the state time plus the TTL. It normally never moves the deadline earlier. The
+ * exceptions are old feature versions (renewal_moves_deadline) and a holder that reboots (phase.c).
+ *
+ * Each grant starts a *run*, whose record is kept for some time after the grant has ended. An *occurrence* is the name
+ * of the firing that the run is for. A *provisional* grant is unconfirmed, and lapses unless a renewal confirms it. */
 #include "core/commands/apply.h"
 #include "core/commands/phase.h"
 #include "core/ledger/halt.h"

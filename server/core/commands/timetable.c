@@ -1,4 +1,7 @@
-/* The commands that set and delete a timetable. */
+/* The commands that set and delete a timetable.
+ *
+ * A *timetable* says when a job is due, and a *declarer* is a host that has sent it. The *draft* is the schedule,
+ * unpacked so that a command can change it. */
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"
@@ -34,7 +37,7 @@ static const char *field_out_of_bounds(const struct put_timetable_command *comma
     return field != NULL ? field : job_info_field_out_of_range(&command->declaration.info);
 }
 
-/* Also opens the schedule in the table's draft. */
+/* True if the client may not set this timetable. Also opens the schedule in the table's draft. */
 static bool put_is_forbidden(struct lock_table *table, const struct put_timetable_command *command)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -74,7 +77,7 @@ static void answer_put(struct lock_table *table, struct declared declared, struc
     }
 }
 
-/* The schedule must be open in the table's draft. */
+/* Stores the command's constraints and timetable. The schedule must be open in the table's draft. */
 static void put_timetable(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
                           struct outcome *outcome)
 {
