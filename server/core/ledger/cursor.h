@@ -2,7 +2,11 @@
  * (`next_s`) is the first planned instant for which no tick has opened a firing yet. Private to core.
  *
  * Invariant: once the cursor is set, every record that stands for a range of missed firings ends before the cursor. A
- * range therefore never covers a firing that no tick has seen. */
+ * range therefore never covers a firing that no tick has seen.
+ *
+ * A *tick* is the leader's command that opens and closes firings. The *draft* is the schedule that is currently
+ * unpacked, and its *ledger* has a record of what became of each *firing* (a planned time, or a *trigger*, which is
+ * an extra firing). */
 #ifndef BATON_CORE_LEDGER_CURSOR_H
 #define BATON_CORE_LEDGER_CURSOR_H
 

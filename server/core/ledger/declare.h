@@ -4,7 +4,13 @@
  * declaration is applied before the acquire is decided. The latest declaration replaces the stored timetable, unless it
  * asks to keep an existing one, or the timetable is enforced and the client is not an admin. Even then the client is
  * recorded as a declarer, so that the conflict is visible. If a declaration causes both events, EVENT_TIMETABLE
- * precedes the EVENT_MISMATCH that reports the conflict. */
+ * precedes the EVENT_MISMATCH that reports the conflict.
+ *
+ * `timetable_judge` has two exceptions to these rules for replacing: one for a definition that no declarer uses any
+ * more, and one for definitions that differ only in the prefix `DST=cron`.
+ *
+ * An *enforced* timetable is one that only an admin may replace. A *declarer* is a host that has sent the schedule's
+ * timetable. The *draft* is the schedule that is currently unpacked. */
 #ifndef BATON_CORE_LEDGER_DECLARE_H
 #define BATON_CORE_LEDGER_DECLARE_H
 
@@ -33,14 +39,15 @@ bool timetable_lacks_policy(const struct lock_table *table, const struct put_tim
  * nothing, and does not check whether the table has room. */
 enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
                                         const struct declaration *declaration);
-/* Whether the declaration would change the timetable in the draft, or its declarers. Does not check for room either. */
+/* Whether the declaration would change the timetable in the draft, or its declarers. Does not check for room. */
 bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
                             int64_t wall_ms);
 
 /* Whether the declaration would change the `job_info` (description, estimate and so on) of the timetable in the
  * draft. */
 bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration);
-/* Makes that change and stores the draft. Returns false if there is no change, or the table has no room for it. */
+/* Stores the declaration's `job_info` in the draft's timetable, and stores the draft. Returns false if
+ * `timetable_would_inform` is false, or the table has no room. */
 bool timetable_inform(struct lock_table *table, struct table_handle *handle, bool no_growth,
                       const struct declaration *declaration);
 
@@ -49,8 +56,8 @@ bool timetable_inform(struct lock_table *table, struct table_handle *handle, boo
  * is new. Returns false if the table has no room, and the draft must then not be stored. */
 bool timetable_install(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                        const struct put_timetable_command *command);
-/* Deletes the draft's timetable. Open firings that came due recently and that no host has requested are dropped, and
- * the other open firings without a grant are closed. */
+/* Deletes the draft's timetable. Open planned firings that came due recently and that no host has requested are
+ * dropped, and the other open firings without a grant are closed. */
 void timetable_delete(struct lock_table *table);
 void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, enum declaration_status status);
 

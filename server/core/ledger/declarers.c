@@ -1,3 +1,6 @@
+/* Keeps a timetable's *declarers*, the hosts that have sent it. declarers.h defines stale, active and superseded
+ * declarers. An *enforced* timetable is one that only an admin may replace. A timetable is *orphaned* if it is not
+ * enforced and no declarer has its stored definition. */
 #include "core/ledger/declarers.h"
 
 #include <stdlib.h>
@@ -175,9 +178,9 @@ static bool was_seen_long_ago(const struct declarer_image *declarer, int64_t wal
     return llabs(wall_ms - declarer->seen_wall_ms) >= DAY_MS;
 }
 
-/* Chooses the entry of a full list that `declarer` may replace: the one that was seen least recently. If `declarer` has
- * another definition than the stored one, the only entry with the stored definition is never chosen, because losing it
- * would orphan the timetable. */
+/* Chooses the entry of a full list that `declarer` may replace: the one that was seen least recently. From feature
+ * version 5 on, there is an exception: if `declarer` has another definition than the stored one, the only entry with
+ * the stored definition is not chosen, because losing it would orphan the timetable. */
 static size_t longest_unseen(const struct lock_table *table, const struct declarer_image *declarer)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;

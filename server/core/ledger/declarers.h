@@ -11,7 +11,10 @@
  *
  * Before feature version 5, no declarer is an agent, superseded or unlisted.
  *
- * Functions that take no image work on the table's draft, which must have a timetable. */
+ * Functions that take no image work on the table's draft, which must have a timetable.
+ *
+ * The *draft* is the schedule that is currently unpacked. An *enforced* timetable is one that only an admin may
+ * replace. *Constraints* are the keys of a rolling job, `group` and `after`, as a client sends them. */
 #ifndef BATON_CORE_LEDGER_DECLARERS_H
 #define BATON_CORE_LEDGER_DECLARERS_H
 
@@ -25,14 +28,16 @@ bool declarer_is_stale(const struct timetable_image *timetable, const struct dec
 
 enum recorded { RECORDED_NOTHING, RECORDED_SEEN, RECORDED_DEFINITION };
 /* Adds or updates the declarer's entry in the draft. `is_author` means that its declaration has just replaced the
- * definition, so it gets an entry even if the list is full. Records nothing if the table has no room. */
+ * definition, so from feature version 5 on it gets an entry even if the list is full. Records nothing if the table has
+ * no room. */
 enum recorded declarers_record(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                                const struct declarer_image *declarer, bool is_author);
 bool declarers_would_record(const struct lock_table *table, const struct declarer_image *declarer);
 
 bool declarers_withdraw(struct lock_table *table, struct slice holder); /* false: `holder` was not a declarer */
-/* Whether the timetable is to be deleted now that `holder` has withdrawn it: no active or unlisted declarer and no
- * running agent of another host still uses it. An enforced timetable stays, unless it is a participant's copy. */
+/* Whether the timetable is to be deleted now that `holder` has withdrawn it: it has no active declarer, no unlisted one
+ * that is not stale, and no agent of another host is up and lists the schedule. An enforced timetable stays, unless it
+ * is a participant's copy of its rolling job's timetable. */
 bool timetable_is_abandoned(const struct lock_table *table, struct slice holder);
 /* Whether the timetable is *orphaned*: it is not enforced, and none of its declarers, stale or not, has declared the
  * stored definition. */
@@ -53,7 +58,8 @@ void declarers_view(const struct lock_table *table, const struct schedule_image 
 size_t timetable_conflicts(const struct lock_table *table, const struct schedule_image *image,
                            struct slice names[LIMIT_DECLARERS]);
 
-/* Whether only agents declare the schedule, so that it can run only while one of them is available. */
+/* Whether only agents declare the schedule, so that it can run only while one of them is available. Stale declarers
+ * that are not agents, and the admin who has enforced the timetable, are ignored. */
 bool timetable_depends_on_agents(const struct lock_table *table, const struct schedule_image *image);
 /* Returns the time since which none of the job's agents has been available (up, on a host that is not drained), or 0 if
  * one is available. The schedule must have a timetable for which `timetable_depends_on_agents` is true. */

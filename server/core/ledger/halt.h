@@ -9,7 +9,10 @@
  * EVENT_HALT is sent after the event of the run, and before the events of its firing. If `halt_share_success` ends a
  * halt in the host's other schedule, that EVENT_HALT comes last.
  *
- * All functions except `halt_share_success` change the table's draft, and the caller must store it. */
+ * All functions except `halt_share_success` change the table's draft, and the caller must store it.
+ *
+ * The *draft* is the schedule that is currently unpacked. JOB@HOST is one host's schedule in a *rolling job*, a job
+ * that runs on every host. */
 #ifndef BATON_CORE_LEDGER_HALT_H
 #define BATON_CORE_LEDGER_HALT_H
 
@@ -18,8 +21,8 @@
 /* Frees the slot of a grant whose run has ended. If the run counts as an attempt, this also begins the turn pause, and
  * begins or ends the halt. */
 void halt_free_slot(struct lock_table *table, struct grant_image *grant);
-/* Ends the schedule's halt if `run` is a success of the failed host, in the failed run or a later one. Returns whether
- * the halt has ended. */
+/* Ends the schedule's halt if `run` is a success of the failed host, in the failed run or a later one. The outcome
+ * `ended` can count as a success too (`run_closes_occurrence`). Returns whether the halt has ended. */
 bool halt_end_by_run(struct lock_table *table, const struct run_image *run);
 void halt_end(struct lock_table *table); /* the schedule must have a halt */
 

@@ -1,3 +1,6 @@
+/* Predicts until when hosts keep requesting the lock for an open *firing*, which is a planned time of a job or a
+ * trigger. A firing's *window* is how late it may start. A host *declines* a firing by reporting that it won't run
+ * it now. */
 #include "core/ledger/last_request.h"
 
 /* Returns when a host first declined the firing, or 0 if that is unknown. That may be long after the planned instant if

@@ -1,14 +1,16 @@
 /* last_request: predicts until when hosts keep requesting an open firing, if no reboot delays them. Private to core.
  *
  * Agents declare these time limits with the timetable, in `struct job_info`. client/run/firing/wait_table.c has the
- * agent's side of the rules. */
+ * agent's side of the rules.
+ *
+ * A *firing* is a planned time of a job, or a trigger. Its *window* is how late it may start. */
 #ifndef BATON_CORE_LEDGER_LAST_REQUEST_H
 #define BATON_CORE_LEDGER_LAST_REQUEST_H
 
 #include "core/model/schedule.h"
 
 /* The first function returns for how long hosts keep requesting the firing, and the second the time at which they stop.
- * Both return 0 if hosts keep requesting it until its window ends. */
+ * Both return 0 if hosts keep requesting it until its window ends, or if no time limit was declared. */
 uint64_t firing_request_within_ms(const struct schedule_image *image, const struct firing_image *record);
 int64_t firing_last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record);
 

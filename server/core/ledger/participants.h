@@ -7,7 +7,12 @@
  *
  * From feature version 6 on, while an agent that is up lists a schedule, only a PUT_TIMETABLE from such an agent's host
  * or without a holder changes the schedule's constraints. The constraints of an acquire then apply only to that
- * acquire, unless they make the schedule join a job. */
+ * acquire, unless they make the schedule join a job.
+ *
+ * *Constraints* are the keys of a rolling job, `group` and `after`, as a client sends them. A *rolling job* runs on
+ * every host, and each host is a *participant* with its own schedule JOB@HOST. An *enforced* timetable is one that
+ * only an admin may replace. A *declarer* is a host that has sent the schedule's timetable. The *draft* is the
+ * schedule that is currently unpacked. */
 #ifndef BATON_CORE_LEDGER_PARTICIPANTS_H
 #define BATON_CORE_LEDGER_PARTICIPANTS_H
 
@@ -42,8 +47,8 @@ bool statement_record_declarer(struct lock_table *table, const struct put_timeta
                                enum statement_source source);
 
 /* Updates the participants of `job` after a change to the job's timetable, if that is enforced or was enforced before
- * the change. Each participant gets a copy of an enforced timetable, with the job's cursor. When the job's timetable is
- * deleted or ceases to be enforced, the copies stay but cease to be enforced. */
+ * the change. Each participant gets a copy of an enforced timetable, with the job's cursor, if the table has room. When
+ * the job's timetable is deleted or ceases to be enforced, the copies stay but cease to be enforced. */
 void participants_follow_timetable(struct lock_table *table, bool no_growth, struct slice job);
 /* Removes an active participant from its job and deletes its timetable, because its host is being forgotten. The job's
  * last participant stays as a *placeholder* instead, unless an agent lists the job under its own id (plain JOB). The

@@ -4,7 +4,10 @@
  * A grant's reboot phase does not prove a reboot: the holder may give up, or its reboot command may fail. But a holder
  * that has asked to reboot begins to verify, or succeeds, only in a new boot, even if another job on its host ordered
  * that reboot. So either of these counts as a reboot. It also counts if the holder got permission to reboot and was
- * never heard from again. */
+ * never heard from again.
+ *
+ * A *participant* is one host's schedule in a rolling job. The *draft* is the schedule that is currently unpacked.
+ * To *verify* is to run the job's health check. */
 #ifndef BATON_CORE_LEDGER_REBOOT_HISTORY_H
 #define BATON_CORE_LEDGER_REBOOT_HISTORY_H
 

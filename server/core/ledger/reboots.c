@@ -1,3 +1,7 @@
+/* Finds out whether a planned reboot has held back a *firing*, which is a planned time of a job or a trigger. A
+ * firing's *window* is how late it may start. A *rolling job* runs on every host, and each host is a *participant*
+ * with its own schedule JOB@HOST. A job's *parents* are the jobs in its `after` key. An *excused* miss raises no
+ * alarm. */
 #include "core/ledger/reboots.h"
 
 #include "base/min_max.h"

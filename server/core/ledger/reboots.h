@@ -9,7 +9,11 @@
  * - all schedules, if the cluster has an outage meanwhile, as when its only node is on that host.
  *
  * The reason in a firing's record shows whether the firing waits for one of its own hosts, for other hosts, or for
- * something that no reboot explains. */
+ * something that no reboot explains.
+ *
+ * The *draft* is the schedule that is currently unpacked. A *participant* is one host's schedule in a rolling job. A
+ * firing is *lost* once no host will request it again, and a job is *overdue* if it has had no success for too long.
+ * A *retry* is a firing's next attempt after a failure. */
 #ifndef BATON_CORE_LEDGER_REBOOTS_H
 #define BATON_CORE_LEDGER_REBOOTS_H
 
@@ -19,11 +23,12 @@
  * would have requested the firing, and so may still start it. */
 bool firing_awaits_reboot(const struct lock_table *table, const struct firing_image *record);
 
-/* Sets the reason `rebooting` in a record that is about to be missed, if a reboot is the cause. The miss is also
- * excused, and so raises no alarm, if the job has no explicit window and its next firing came within an hour.
+/* Sets the reason `rebooting` in a record that is about to be missed, if a reboot is the cause. The miss of a planned
+ * firing may also be excused, so that it raises no alarm, if the job has no explicit window and its next firing came
+ * within an hour. `is_excusable` has the further conditions.
  *
  * A child job accepts a later success in place of an excused miss. So from feature version 8 on, a firing that a failed
- * or absent host has held back is never excused. Overwrites `table->other`. */
+ * or absent host has held back is not excused (`fault_explains_miss`). Overwrites `table->other`. */
 void reboots_explain_miss(struct lock_table *table, struct firing_image *record);
 
 /* These functions postpone a deadline for reboots: the time at which an open firing counts as lost, or at which the job

@@ -7,7 +7,11 @@
  * triggers that were opened before it joined. It needs no such help with a planned firing, which its agent requests by
  * itself.
  *
- * Both functions work on the participant in the table's draft. */
+ * Both functions work on the participant in the table's draft.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is
+ * one firing of such a job, and a *turn* is one host's part of a round. The *draft* is the schedule that is
+ * currently unpacked. */
 #ifndef BATON_CORE_LEDGER_ROLLOUT_H
 #define BATON_CORE_LEDGER_ROLLOUT_H
 
@@ -18,8 +22,9 @@
 /* Returns the longest time for which the turn must still wait for other hosts to join, or 0 if it may start. */
 uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn);
 
-/* During the rollout, gives the participant the triggers that the job's first participant already has. Call it after
- * the participant's timetable was declared. Stores the draft if it changes, and overwrites `table->other`. */
+/* During the rollout, gives the participant the triggers that the job's first participant already has, except for
+ * stopped ones and those for only some hosts, and up to LIMIT_TRIGGERS. Call it after the participant's timetable was
+ * declared. Stores the draft if it changes, and overwrites `table->other`. */
 void rollout_join_triggers(struct lock_table *table);
 
 #endif

@@ -1,6 +1,13 @@
 /* Each time a run of a firing changes, the firing's record is *settled*: its state is derived afresh from the
  * occurrences that the schedule remembers and the runs that it retains. So grants, late results and ticks need no state
- * transitions of their own, and the order in which they come doesn't matter. */
+ * transitions of their own, and the order in which they come doesn't matter.
+ *
+ * The *draft* is the schedule that is currently unpacked, and its *ledger* has a record of what became of each
+ * *firing* (a planned time, or a *trigger*, which is an extra firing). A firing's *window* is how late it may start.
+ * A *range* is one record for a series of missed firings. A *tick* is the leader's command that opens and closes
+ * firings. A *participant* is one host's schedule in a rolling job. A grant *lapses* if its holder does not confirm
+ * it, and is *abandoned* if the holder gives it back without starting. A host *declines* a firing by reporting that
+ * it won't run it now. The timetable's *note* is the newest message that explained a refusal or decline. */
 #include "core/ledger/settle.h"
 
 #include "core/ledger/local_time.h"

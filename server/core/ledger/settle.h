@@ -1,7 +1,12 @@
 /* settle: updates the ledger in the table's draft when its firings are requested, refused, granted or finished. Private
  * to core.
  *
- * No function here stores the draft. The calling command does that. */
+ * No function here stores the draft. The calling command does that.
+ *
+ * The *draft* is the schedule that is currently unpacked, and its *ledger* has a record of what became of each
+ * *firing* (a planned time, or a *trigger*, which is an extra firing). *Facts* are what the leader has computed from
+ * the cron expression and the time zone. A host *declines* a firing by reporting that it won't run it now. A
+ * *participant* is one host's schedule in a rolling job. */
 #ifndef BATON_CORE_LEDGER_SETTLE_H
 #define BATON_CORE_LEDGER_SETTLE_H
 
@@ -51,7 +56,8 @@ const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft
  * qualifies only if `knows_reruns` is set. */
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns);
 
-/* Records a grant in its firing's record, which is created if necessary. The draft must already contain the new run. */
+/* Records a grant in its firing's record. A missing record is created if the occurrence is an instant in whole seconds
+ * that matches the request's facts. The draft must already contain the new run. */
 void firing_note_grant(struct lock_table *table, const struct firing_request *request);
 /* Offers the reason of a refusal to the firing's record (see precedence.h). The record must be open, without an attempt
  * or a live grant, and from feature version 5 on, its window must not be over.

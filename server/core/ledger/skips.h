@@ -9,14 +9,20 @@
  * Once one participant has lost its turn to a pause of the whole job, the round is over for all agents, including those
  * that would wait longer or get the job later.
  *
- * All functions work on the table's draft. */
+ * All functions work on the table's draft.
+ *
+ * The *draft* is the schedule that is currently unpacked. A *rolling job* runs on every host, and each host is a
+ * *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job, and a *turn* is one host's
+ * part of a round. A *pause* keeps a job from starting, and a *drain* keeps a host from starting jobs. A *tick* is
+ * the leader's command that opens and closes firings. */
 #ifndef BATON_CORE_LEDGER_SKIPS_H
 #define BATON_CORE_LEDGER_SKIPS_H
 
 #include "core/store/table.h"
 
 /* Closes the open records that their agent has given up by now because of a pause or drain. In those that it will give
- * up later, sets `skip_s` to that time. Returns whether the draft has changed. */
+ * up later, sets `skip_s` to that time. Triggers, and firings that have had an attempt or have a grant, are not closed.
+ * Returns whether the draft has changed. */
 bool skips_apply(struct lock_table *table);
 
 /* Whether the participant has lost its turn at `planned_s` to a pause or drain: its host has given the firing up, or

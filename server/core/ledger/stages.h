@@ -2,7 +2,8 @@
  * version 6.
  *
  * Stages. A participant waits while another with a lower stage is running or has yet to run. The details:
- * - It does not wait for participants that are drained, paused or absent, or that have skipped the firing.
+ * - It does not wait for participants that are drained, paused or absent, or that have skipped the firing, unless they
+ *   are running.
  * - But if a participant has failed or is absent, its stage holds back the later stages until one participant of that
  *   stage succeeds. From feature version 7 on, the failure of a drained participant that has caused no halt does not
  *   hold back later rounds or triggers.
@@ -13,8 +14,8 @@
  *   firing, so it waits for the lower stages in any round, not only in its own. From feature version 7 on, it waits
  *   only for participants that have not succeeded in the round that it continues.
  *
- * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and no participant starts while
- * another has yet to report. A report that differs from that participant's last one begins a new *epoch* of the job,
+ * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and the others wait for its
+ * report (`stages_find_hold`). A report that differs from that participant's last one begins a new *epoch* of the job,
  * which makes the reports of all other participants outdated. An acquire with an outdated report is refused with
  * OUTCOME_STAGE_REPORT_DUE, and the participant's next acquire counts as a new report. So the stage in a request that
  * has waited in the leader's queue is never mistaken for a new report.
@@ -24,7 +25,13 @@
  * so, it refuses an acquire that has been in the queue only briefly (WAIT_BRIEF), or that an agent sends before it
  * queues. So a participant that does not ask delays the others by at most LIMIT_TURN_HOLD_MS.
  *
- * All functions work on the participant in the table's draft. */
+ * All functions work on the participant in the table's draft.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is
+ * one firing of such a job, and a *turn* is one host's part of a round. A *halt* keeps the other hosts from starting
+ * after one has failed. A participant is *absent* if none of its agents is up, and its host is neither drained nor
+ * rebooting. A *tick* is the leader's command that opens and closes firings. The *draft* is the schedule that is
+ * currently unpacked. */
 #ifndef BATON_CORE_LEDGER_STAGES_H
 #define BATON_CORE_LEDGER_STAGES_H
 

@@ -1,4 +1,7 @@
-/* view: builds the views of a timetable and its ledger that outcomes, events and reads show. Private to core. */
+/* view: builds the views of a timetable and its ledger that outcomes, events and reads show. Private to core.
+ *
+ * The *ledger* is a schedule's record of what became of each firing. The *draft* is the schedule that is currently
+ * unpacked. */
 #ifndef BATON_CORE_LEDGER_VIEW_H
 #define BATON_CORE_LEDGER_VIEW_H
 
