@@ -6,7 +6,16 @@
  *
  * A command is a plain value that owns no memory: each string is a slice into the request or the decoded entry, and is
  * *absent* if its `base` is NULL. Fields named `token` are fencing tokens. Names in capitals, such as NOT_FOUND, are
- * codes of outcome.h. Feature versions are described in feature_version.h. */
+ * codes of outcome.h. Feature versions are described in feature_version.h.
+ *
+ * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
+ * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time. A
+ * provisional grant is *unconfirmed*, and may lapse, until its holder renews it. *State time* is the lock table's
+ * monotonic clock, by which locks expire. The wall clock is *agreed* if a majority of voters has the same time.
+ *
+ * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *round* is
+ * one firing of such a job, in which hosts with a lower *stage* go first. A *halt* keeps the job's other hosts from
+ * starting, because one has failed or is down. */
 #ifndef BATON_CORE_MODEL_COMMAND_H
 #define BATON_CORE_MODEL_COMMAND_H
 
@@ -27,8 +36,9 @@ enum run_outcome {
     RUN_ABANDONED,
     RUN_EXPIRED,
     RUN_REVOKED,
-    /* The job ran, but its result is unknown. Its occurrence cannot run again, yet the run is not a success, unless it
-     * ended by a planned expiry (run_result.h). Since feature version 4. */
+    /* The job ran, but its result is unknown. The run is not a success, yet its occurrence cannot run again. A run that
+     * ended by a planned expiry (run_result.h) is different: it is presumed to have succeeded, but if its holder later
+     * reports a failure, the occurrence may run again. Since feature version 4. */
     RUN_ENDED,
 };
 #define RUN_OUTCOME_NONE (-1) /* in `late_outcome`: nothing was reported after the run had ended */
@@ -85,7 +95,7 @@ struct leader_command {
 };
 
 /* How long the acquire of a rolling job's participant has been waiting in the leader's queue. The table may refuse an
- * acquire in order to keep a slot free for participants that should go first, but it never does so with WAIT_LONG. See
+ * acquire in order to keep a slot free for participants that should go first, but not an acquire with WAIT_LONG. See
  * ledger/stages.h. */
 enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
 
@@ -144,8 +154,10 @@ struct acquire_command {
     /* The fields from here to `parents` need feature version 5, and are not part of the fingerprint. */
     bool has_constraints; /* false: the schedule keeps its stored constraints */
     bool knows_reruns;
-    bool may_overlap; /* allows overlap with other such grants, even the holder's own (acquire_count_own_slots) */
-    enum firing_reason decline;   /* not NONE: the holder declines the firing, and gets no lock */
+    /* Allows overlap with other such grants, even the holder's own, unless a policy applies
+     * (acquire_count_own_slots). */
+    bool may_overlap;
+    enum firing_reason decline;   /* not NONE: the holder won't run the firing, and gets no lock */
     struct slice decline_message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     struct constraints constraints;
     struct parent_facts parents;
@@ -157,14 +169,16 @@ struct acquire_command {
 
     /* The next two fields need feature version 7, and are not part of the fingerprint. */
     bool has_stage_failed; /* the host declines (FIRING_REASON_DECLINED) because its stage command failed */
-    /* The firing may start from FIRING_EARLY_MS before its instant until this long after it. 0: at any time. */
+    /* The firing may start from FIRING_EARLY_MS before its instant until this long after it. 0: at any time. Without an
+     * agreed wall clock, this is checked only for a trigger (commands/acquire_window.c). */
     uint64_t start_within_ms;
 
     /* The holder will not release the lock ("release": false). The expiry then ends the run as RUN_ENDED, and counts as
-     * a success until the holder reports something else. Since feature version 8, and part of the fingerprint. */
+     * a success until the holder reports something else. That does not apply if the grant was revoked, or the job has
+     * become a rolling job meanwhile. Since feature version 8, and part of the fingerprint. */
     bool lets_expire;
-    /* If other runs hold the lock, a planned firing is recorded as skipped rather than missed. Since feature version 8,
-     * and not part of the fingerprint. */
+    /* If other runs hold the lock, a planned firing without an earlier attempt is recorded as skipped rather than
+     * missed. Since feature version 8, and not part of the fingerprint. */
     bool skips_overlap;
 };
 
@@ -213,10 +227,12 @@ struct renew_batch_command {
 
 /* The rules for new grants of a schedule. An existing grant keeps the terms under which it was granted. */
 struct policy {
-    uint64_t estimate_ms;     /* the job's expected duration; 0 … max_ttl_ms − margin_ms */
-    uint64_t margin_ms;       /* a TTL must exceed the estimate by at least this; 0 … max_ttl_ms */
-    uint64_t max_ttl_ms;      /* 1 … LIMIT_TTL_MS */
-    uint64_t min_hold_ms;     /* 0 … LIMIT_NUMBER_MAX: the minimum time between two grants */
+    uint64_t estimate_ms; /* the job's expected duration; 0 … max_ttl_ms − margin_ms */
+    uint64_t margin_ms;   /* a TTL must exceed the estimate by at least this; 0 … max_ttl_ms */
+    uint64_t max_ttl_ms;  /* 1 … LIMIT_TTL_MS */
+    /* The minimum time from one grant to the next; 0 … LIMIT_NUMBER_MAX. Since feature version 4, a grant that does not
+     * count as an attempt (run_counts) is ignored. */
+    uint64_t min_hold_ms;
     uint32_t slots;           /* how many grants may be live at once; 1 … LIMIT_SLOTS */
     uint32_t max_attempts;    /* 1 … LIMIT_ATTEMPTS */
     struct slice description; /* absent: none; UTF-8 */
@@ -232,9 +248,11 @@ struct put_schedule_command {
 };
 
 /* The body of COMMAND_DELETE_SCHEDULE, which deletes a policy, of COMMAND_DELETE_ACK, and of two commands that are
- * NOT_FOUND for an unknown schedule:
- * - COMMAND_CLEAR_OCCURRENCES forgets the floor and every occurrence without a live grant.
- * - COMMAND_PURGE_SCHEDULE deletes the whole schedule. It is refused as LOCK_HELD if a grant is live. */
+ * NOT_FOUND if the table knows nothing under the id:
+ * - COMMAND_CLEAR_OCCURRENCES forgets every occurrence without a live grant, and the *floor*, the instant up to which
+ *   forgotten occurrences are refused.
+ * - COMMAND_PURGE_SCHEDULE deletes the whole schedule, and since feature version 7 a rolling job's participants too. It
+ *   is refused as LOCK_HELD if one of their grants is live. */
 struct delete_schedule_command {
     struct slice schedule_id;
 };
@@ -248,7 +266,7 @@ struct revoke_command {
     bool is_stop; /* stops the whole job (commands/stop.c), ignoring `token` and `force`; since feature version 5 */
 };
 
-/* Creates or changes a group. All schedules in the group together may have at most `slots` grants at once. */
+/* Creates or changes a group. Its schedules get no new grant while together they have `slots` grants or more. */
 struct put_group_command {
     struct slice name;
     uint32_t slots; /* 0 … LIMIT_GROUP_SLOTS */
@@ -258,7 +276,8 @@ struct delete_group_command {
     struct slice name;
 };
 
-/* Sets a freeze: no lock in its scope is granted until it ends. It replaces an earlier freeze with the same scope. */
+/* Sets a freeze, which refuses new grants in its scope until it ends. It replaces an earlier freeze with the same
+ * scope. A notifier's lock is exempt, and so is a forced trigger unless a restore has set the freeze. */
 struct put_freeze_command {
     struct slice scope; /* "*", a schedule id, or a prefix followed by '*' */
     struct slice actor;
@@ -343,10 +362,10 @@ struct delete_timetable_command {
 /* Opens and closes the firings of one schedule, and moves its cursor, the first instant that no tick has opened. See
  * commands/tick.c.
  *
- * The gap, the instants and `next_s` must be in ascending order, and no instant may precede `expected_next_s`;
- * otherwise the tick does nothing. If the timetable has no `window_ms`, a firing's window ends at the tick's next
- * instant, or at `next_s`. A tick with neither a gap nor instants only closes records and moves the cursor. The outcome
- * is always DONE, with `repeated` if nothing changed. */
+ * The tick does nothing unless the wall clock is agreed, the gap, the instants and `next_s` are in ascending order, and
+ * no instant precedes `expected_next_s`. If the timetable has no `window_ms`, a firing's window ends at the tick's next
+ * instant, or at `next_s`. A tick with neither a gap nor instants opens no firing. Any tick may delete a schedule that
+ * no host has requested for LIMIT_FORGET_MS. The outcome is always DONE, with `repeated` if nothing changed. */
 struct tick_command {
     struct slice schedule_id;
     uint64_t hash;           /* `timetable_plan.hash` as the leader saw it */
@@ -362,9 +381,9 @@ struct tick_command {
     int64_t outage_to_ms;
 };
 
-/* Opens an extra firing outside the timetable. The command is a repeat if a record in the ledger still has its
- * idempotency key. Refusals: NO_TIMETABLE; NOT_READY without an agreed wall clock; CAPACITY with `field` "triggers" if
- * LIMIT_TRIGGERS triggers are already open or running. */
+/* Opens an extra firing outside the timetable. The command is a repeat if a firing's record still has its idempotency
+ * key. The refusals include NO_TIMETABLE; NOT_READY without an agreed wall clock; and CAPACITY with `field` "triggers"
+ * if LIMIT_TRIGGERS triggers are already open or running. commands/trigger.c has the others. */
 struct trigger_command {
     struct slice schedule_id;
     struct slice idempotency_key; /* always present */
@@ -457,7 +476,7 @@ struct apply_context {
     uint64_t index;  /* the entry's index in the Raft log */
     uint64_t now_ms; /* the leader's cluster time; the state time moves up to it, never back */
     int64_t wall_ms; /* the leader's wall clock; it expires no lock */
-    bool no_growth;  /* the leader lacks its disk reserve, so growth is refused as CAPACITY */
+    bool no_growth;  /* the leader is short of disk space, so adding data is refused as CAPACITY */
     /* Whether a majority of voters agrees on `wall_ms`, and `now_ms` was read at the same moment. So it is false if the
      * leader has put an earlier `now_ms` into the entry in order to spread many expiries over several entries
      * (lock_table_portion_ms). Since feature version 4. */

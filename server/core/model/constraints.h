@@ -6,7 +6,11 @@
  * other schedule is its own id, so the schedule JOB itself ("plain JOB"), the participants and the former participants
  * all belong to one job.
  *
- * docs/internals/rolling.md says which file enforces which rule. */
+ * docs/internals/rolling.md says which file enforces which rule.
+ *
+ * A *round* is one firing of a rolling job, and a *turn* is one host's part of a round. A *halt* keeps the job's
+ * other hosts from starting, because one has failed or is down. *State time* is the lock table's monotonic clock, by
+ * which locks expire. */
 #ifndef BATON_CORE_MODEL_CONSTRAINTS_H
 #define BATON_CORE_MODEL_CONSTRAINTS_H
 
@@ -30,7 +34,7 @@ struct constraints {
     struct slice after; /* the parents: 1 … LIMIT_PARENTS job ids, each followed by '\n'; absent: none */
     uint64_t pause_ms;  /* the *turn pause*, between two turns; 0 … LIMIT_TTL_MS */
     uint32_t parallel;  /* how many hosts may run at once; 1 … LIMIT_JOB_HOSTS, or PARALLEL_ALL */
-    bool halts;         /* `on_error: stop`: a failure halts the other hosts */
+    bool halts;         /* `on_error: stop`: failures beyond `max_failures` halt the job */
     /* Since feature version 6. */
     bool parallel_is_percent;
     bool max_failures_is_percent;
@@ -101,7 +105,7 @@ struct wall_span {
 };
 
 /* A schedule's constraints, and the state that enforces them; all zero for most schedules. The halt and the turn pause
- * do not count toward the size limit of the state, so they can be stored even when the state is full. */
+ * do not count toward the lock table's size limit, so they can be stored even when the table is full. */
 struct rolling_image {
     struct constraints constraints;
     enum participation participation;
@@ -111,7 +115,8 @@ struct rolling_image {
     struct slice pause_group; /* the group in which the turn pause also occupies a slot; absent: none */
     /* Since feature version 6. */
     struct stage_report report;
-    uint64_t waived_token; /* a resume has waived the failures of all runs up to this fencing token */
+    /* COMMAND_RESUME, which ends a halt, has waived the failures of all runs up to this fencing token. */
+    uint64_t waived_token;
     /* Since feature version 7. */
     int64_t joined_wall_ms;  /* when the schedule last became a participant; 0: unknown */
     int64_t skipped_round_s; /* the newest firing that was skipped because the whole job was paused; 0: none */

@@ -1,11 +1,21 @@
 /* feature_version: names each behaviour of the state machine that depends on the feature version (`rules_version`).
  *
- * The feature version is part of the replicated state. Apply compares it with the names below, and never uses the
- * build's newest version, so that different builds in one cluster stay identical (law 1). The leader raises it with a
- * COMMAND_RULES entry once the members support a higher one.
+ * The feature version is part of the replicated state. The code that applies log entries compares it with the names
+ * below, and never uses the build's newest version, so that different builds in one cluster compute the same state. The
+ * leader raises it with a COMMAND_RULES entry once the members support a higher one.
  *
- * Each comment says what holds at that version and above. The meaning of a released version never changes, because logs
- * that were written under it are replayed. tests/rules replaces this module's functions to test an upgrade. */
+ * Each comment says what holds at that version and above, in outline: the code that tests the name has the exact
+ * conditions. The meaning of a released version never changes, because logs that were written under it are replayed.
+ * tests/rules replaces this module's functions to test an upgrade.
+ *
+ * A *firing* is a time at which a job is due, and a *trigger* is an extra firing that an admin opens. An
+ * *occurrence* is a firing's name, usually its planned time. A *tick* is the leader's command that opens and closes
+ * firings. A *child* job runs after its *parent* jobs. A *notifier* is a `baton notify` process. The wall clock is
+ * *agreed* if a majority of voters has the same time.
+ *
+ * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *round* is
+ * one firing of such a job, and a *turn* is one host's part of a round. Hosts with a lower *stage* go first. A
+ * *halt* keeps the job's other hosts from starting, because one has failed or is down. */
 #ifndef BATON_CORE_MODEL_FEATURE_VERSION_H
 #define BATON_CORE_MODEL_FEATURE_VERSION_H
 
@@ -45,7 +55,8 @@
 /* Agents, drains and notifiers. A host that declared a timetable through an agent counts as an active declarer only
  * while one of its agents is up and lists the schedule. */
 #define RULES_VERSION_FLEET              5u
-/* Rolling jobs and their constraints, parents, declines, stops, reruns, and timetables that don't repeat. */
+/* Rolling jobs and their constraints, parents, acquires that decline to run a firing, stopping a job, running a past
+ * firing again, and timetables that don't repeat. */
 #define RULES_VERSION_ROLLING            5u
 /* A schedule without a policy may have several grants at once, if each was acquired with `may_overlap`. */
 #define RULES_VERSION_OVERLAP            5u
@@ -126,7 +137,7 @@
 #define RULES_VERSION_WALL_END           8u
 /* Deleting the freeze that a restore has set leaves a planned pause of all jobs in force. */
 #define RULES_VERSION_KEPT_PLANS         8u
-/* An acquire can ask that its firing counts as skipped if an earlier run holds the lock. */
+/* An acquire can request that its planned firing counts as skipped if an earlier run holds the lock. */
 #define RULES_VERSION_SKIP_OVERLAP       8u
 /* An agent that has rejected its configuration file reports the prefixes of that file's jobs. Its problem is shown
  * under these prefixes even if the agent lists no job there. */
@@ -136,7 +147,7 @@
 #define RULES_VERSION_SHARED_BOOT_IDS    8u
 /* A reboot does not excuse a missed firing if a failed or absent host also explains the miss. */
 #define RULES_VERSION_FAULTS_FIRST       8u
-/* A tick records that a firing came due during a pause, whether or not a host asks for the firing. */
+/* A tick records that a firing came due during a pause, whether or not a host sends an acquire for the firing. */
 #define RULES_VERSION_PAUSED_FIRINGS     9u
 /* A triggered child does not wait for later triggers of a parent that has had no planned firing. */
 #define RULES_VERSION_EARLIER_TRIGGERS   9u
@@ -148,7 +159,8 @@ uint32_t rules_version_newest(void);
  * version. For COMMAND_RULES, it is the version that the command sets. */
 uint32_t rules_version_needed(const struct command *command);
 
-/* The policy that applies to a schedule that has none of its own. */
+/* The policy for a schedule to which no stored policy applies. A notifier's lock has another default
+ * (commands/acquire_checks.c). */
 const struct policy *rules_default_policy(uint32_t rules_version);
 
 #endif

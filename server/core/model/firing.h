@@ -6,7 +6,15 @@
  *
  * Ticks (commands/tick.c), acquires (ledger/settle.c) and triggers (commands/trigger.c) create records, and only while
  * the schedule has a timetable. ledger/settle.c derives a record's state from its runs. If several reasons explain a
- * miss, ledger/precedence.c chooses one. */
+ * miss, ledger/precedence.c chooses one.
+ *
+ * A *firing* is a time at which a job is due, and a *trigger* is an extra firing that an admin opens. A *tick* is
+ * the leader's command that opens and closes firings. A provisional grant is *unconfirmed*, and may lapse, until its
+ * holder renews it.
+ *
+ * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *round* is
+ * one firing of such a job, in which hosts with a lower *stage* go first. A *halt* keeps the job's other hosts from
+ * starting, because one has failed or is down. */
 #ifndef BATON_CORE_MODEL_FIRING_H
 #define BATON_CORE_MODEL_FIRING_H
 
@@ -143,8 +151,9 @@ struct firing_image {
     bool is_ahead;
     bool is_unplanned; /* the timetable does not plan this instant; cleared if a tick opens it later */
     bool is_claimed;   /* a live grant is unconfirmed; meanwhile the state stays, and no tick closes the record */
-    bool is_forced;    /* a trigger that runs despite freezes; since feature version 5 */
-    bool is_solo;      /* a trigger for this participant alone, not for its whole job; since feature version 6 */
+    /* A trigger that runs despite freezes, except the freeze that a restore sets. Since feature version 5. */
+    bool is_forced;
+    bool is_solo; /* a trigger for this participant alone, not for its whole job; since feature version 6 */
     /* The firing was missed, then a late grant changed its state, and it has not succeeded since. This keeps the miss
      * from being reported twice. Since feature version 5. */
     bool was_missed;

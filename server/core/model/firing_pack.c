@@ -5,7 +5,10 @@
  *
  * A packed ledger consists of the number of hot records, the totals of the cold ones (`struct cold_firings`), and then
  * all records, newest first. No record refers to another, so cold records are copied as bytes. Each record ends with
- * its length, so that the oldest can be found from the end. */
+ * its length, so that the oldest can be found from the end.
+ *
+ * The *ledger* has a record of what became of each firing of the schedule. The halt and the turn pause are state of
+ * a rolling job (`struct rolling_image`). */
 #include "core/model/ledger.h"
 #include "core/model/packing.h"
 

@@ -1,11 +1,13 @@
 /* fleet: agents, their job lists, and drains. Since feature version 5.
  *
- * An agent is identified by its host and its name. The table stores only changes of an agent's state or report
- * (commands/agent.c). The leader keeps the time of the last heartbeat in memory (replica/presence). Whether an agent is
- * up never grants or ends a lock. Wall-clock times are taken from log entries.
+ * An agent, the process that runs a host's jobs, is identified by its host and its name. The lock table stores changes
+ * of an agent's state or report, not every heartbeat (commands/agent.c). The leader keeps the time of the last
+ * heartbeat in memory (replica/presence). Whether an agent is up never grants or ends a lock. Wall-clock times are
+ * taken from log entries.
  *
- * A drain refuses new grants to a holder, even if no agent runs there. Drains expire like freezes, in the order of
- * their deadlines, and by host name if those are equal. */
+ * A *freeze*, or pause, refuses new grants for a set of schedule ids, its scope. A *drain* refuses new grants to a
+ * holder, even if no agent runs there. Neither blocks the lock of a `baton notify` process. Drains expire like freezes,
+ * in the order of their deadlines, and by host name if those are equal. */
 #ifndef BATON_CORE_MODEL_FLEET_H
 #define BATON_CORE_MODEL_FLEET_H
 
@@ -30,8 +32,9 @@ bool prefixes_next(struct slice *prefixes, struct slice *prefix);
 /* The hash of a job's definition has this many hexadecimal digits. That is too few to confirm a guess of a secret in
  * the definition. */
 #define DEFINITION_DIGITS 4u
-/* A *clone* is a second process that sends heartbeats under the same host and agent name. An agent counts as having one
- * for this long after the last sign of it. Clones give such a sign with every first or second heartbeat. */
+/* A *clone* is a second process that sends heartbeats under the same host and agent name. An agent counts as having a
+ * clone for this long after a heartbeat last revealed one. While both processes run, at least every second heartbeat
+ * does so. */
 #define CLONE_QUIET_MS    (LIMIT_HEARTBEAT_MS + LIMIT_HEARTBEAT_MS / 2)
 
 /* The kind of an agent's *rejection*, a problem with its configuration that it reports. Older agents don't send the
@@ -96,8 +99,8 @@ struct heartbeat_command {
     uint64_t max_agents;   /* the API token's quota of agents; 0: none */
     /* Since feature version 6, and only in a full heartbeat. */
     bool is_displaced; /* the agent's last short heartbeat was refused because its revision was unknown */
-    /* The agent could not start, or is over a limit, and so sends no jobs. If it has a stored report, only the
-     * rejection in that is replaced. */
+    /* The agent could not start, or is over a limit, and so sends no jobs. If the agent has a stored report, only that
+     * report's rejection, with its kind and prefixes, is replaced. */
     bool keeps_report;
     uint64_t max_host_agents; /* this and the next field are further quotas of the API token; 0: none */
     uint64_t max_listed_jobs;

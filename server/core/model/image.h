@@ -1,4 +1,10 @@
-/* image: the logical state of the lock table, as a snapshot saves and loads it. */
+/* image: the logical state of the lock table, as a snapshot saves and loads it.
+ *
+ * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
+ * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time.
+ * *State time* is the lock table's monotonic clock, by which locks expire. It follows the leader's *cluster time*,
+ * which log entries carry. The wall clock is *agreed* if a majority of voters has the same time. A *rolling job*
+ * runs on every host. A *halt* keeps the job's other hosts from starting, because one has failed or is down. */
 #ifndef BATON_CORE_MODEL_IMAGE_H
 #define BATON_CORE_MODEL_IMAGE_H
 
@@ -110,7 +116,8 @@ struct run_image {
     /* Copied from the acquire. It is cleared if the holder releases the lock in time, or if the expiry counts as a
      * failure. Since feature version 8. */
     bool lets_expire;
-    bool takes_triggers; /* its acquire let the service name the firing; since feature version 8 */
+    /* The acquire let the service choose the firing, so the client would run a trigger. Since feature version 8. */
+    bool takes_triggers;
     struct run_report report;
 };
 /* A schedule remembers a limited number of occurrences. Since feature version 4, LIMIT_OCCURRENCES_PER_SCHEDULE applies
@@ -141,15 +148,15 @@ struct schedule_image {
     bool has_policy;
     struct policy_image policy;
     bool has_success;
-    uint64_t
-        last_success_ms; /* state time at which the newest successful run ended, or its late success was reported */
+    /* The state time at which the newest successful run ended, or its late success was reported. */
+    uint64_t last_success_ms;
     int64_t last_success_wall_ms;
     bool has_floor;
     int64_t floor_s;
     uint32_t floor_ns;
     uint64_t next_order;
-    uint64_t
-        forget_ms; /* state time from which it may be forgotten; 0 while it has a lock, policy, timetable or halt */
+    /* The state time from which the schedule may be forgotten; 0 while it has a lock, policy, timetable or halt. */
+    uint64_t forget_ms;
     const struct grant_image *grants;
     size_t n_grants;
     const struct run_image *runs; /* oldest first */

@@ -5,7 +5,11 @@
  * grant. That is usually one record or none. The others, the *cold* records, stay packed in `draft->cold`. They are
  * unpacked on demand, newest first, so that a long ledger does not slow down every command.
  *
- * A *position* is an index into `draft->firings`. It is valid until a record is inserted or removed. */
+ * A *position* is an index into `draft->firings`. It is valid until a record is inserted or removed.
+ *
+ * A *firing* is a time at which a job is due, and a *trigger* is an extra firing that an admin opens. A *tick* is
+ * the leader's command that opens and closes firings. A *range* is one record for several missed firings. A
+ * provisional grant is *unconfirmed*, and may lapse, until its holder renews it. */
 #ifndef BATON_CORE_MODEL_LEDGER_H
 #define BATON_CORE_MODEL_LEDGER_H
 
@@ -82,8 +86,8 @@ size_t ledger_insert(struct schedule_draft *draft, const struct firing_image *re
 void ledger_remove(struct schedule_draft *draft, size_t position);
 
 /* If the record at `position` is a miss, merges it with the adjacent misses that have the same reason into one range,
- * provided that together they stand for more than LIMIT_SINGLE_MISSES firings. Misses at or after the timetable's
- * cursor are never merged. */
+ * provided that together they stand for more than LIMIT_SINGLE_MISSES firings. Some misses are never merged, such as
+ * triggers and instants that no tick has opened yet; see can_merge. */
 void ledger_collapse(struct schedule_draft *draft, size_t position);
 /* Removes the instant `facts->instant_s` from the range of misses at `position`. The range's count drops by one, and
  * the range may shrink if the instant is at one of its ends. `rules` is the feature version. */
@@ -91,8 +95,8 @@ void ledger_split(struct schedule_draft *draft, size_t position, const struct fi
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft);
 /* Drops records until the ledger is no larger than `most`: the oldest closed record first, or the oldest of any state
- * if none is closed. Records with `is_ahead` have their own limit, LIMIT_AHEAD_FIRINGS. Beyond that, the one that was
- * granted first is dropped. */
+ * if none is closed. Records with `is_ahead`, which lie far in the future, are usually passed over, since they have
+ * their own limit, LIMIT_AHEAD_FIRINGS. Beyond that, the one that was granted first is dropped. */
 void ledger_trim(struct schedule_draft *draft, struct ledger_size most);
 
 #endif

@@ -2,7 +2,10 @@
  *
  * State from before feature version 7, and requests from clients up to 0.6.0, carry some facts only in the wording of a
  * message. Each function here returns the structured field if that is set, and parses the message otherwise. The
- * wordings that it looks for are those of released programs, so they must stay even if a message is reworded. */
+ * wordings that it looks for are those of released programs, so they must stay even if a message is reworded.
+ *
+ * A `refusal_note` records why an acquire was refused. A *rejection* is a problem with its configuration that an
+ * agent reports. */
 #ifndef BATON_CORE_MODEL_LEGACY_TEXT_H
 #define BATON_CORE_MODEL_LEGACY_TEXT_H
 

@@ -1,5 +1,7 @@
-/* Limits the number of occurrences that a schedule remembers. This file decides which are forgotten first, and
- * maintains the floor: the newest past instant that was forgotten, up to which no instant can run again. */
+/* Limits the number of *occurrences*, the names of firings, that a schedule remembers so that it does not grant them
+ * again. This file decides which are forgotten first, and maintains the *floor*: the newest past instant that was
+ * forgotten, up to which no instant can run again (floor_holds has the exception). The wall clock is *agreed* if a
+ * majority of voters has the same time. */
 #include <string.h>
 
 #include "core/model/feature_version.h"

@@ -3,7 +3,16 @@
  * lock_table_apply fills an outcome on every node. The leader hands its outcome to the waiting request, through a frame
  * if a follower forwarded the command, and api renders it as an HTTP response. An outcome is a plain value that owns no
  * memory and is never written to the log. Its parts are *views*, read-only descriptions of the state that reads and
- * events use too. */
+ * events use too.
+ *
+ * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
+ * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time.
+ * The *floor* is the instant up to which forgotten occurrences are refused. *State time* is the lock table's
+ * monotonic clock, by which locks expire.
+ *
+ * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *turn* is
+ * one host's part of a firing. A *halt* keeps the job's other hosts from starting, because one has failed or is
+ * down. */
 #ifndef BATON_CORE_MODEL_OUTCOME_H
 #define BATON_CORE_MODEL_OUTCOME_H
 
@@ -116,7 +125,7 @@ struct run_view {
     struct slice schedule_id;
     struct slice holder;
     struct slice occurrence;
-    struct slice actor;  /* who revoked it; absent if nobody did, or the state had no room for the text */
+    struct slice actor;  /* who revoked it; absent if nobody did, or the table had no room for the text */
     struct slice reason; /* why it was revoked; absent if `actor` is */
     uint64_t token;
     uint64_t duration_ms; /* cluster time from grant to end */
@@ -297,7 +306,7 @@ bool outcome_is_of_parent(enum outcome_code code);
 bool outcome_has_blocker(enum outcome_code code);
 bool outcome_is_delay(enum outcome_code code);          /* the refusal ends at a known time */
 bool outcome_awaits_turn(enum outcome_code code);       /* other participants of the rolling job go first */
-bool outcome_may_be_waited_out(enum outcome_code code); /* an acquire with `wait_ms` is queued instead of refused */
+bool outcome_may_be_waited_out(enum outcome_code code); /* an acquire with `wait_ms` may be queued instead of refused */
 const char *outcome_code_name(enum outcome_code code);  /* "lock_held", "halted", … */
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */
 const char *member_step_name(enum member_step step);    /* "joining", … */

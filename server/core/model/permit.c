@@ -1,3 +1,5 @@
+/* Checks requests against a *permit*, the permissions of a client's API token. A permit *covers* the names that
+ * begin with one of its prefixes. */
 #include "core/model/permit.h"
 
 bool permit_role_parse(struct slice name, enum permit_role *role)

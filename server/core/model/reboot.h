@@ -9,12 +9,12 @@
  * change. */
 enum reboot_obstacle_kind {
     REBOOT_AWAITS_NOTHING,
-    REBOOT_AWAITS_JOB,            /* a schedule whose lock the host holds */
-    REBOOT_AWAITS_PAUSE,          /* the scope of the pause */
-    REBOOT_AWAITS_INHIBITOR,      /* the description of the inhibitor, as the holder sent it */
+    REBOOT_AWAITS_JOB,            /* a schedule (job) whose lock the host holds */
+    REBOOT_AWAITS_PAUSE,          /* the scope of an admin's pause of the job */
+    REBOOT_AWAITS_INHIBITOR,      /* the holder's description of what blocks the shutdown */
     REBOOT_AWAITS_MISSING_NODE,   /* an unavailable node that the majority would need */
     REBOOT_AWAITS_REBOOTING_NODE, /* a node that the majority would need, and whose host is rebooting */
-    REBOOT_AWAITS_REBOOTING_HOST, /* the host of another participant of the job */
+    REBOOT_AWAITS_REBOOTING_HOST, /* another host of the same rolling job */
 };
 #define REBOOT_OBSTACLE_KINDS (REBOOT_AWAITS_REBOOTING_HOST + 1)
 
@@ -40,8 +40,8 @@ struct reboot_request {
     size_t n_voters;
 };
 
-/* What a grant stores about its holder's reboot requests. The obstacle's name does not count toward the size limit of
- * the state. */
+/* What a grant stores about its holder's reboot requests. The obstacle's name does not count toward the lock table's
+ * size limit. */
 struct reboot_image {
     uint64_t sequence; /* the sequence number of the newest request */
     /* The table's next fencing token at the first request that had a sequence number. A live grant with a lower token

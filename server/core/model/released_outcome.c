@@ -2,12 +2,12 @@
 
 #include "base/check.h"
 
-/* A blocker is sent as a freeze of this duration. A client that knows only freezes may wait that long before it
- * retries. */
+/* A blocker, which names the job and the host that keep a firing from starting, is sent as a freeze (an admin's block
+ * on new grants) of this duration. A client that knows only freezes may wait that long before it retries. */
 #define BLOCKER_SHOWN_MS 5000u
 
-/* The released form of each code in OUTCOME_CORE_TABLE; the other codes have no row. The array is indexed by code,
- * because every outcome is looked up several times. */
+/* The form in which each code of OUTCOME_CORE_TABLE is sent: a code that released clients know, and the exact cause.
+ * The other codes have no row. The array is indexed by code, because every outcome is looked up several times. */
 static const struct released_form {
     enum outcome_code released;
     enum obstacle obstacle;

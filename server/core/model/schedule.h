@@ -6,7 +6,12 @@
  * The unpacked form (`struct schedule_draft`) is the one that commands edit: the structs of image.h, in arrays with
  * room for what one command adds. A change unpacks, edits, packs and swaps the pointer. That takes a few microseconds
  * with a full history (16 runs, 64 occurrences), and some tens with all slots taken. In return the table needs no mutex
- * or reference count, and a held lock takes little memory. */
+ * or reference count, and a held lock takes little memory.
+ *
+ * An *occurrence* is the name of a firing, usually its planned time. The *floor* is the newest past instant that was
+ * dropped from the remembered occurrences. The *ledger* is a schedule's record of what became of each firing. A
+ * *tick* is the leader's command that opens and closes firings. A *halt* keeps a rolling job's other hosts from
+ * starting, because one has failed or is down. */
 #ifndef BATON_CORE_MODEL_SCHEDULE_H
 #define BATON_CORE_MODEL_SCHEDULE_H
 
@@ -163,8 +168,8 @@ struct occurrence_history {
 struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,
                                              uint32_t rules_version);
 
-/* Whether the instant is at or below the schedule's floor (image.h). Such an instant may have run even if it is not
- * remembered. */
+/* Whether the instant is at or below the schedule's floor. Such an instant may have run even if it is not remembered. A
+ * floor that lies in the future by the wall clock on which a majority agrees is ignored. */
 bool schedule_is_below_floor(const struct schedule_image *image, struct instant instant,
                              const struct table_image *numbers);
 
@@ -209,7 +214,7 @@ struct schedule_due {
 #define SCHEDULE_NEVER_MS UINT64_MAX
 struct schedule_due schedule_image_due(const struct schedule_image *image);
 
-/* The bytes that each item, apart from its strings, counts toward the size limit of the state. They are part of the
+/* The bytes that each item, apart from its strings, counts toward the lock table's size limit. They are part of the
  * feature version that introduced the item, and must not change. They are upper bounds of the real memory on known
  * builds, but what matters is that all nodes count the same, whatever their allocators do. */
 #define COUNTED_SCHEDULE_BYTES    160u

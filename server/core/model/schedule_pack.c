@@ -303,8 +303,8 @@ static void pack_rest(struct packing *out, struct schedule_draft *draft)
 /* An upper bound of the packed size of one item, such as a run or a grant, without its strings. It allows for thirteen
  * varints of ten bytes, a fingerprint, and the strings' lengths. */
 #define PACKED_ITEM_BYTES    160u
-/* Room for the strings that `counted_bytes` leaves out: those of the halt, the turn pause and each grant's reboot
- * obstacle. */
+/* Room for the strings that `counted_bytes` leaves out: those of a rolling job's halt and turn pause (`struct
+ * rolling_image`), and the name of the obstacle for which a grant's reboot waits. */
 #define UNCOUNTED_TEXT_BYTES ((size_t)(3 + LIMIT_SLOTS) * LIMIT_NAME_BYTES)
 
 struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch)

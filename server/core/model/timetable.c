@@ -1,3 +1,5 @@
+/* Validates, hashes and classifies timetable definitions. The *marker* is TIMETABLE_DST_MARKER, a prefix of a cron
+ * expression that selects cron's handling of daylight saving time. */
 #include "core/model/timetable.h"
 
 #include "base/check.h"

@@ -8,7 +8,11 @@
  * entries.
  *
  * ledger/declare.c installs, replaces and deletes timetables. ledger/declarers.c records the *declarers*, the hosts
- * that have sent a timetable. */
+ * that have sent a timetable.
+ *
+ * A *tick* is the leader's command that opens and closes firings, and the *cursor* is the first instant that no tick
+ * has opened. The *ledger* is a schedule's record of what became of each firing. A *trigger* is an extra firing that
+ * an admin opens. The wall clock is *agreed* if a majority of voters has the same time. */
 #ifndef BATON_CORE_MODEL_TIMETABLE_H
 #define BATON_CORE_MODEL_TIMETABLE_H
 
@@ -142,7 +146,8 @@ struct declarer_view {
     bool is_conflict;
 };
 
-/* A timetable as responses show it. `declarers` omits those that are both stale and inactive (ledger/declarers.h). */
+/* A timetable as responses show it. `declarers` omits a host that has not declared for long and is not active either
+ * (ledger/declarers.h). */
 struct timetable_view {
     struct timetable_plan plan;
     struct constraints constraints; /* as stored in this schedule */
@@ -166,9 +171,10 @@ struct timetable_view {
 /* ---- stored state ---- */
 
 struct declarer_image {
-    struct slice name;    /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
-    uint64_t hash;        /* timetable_definition_hash of the definition that this host declared */
-    int64_t seen_wall_ms; /* updated only once a day, so that most repeated declarations write nothing */
+    struct slice name; /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
+    uint64_t hash;     /* timetable_definition_hash of the definition that this host declared */
+    /* While the declaration stays the same, this is updated only once a day, so that most repeats write nothing. */
+    int64_t seen_wall_ms;
     /* Since feature version 5. */
     bool is_agent;             /* when the host last declared, one of its agents was up and listed the schedule */
     bool is_superseded;        /* another host has changed the definition since this host last declared */

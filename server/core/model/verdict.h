@@ -1,5 +1,9 @@
 /* verdict: decides from a schedule's ledger whether one of its planned firings has succeeded, for the jobs that wait
- * for it. The schedule is the *parent*, and a job that names it in `after` is a *child*. Private to core. */
+ * for it. The schedule is the *parent*, and a job that names it in `after` is a *child*. Private to core.
+ *
+ * The *ledger* is a schedule's record of what became of each firing. A *trigger* is an extra firing that an admin
+ * opens, and a *rerun* is a trigger that repeats a past firing. A *rolling job* runs on every host, and each of
+ * these *participants* has its own schedule JOB@HOST. */
 #ifndef BATON_CORE_MODEL_VERDICT_H
 #define BATON_CORE_MODEL_VERDICT_H
 
@@ -31,7 +35,8 @@ enum parent_verdict verdict_on_instant(struct schedule_draft *draft, const struc
  * - A participant that joined its job after the firing is excused. */
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query);
 
-/* Returns the instant of the newest planned firing in the ledger, or 0 if there is none. */
+/* Returns the instant of the newest planned firing in the ledger, or 0 if there is none. Ignores records with
+ * `is_ahead` or `is_unplanned`. */
 int64_t verdict_newest_instant_s(struct schedule_draft *draft);
 /* Returns the number of the newest trigger at or after `since_s`, or 0 if there is none. */
 uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s);
