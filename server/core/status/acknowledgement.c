@@ -10,7 +10,12 @@
  * separately.
  *
  * A job that is not rolling moves between its hosts. So a new acknowledgement stores its failure for each host that has
- * failed in the same way since the last success, and also stores the earlier attempts of the failed firing. */
+ * failed in the same way since the last success, and also stores the earlier attempts of the failed firing.
+ *
+ * The *draft* is the schedule that is currently unpacked. The *parts* of a rolling job are its participants, the
+ * schedules JOB@HOST, and *plain JOB*, the schedule with the job's own id, while a host uses it. A rolling job's
+ * *summary* is built in two walks over its parts. A *turn* is one host's part of a firing. A *halt* keeps the other
+ * hosts from starting after one has failed. */
 #include <stdio.h>
 
 #include "base/checksum.h"

@@ -1,6 +1,10 @@
 /* Finds the ancestors of a job (its parents by `after`, their parents, and so on) that keep it from starting. Each
  * job's parents are judged for the firing that the job is waiting to run, or if it has none, for a trigger that would
- * be opened now. */
+ * be opened now.
+ *
+ * A *firing* is a planned time of a job, or a *trigger*, which is an extra firing. A *rolling job* runs on every
+ * host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job. A
+ * *halt* keeps the other hosts from starting after one has failed. */
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"

@@ -1,5 +1,9 @@
 /* derive: declarations that the files of core/status share. A function that takes no schedule or id works on the
- * table's draft, the schedule that is currently unpacked. Further descriptions are at the functions' definitions. */
+ * table's draft, the schedule that is currently unpacked. Further descriptions are at the functions' definitions.
+ * The *parts* of a rolling job are its participants, the schedules JOB@HOST, and *plain JOB*, the schedule with the
+ * job's own id, while a host uses it. A *round* is one firing of such a job, and a *turn* is one host's part of a
+ * round. A *halt* keeps the other hosts from starting after one has failed. A *retry* is a firing's next attempt,
+ * *notes* are warnings, and a *trigger* is an extra firing. */
 #ifndef BATON_CORE_STATUS_DERIVE_H
 #define BATON_CORE_STATUS_DERIVE_H
 
@@ -56,7 +60,7 @@ bool job_derive_state(struct derivation *derivation, struct job_status *status);
 /* Like `job_derive_state`, but accepts any schedule. It never sets `no_host`, and returns whether that applies. */
 bool job_derive_own_state(struct derivation *derivation, struct job_status *status);
 bool job_check_overdue(struct derivation *derivation, struct job_status *status);
-/* `job_visit_stuck` calls this for each lock that has overrun its time limit, and for each whose holder is down. */
+/* `job_visit_stuck` calls this for locks that overran or whose holder is down, but not for `release=no` locks. */
 typedef void cause_visit(void *arg, int64_t since_wall_ms, struct job_cause cause);
 void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg);
 /* Returns the time since which the participant's absence has been a problem, or 0 if it is not a problem. */
@@ -78,7 +82,7 @@ bool firing_is_excused(const struct firing_image *record, bool is_participant);
 enum blame reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
-/* `job_visit_failures` calls this for each failure since the last success. `run` is NULL if it is not retained. */
+/* `job_visit_failures` calls this for a job's failures since its last success. `run` is NULL if it is not retained. */
 typedef void failure_visit(void *arg, const struct firing_image *failure, const struct run_image *run);
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg);
@@ -95,7 +99,7 @@ struct late_retry firing_find_late_retry(struct derivation *derivation, const st
 
 /* ---- lost.c ---- */
 
-/* Returns the time at which the open firing was lost; 0: a host may still request it, or it is not open. */
+/* Returns since when no agent requests the open firing any more; 0: a host may still request it, or it is not open. */
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
 /* Whether agents that could not start this open firing try again, because they wait until its `window` ends. */
 bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record);
@@ -140,7 +144,7 @@ struct slice job_absent_host_before(const struct lock_table *table, struct slice
 
 /* ---- pending_run.c ---- */
 
-/* Finds out whether the schedule `id` is running or waiting to run. Leaves that schedule in the draft. */
+/* Finds out whether the schedule `id` is running or waiting to run. Leaves it in the draft, if it exists. */
 struct pending_run schedule_find_pending_run(struct derivation *derivation, struct slice id);
 
 /* ---- notes.c ---- */
@@ -209,7 +213,7 @@ static inline unsigned part_severity(enum precedence precedence, enum job_state 
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
-/* Makes the job `failing` if the policy of plain JOB, in the draft, is overdue. Call it after adding all parts. */
+/* May make the job `failing` if the policy of plain JOB, in the draft, is overdue. Call it after adding all parts. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* ignores a pause of the whole job */
 

@@ -1,5 +1,12 @@
 /* Derives a job's history of problems and successes: from its ledger if it has a timetable, and otherwise from the runs
- * that its schedule retains. */
+ * that its schedule retains.
+ *
+ * The *draft* is the schedule that is currently unpacked, and its *ledger* has a record of what became of each
+ * *firing* (a planned time, or a *trigger*, which is an extra firing). A firing's *window* is how late it may start.
+ * A *range* is one record for a series of missed firings. A *retry* is a firing's next attempt after a failure, and
+ * a *rerun* is a trigger that repeats an earlier firing. An open firing is *lost* once no host will request it
+ * again. A *participant* is one host's schedule in a rolling job. A *halt* keeps the other hosts from starting after
+ * one has failed. A *declarer* is a host that has sent the schedule's timetable. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/reboots.h"
@@ -132,10 +139,13 @@ static bool other_declarers_have_tried(const struct start_attempts *attempts)
     return true;
 }
 
-/* Returns the time since which no host has been able to start the firing, or 0 if some host may be about to start it. A
- * host may be about to start it if it has the job, and has neither tried nor reported that it cannot. After the first
- * failed start, such hosts get STATUS_START_MS at most. Writes a host that could not start the firing, and its message,
- * into `shown`. */
+/* Returns the time since which no host has been able to start the firing. Returns 0 if no host has failed to start it
+ * or reported that it cannot, or while another host may still start it. Such a host has not tried yet, and is one of
+ * these:
+ * - an undrained host whose agent lists the job, is up or rebooting, and has not reported that it cannot start the job;
+ * - a named declarer that is not an agent and is not stale.
+ * After the first failed start, such hosts get STATUS_START_MS at most. Writes a host that could not start the firing,
+ * and its message, into `shown`. */
 static int64_t unstartable_wall_ms(struct derivation *derivation, const struct firing_image *record,
                                    struct firing_view *shown)
 {

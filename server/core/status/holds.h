@@ -1,5 +1,7 @@
 /* holds: looks up the pause that covers a schedule, and the drain of a host, for core/status. Both functions return a
- * zeroed view if there is none. */
+ * zeroed view if there is none.
+ *
+ * A *pause* keeps a job from starting, and a *drain* keeps a host from starting jobs. */
 #ifndef BATON_CORE_STATUS_HOLDS_H
 #define BATON_CORE_STATUS_HOLDS_H
 

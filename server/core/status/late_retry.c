@@ -3,7 +3,10 @@
  *
  * The ledger records no refusal after a firing's first attempt, so status cannot distinguish a retry that is queued
  * from one that every host has given up. It therefore allows the same time for both, whatever kind of client runs the
- * job. */
+ * job.
+ *
+ * A *firing* is a planned time of a job, or a trigger, and a *retry* is its next attempt after a failure. The
+ * *ledger* has a schedule's records of firings. */
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

@@ -1,5 +1,8 @@
 /* Finds out whether a schedule is running, or is going to run without a new trigger. Status needs that for its advice,
- * because a trigger would then run the job a second time. */
+ * because a trigger would then run the job a second time.
+ *
+ * A *trigger* is an extra firing. The *draft* is the schedule that is currently unpacked. A *retry* is a firing's
+ * next attempt after a failure. An open firing is *lost* once no host will request it again. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
@@ -24,7 +27,7 @@ static bool draft_lacks_slot(const struct lock_table *table)
                                    : image->n_grants > 0;
 }
 
-/* Whether a host can still be expected to ask for this firing. */
+/* Whether a host can still be expected to request the lock for this firing. */
 static bool firing_is_expected(struct derivation *derivation, const struct firing_image *record)
 {
     const struct lock_table *table = derivation->table;

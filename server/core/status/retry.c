@@ -1,4 +1,7 @@
-/* Collects the facts that show whether a trigger could end a job's problem, and what has become of the last trigger. */
+/* Collects the facts that show whether a trigger could end a job's problem, and what has become of the last trigger.
+ *
+ * A *trigger* is an extra firing. A *rolling job* runs on every host, and a *turn* is one host's part of a firing. A
+ * *participant* is one host's schedule in such a job. The *draft* is the schedule that is currently unpacked. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"
@@ -84,8 +87,8 @@ struct slice job_absent_host_before(const struct lock_table *table, struct slice
     return slice_of(NULL);
 }
 
-/* In a rolling job, `name` is the host that the facts are about, and otherwise it is absent. Leaves the schedule `id`
- * in the draft, and overwrites `table->other`. */
+/* In a rolling job, `name` is the host that the facts are about, and otherwise `name` is absent. Leaves the schedule
+ * `id` in the draft if it exists, and may overwrite `table->other`. */
 struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name)
 {
     struct lock_table *table = derivation->table;

@@ -1,5 +1,11 @@
 /* Reads the rounds of a rolling job from the ledgers of its participants (see core/rounds.h). Each walk over the
- * participants counts the turns of one round, and finds the key of the next older round. */
+ * participants counts the turns of one round, and finds the key of the next older round.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. *Plain JOB*
+ * is the schedule with the job's own id. A *round* is one firing of such a job, and a *turn* is one host's part of a
+ * round. The *draft* is the schedule that is currently unpacked, and its *ledger* has its records of firings. A
+ * *note* describes one host's turn. A *retry* is a trigger (an extra firing) for one host, or for the remaining
+ * hosts. A *tick* is the leader's command that opens and closes firings. */
 #include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"

@@ -7,7 +7,11 @@
  * - together with all others, when the wall clock shifts against cluster time, and again when the table records an
  *   outage, which may happen later than the shift.
  *
- * A rolling job is counted from the entries of its participants. */
+ * A rolling job is counted from the entries of its participants.
+ *
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. *Plain JOB*
+ * is the schedule with the job's own id. A *tally* combines the states of these schedules. The *draft* is the
+ * schedule that is currently unpacked. */
 #include <stdlib.h>
 
 #include "core/status/derive.h"

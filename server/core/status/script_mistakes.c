@@ -1,6 +1,9 @@
 /* Detects mistakes in the requests of a job's script. The table stores no refused request, so the mistakes are inferred
  * from the retained runs and the ledger. A mistake is reported until a grant does not show it any more, or the
- * timetable changes. */
+ * timetable changes.
+ *
+ * The *ledger* has a schedule's records of *firings*, its planned times. A lock with `release=no` is meant to be
+ * left to expire. */
 #include "base/min_max.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -105,20 +108,21 @@ struct expiring_lock firing_blocking_lock(struct schedule_draft *draft, const st
     return (struct expiring_lock){0};
 }
 
-/* ---- a script that asks too early, and so gets the previous firing ---- */
+/* ---- a script that requests the lock too early, and so gets the previous firing ---- */
 
 /* Whether the script let the service choose the firing, and got this one shortly before the next was due. Firings that
- * are less than an hour apart are ignored, because a script that runs in a loop may ask at any moment between them. */
+ * are less than an hour apart are ignored, because a script that runs in a loop may request the lock at any moment
+ * between them. */
 static bool is_granted_just_before_next(const struct granted_firing *firing)
 {
     return firing->run->takes_triggers && firing->gap_ms >= HOUR_MS && firing->lead_ms > 0 &&
            firing->lead_ms <= MIN(firing->gap_ms / 4, ZONE_OFFSET_MS);
 }
 
-/* Returns how long before the next firing the script regularly asks, or 0 if it doesn't ask early. A single grant
- * shortly before the next firing may be a manual run, or may follow a pause or an outage. But two grants in a row with
- * the same lead time suggest that cron starts the script too early, unless the second request only waited for the first
- * lock to end. */
+/* Returns how long before the next firing the script regularly requests the lock, or 0 if it is not early. A single
+ * grant shortly before the next firing may be a manual run, or may follow a pause or an outage. But two grants in a row
+ * with the same lead time suggest that cron starts the script too early, unless the second request only waited for the
+ * first lock to end. */
 static uint64_t find_early_lead_ms(const struct granted_firing *newer, const struct granted_firing *older)
 {
     int64_t tolerance_ms = MIN(newer->gap_ms / 100, PUNCTUALITY_MS);
