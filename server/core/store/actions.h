@@ -1,8 +1,9 @@
-/* actions: stores the record of admin actions, and the acknowledgements of jobs' problems (model/action.h). Each of
- * them is an immutable block, and is saved in snapshots as a `struct fleet_item`.
+/* actions: stores the history of admins' commands (*actions*), and the *acknowledgements* with which admins mark a
+ * job's problem as known (model/action.h). Each of them is an immutable block, and is saved in snapshots as a `struct
+ * fleet_item`.
  *
- * Acknowledgements count towards the size of the state. Actions do not, so that an admin's action to free space is
- * recorded even when the state is full. */
+ * Acknowledgements count towards `state_bytes`, the size of the replicated state, which is limited. Actions do not, so
+ * that an admin's action to free space is recorded even when the state is full. */
 #ifndef BATON_CORE_STORE_ACTIONS_H
 #define BATON_CORE_STORE_ACTIONS_H
 
@@ -32,7 +33,8 @@ uint64_t actions_check(const struct lock_table *table);
 
 const char *ack_bad_field(const struct action_image *ack); /* the name of the first invalid field, or NULL */
 uint64_t ack_ttl_ms(const struct action_image *ack);
-/* The state time at which the acknowledgement ends, by its TTL or by the agreed wall clock, whichever is earlier. */
+/* When the acknowledgement ends, in state time (the lock table's monotonic clock). It ends by its TTL or by the wall
+ * clock on which a majority of nodes agrees, whichever is earlier. */
 uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack);
 /* Returns the job's acknowledgement, even if it has expired, or NULL if there is none. */
 struct table_action *acks_find(const struct lock_table *table, struct slice job);

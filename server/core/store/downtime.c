@@ -1,3 +1,6 @@
+/* Records the service's outages, during which *state time*, the lock table's monotonic clock, stood still. The *anchor*
+ * is the state time and the wall-clock time of the last log entry on whose wall clock a majority agreed. After a change
+ * of leader, an outage is measured from the anchor. */
 #include "core/store/downtime.h"
 
 #include <string.h>
@@ -55,7 +58,7 @@ static void credit_change_of_leader(struct table_image *numbers)
         add_outage(numbers);
     }
     numbers->downtime.has_new_leader = false;
-    /* Move the anchor at once. This entry may also announce another leader, which must not count the same outage
+    /* Move the anchor at once. This log entry may also announce another leader, which must not count the same outage
      * again. */
     set_anchor(numbers);
 }

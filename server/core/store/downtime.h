@@ -1,5 +1,6 @@
-/* downtime: records the service's outages, during which state time stood still. Cool-downs, retry delays and `overdue`
- * count that time as elapsed. See `struct downtime` in model/image.h. */
+/* downtime: records the service's outages, during which *state time*, the lock table's monotonic clock, stood still.
+ * Cool-downs, the delays between a job's attempts and `overdue` count that time as elapsed. See `struct downtime` in
+ * model/image.h. */
 #ifndef BATON_CORE_STORE_DOWNTIME_H
 #define BATON_CORE_STORE_DOWNTIME_H
 

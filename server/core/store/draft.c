@@ -1,4 +1,8 @@
-/* Opens a schedule's draft, records the end of a run in it, and checks whether the table has room for a change. */
+/* Opens a schedule's draft, records the end of a run in it, and checks whether the table has room for a change.
+ *
+ * The *draft* is the unpacked copy of a schedule that a command edits. An *occurrence* names one firing of a job, and a
+ * schedule's *occurrence memory* records the attempts and the success of recent ones. A run *counts* as an attempt
+ * unless it never started (`run_counts`). */
 #include "core/store/draft.h"
 
 #include <string.h>
@@ -24,13 +28,14 @@ void table_reopen_draft(struct lock_table *table, const struct table_handle *han
     schedule_unpack(table_schedule(table, handle), &table->draft);
 }
 
-/* Any API token with the role `lock` can register an unused name as a notifier, and that must not hide a job. So the
- * flag `is_notifier` is ignored if the schedule has a timetable, a policy or a rolling job, even one that was added
- * later. (Before feature version 6, only a timetable counts.)
+/* Any API token with the role `lock` can register an unused name as a notifier (`baton notify`), and that must not hide
+ * a job. So the flag `is_notifier` is ignored if the schedule has a timetable, a policy or a rolling job, even one that
+ * was added later. (Before feature version 6, only a timetable counts.)
  *
- * As an exception, a notifier that has stored a state remains a notifier when it gets a policy. A state can be forged,
- * however, so the exception does not apply if the policy has `expected_every_ms`. A real notifier holds its lock
- * permanently and reports no successes, so such a policy means that an admin wants the schedule monitored as a job. */
+ * As an exception, a notifier that has saved its own data (`notifier_state`) remains a notifier when it gets a policy.
+ * That data can be forged, however, so the exception does not apply if the policy has `expected_every_ms`. A real
+ * notifier holds its lock permanently and reports no successes, so such a policy means that an admin wants the schedule
+ * monitored as a job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image)
 {
     bool has_policy_of_job =

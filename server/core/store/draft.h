@@ -1,7 +1,12 @@
 /* draft: the steps that commands share when they change a schedule, and the capacity checks. Private to core.
  *
  * Stored schedules are immutable. A command unpacks one into the table's *draft* with table_open_draft, edits the
- * draft, and stores it with table_keep (retention.h). A draft that is not stored has no effect. */
+ * draft, and stores it with table_keep (retention.h). A draft that is not stored has no effect. After table_free_slot,
+ * however, it must be stored, because that function also lowers `table->held`.
+ *
+ * An *occurrence* names one firing of a job, and a schedule's *occurrence memory* records the attempts and the success
+ * of recent ones. A *participant* is one host's schedule, JOB@HOST, of a job that runs on every host. The *state* is
+ * all replicated data, and the *current entry* is the log entry that is being applied. */
 #ifndef BATON_CORE_STORE_DRAFT_H
 #define BATON_CORE_STORE_DRAFT_H
 
@@ -13,8 +18,8 @@ struct table_handle *table_open_draft(struct lock_table *table, struct slice sch
  * that the next change overwrites. Reopening the draft makes them valid for as long as this schedule is unchanged. */
 void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
 
-/* Whether the schedule is the lock of a notifier (`baton notify`). No freeze or drain blocks such a lock, and it does
- * not count as a job. */
+/* Whether the schedule is the lock of a notifier (`baton notify`). Such a lock is granted even while jobs are paused (a
+ * freeze) or its host is drained, and it does not count as a job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image);
 
 /* A grant ends in two steps: its run ends, and its slot is freed. They usually happen together. A revocation ends the
@@ -47,7 +52,8 @@ bool table_has_room(const struct lock_table *table, struct table_growth growth);
  * that is no larger than the stored schedule always fits. With `no_growth`, a larger one never does. */
 bool table_draft_fits(const struct lock_table *table, const struct table_handle *handle, bool no_growth);
 /* Whether `bytes` more fit into the state, including its reserved part. This is the check for items other than
- * schedules, such as groups and freezes, and for the message of a release and the mark of a stop. */
+ * schedules, such as groups and freezes. It is also used for a release's message, and for the record that an admin has
+ * stopped an occurrence. */
 bool table_has_room_for(const struct lock_table *table, uint64_t bytes);
 
 #endif

@@ -1,5 +1,5 @@
 /* Emits events. Each is emitted where its change is made, so the order is the same on every node: first the events that
- * an entry's time causes, then those of its commands. */
+ * a log entry's timestamp causes, such as expiries, and then those of its commands. */
 #include "core/store/event.h"
 
 #include "core/store/job_halt.h"
@@ -23,7 +23,8 @@ static void tell(struct lock_table *table, struct event *event)
     }
 }
 
-/* Emits an event about the schedule in the table's draft, and adds the name of its rolling job, if any. */
+/* Emits an event about the schedule that is unpacked in `table->draft`. If that is one host's schedule of a rolling job
+ * (a job that runs on every host), the event also names the job. */
 static void tell_of_draft(struct lock_table *table, struct event *event)
 {
     event->job = table->draft.image.rolling.constraints.job;

@@ -5,7 +5,11 @@
  *
  * Like freezes, these are blocks that a snapshot may read on another thread, so agents, drains and nodes are replaced
  * rather than changed. A job list is changed in place. A snapshot therefore copies the list's `image`, in which
- * `lost_wall_ms` and `orphan_index` can change. */
+ * `lost_wall_ms` and `orphan_index` can change.
+ *
+ * A *job list* is the set of jobs that one or more agents report. A *drain* is an admin's order that a host starts no
+ * new runs. Its deadline is in *state time*, the lock table's monotonic clock. Its wall-clock end is compared with the
+ * *agreed time*, the wall clock of a majority of voters. */
 #ifndef BATON_CORE_STORE_FLEET_H
 #define BATON_CORE_STORE_FLEET_H
 
@@ -94,7 +98,7 @@ const char *agent_names_bad_field(struct slice host, struct slice name);
 /* Stores an agent, replacing `before` (NULL: the agent is new). The agent's job list must exist already, and the slices
  * of `image` may point into `before`. If the previous job list loses its last agent, it is removed. */
 struct table_agent *agents_put(struct lock_table *table, const struct agent_image *image, struct table_agent *before);
-/* Adds an agent from a snapshot. Unlike `agents_put`, it leaves the job list's `lost_wall_ms` and the pools
+/* Adds an agent from a snapshot. Unlike `agents_put`, it leaves the job list's `lost_wall_ms` and the index in pools.h
  * unchanged. */
 struct table_agent *agents_load(struct lock_table *table, const struct agent_image *image);
 /* Describes which jobs of an agent are also listed by other agents of the same host. `states[i]` is a bit mask for the
@@ -134,8 +138,8 @@ uint64_t drains_next_ms(const struct lock_table *table);              /* the ear
 /* Whether any drain has a wall-clock end at or before the agreed time `wall_ms`. */
 bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms);
 void drains_end_due(struct lock_table *table);
-/* Gives a wall-clock end to each drain that was created under a feature version without such ends. The end is the
- * drain's deadline, converted with the state time and wall-clock time in `clocks`. */
+/* Gives a wall-clock end to each drain that was created under a feature version without such ends, unless the drain is
+ * endless. The end is the drain's deadline, converted with the state time and wall-clock time in `clocks`. */
 void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 
 /* ---- nodes.c ---- */
@@ -152,7 +156,8 @@ void nodes_clear(struct lock_table *table);
 /* Calls `visit` for every item, in the order of a snapshot. */
 void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const struct fleet_item *item), void *arg);
 void fleet_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
-/* Whether every job list has an agent, and has a `lost_wall_ms` of 0 exactly if one of its agents is available. */
+/* Whether every job list has an agent, and has a `lost_wall_ms` of 0 exactly if one of its agents is available, which
+ * means up and on a host that is not drained. */
 bool fleet_is_whole(const struct lock_table *table);
 /* Aborts if the fleet items are inconsistent. Returns the bytes that they add to `state_bytes`. */
 uint64_t fleet_check(const struct lock_table *table);

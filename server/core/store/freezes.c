@@ -1,8 +1,9 @@
-/* Stores the freezes. While a freeze lasts, no lock in its scope is granted.
+/* Stores the freezes, which are admins' pauses of jobs. While a freeze lasts, new grants in its scope are refused.
+ * `acquire_refuses_freeze` has the exceptions, for forced triggers and for notifiers.
  *
  * A scope is a schedule id, or a prefix followed by '*'; "*" covers every schedule. To find the freezes that cover an
  * id, the whole id is looked up, and then each of its prefixes whose length some scope has. So the number of look-ups
- * does not grow with the number of freezes. */
+ * is bounded by the id's length, however many freezes there are. */
 #include "core/store/freezes.h"
 
 #include <assert.h>
@@ -190,7 +191,7 @@ struct freeze_view freeze_view_of(const struct lock_table *table, const struct t
                                .ttl_ms = image.ttl_ms,
                                .created_wall_ms = image.created_wall_ms};
     uint64_t end_ms = freeze_end_ms(table, freeze);
-    if (end_ms > table->numbers.now_ms) { /* otherwise it is ending in the current entry */
+    if (end_ms > table->numbers.now_ms) { /* otherwise the current log entry ends it */
         view.remaining_ms = end_ms - table->numbers.now_ms;
     }
     view.expires_wall_ms = table->numbers.wall_ms + (int64_t)view.remaining_ms;
@@ -218,8 +219,8 @@ bool freeze_image_is_sound(const struct freeze_image *image, const struct table_
            table_wall_is_sound(image->created_wall_ms) && wall_end_is_sound(numbers, image->end_wall_ms);
 }
 
-/* A freeze of "*" counts as 0 bytes, so that it fits even into a full state. A restore depends on that, because it must
- * freeze all schedules. */
+/* A freeze of "*" counts as 0 bytes, so that it fits even when `state_bytes` is at its limit. A restore from a backup
+ * depends on that, because it must freeze all schedules. */
 uint64_t freeze_image_count_bytes(const struct freeze_image *image)
 {
     if (slice_equal(image->scope, slice_of("*"))) {

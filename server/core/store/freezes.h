@@ -1,5 +1,8 @@
-/* freezes: stores the freezes, each of which blocks new grants in a scope of schedule ids. They are indexed by scope,
- * by deadline and by wall-clock end. */
+/* freezes: stores the freezes, which are admins' pauses of jobs. Each blocks new grants in a *scope*: a schedule id, or
+ * a prefix followed by '*'. `acquire_refuses_freeze` has the exceptions. A restore from a backup freezes "*".
+ *
+ * Freezes are indexed by scope, by deadline and by wall-clock end. The deadline is in *state time*, the lock table's
+ * monotonic clock. The wall-clock end is compared with the *agreed time*, the wall clock of a majority of voters. */
 #ifndef BATON_CORE_STORE_FREEZES_H
 #define BATON_CORE_STORE_FREEZES_H
 
@@ -8,9 +11,9 @@
 void freezes_open(struct lock_table *table);
 void freezes_close(struct lock_table *table);
 struct table_freeze *freezes_find(const struct lock_table *table, struct slice scope); /* NULL if there is none */
-/* Finds the freeze that blocks a schedule, or returns NULL. It looks for a scope that covers the schedule's id, and
- * failing that, for one that covers its rolling job. Among several matches it returns the freeze that ends last, and in
- * a tie the one with the widest scope. */
+/* Finds the freeze that covers a schedule, or returns NULL. It looks for a scope that covers the schedule's id, and
+ * failing that, if the id is JOB@HOST of a rolling job, for one that covers JOB. Among several matches it returns the
+ * freeze that ends last, and in a tie the one with the widest scope. */
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id);
 /* Returns the freeze of "*" that a restore has set, or NULL if there is none. */
 const struct table_freeze *freezes_find_of_restore(const struct lock_table *table);
@@ -21,7 +24,8 @@ void freezes_remove(struct lock_table *table, struct table_freeze *freeze);
  * that is replaced, but its deadline and TTL are kept if it would have ended later. Otherwise, if there are
  * LIMIT_FREEZES, the freeze with the earliest deadline is removed to make room. */
 void freezes_force(struct lock_table *table, const struct freeze_image *image);
-/* Removes the freezes that have reached their deadline or their wall-clock end, and emits their events. */
+/* Removes the freezes that have reached their deadline or, if there is an agreed time, their wall-clock end. Emits
+ * their events. */
 void freezes_end_due(struct lock_table *table);
 uint64_t freezes_next_ms(const struct lock_table *table); /* the earliest deadline, or SCHEDULE_NEVER_MS */
 /* Whether any freeze has a wall-clock end at or before the agreed time `wall_ms`. */

@@ -1,9 +1,11 @@
-/* Stores the groups, whose slots several schedules share. Only a group's name and number of slots are saved. Its
- * grants, and the policies and constraints that name it, are derived from the schedules. index.c and pools.c update
- * them with their indexes.
+/* Stores the groups, whose slots several schedules share. Only a group's name, its number of slots and `is_implicit`
+ * are saved. Its grants, and the policies and constraints that name it, are derived from the schedules. index.c and
+ * pools.c update that derived data when they update their own indexes.
  *
  * A grant stays in the group under which it was granted. A group can be deleted only when no policy or constraints name
- * it and no grant takes one of its slots, so a reference to a group never dangles. */
+ * it and no grant takes one of its slots, so a reference to a group never dangles.
+ *
+ * A schedule's *policy* is set by an admin, and its *constraints* are sent by a client. Either may name a group. */
 #include "core/store/group.h"
 
 #include <assert.h>

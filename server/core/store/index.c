@@ -1,6 +1,9 @@
 /* The indexes over the schedules, which `struct table_index` in table.h lists. This file also maintains the groups'
  * counters. When a schedule is stored, it compares the old version with the new one, and updates the indexes that
- * differ. Usually only the live grants differ, and the old ones are read from the head of the packed block. */
+ * differ. Usually only the live grants differ, and the old ones are read from the head of the packed block.
+ *
+ * A schedule's *slot* is its number in the lock table. A timetable's `due_s` is when the leader next has to open or
+ * close one of its firings. */
 #include "core/store/index.h"
 
 #include <assert.h>

@@ -1,4 +1,7 @@
-/* index: finds schedules by id, and iterates over them in the order of their ids. */
+/* index: finds schedules by id, and iterates over them in the order of their ids.
+ *
+ * The *holder index* finds the schedules in which a given holder has a grant; its elements are *holdings*. A
+ * timetable's `due_s` is when the leader next has to open or close one of its firings. */
 #ifndef BATON_CORE_STORE_INDEX_H
 #define BATON_CORE_STORE_INDEX_H
 

@@ -1,3 +1,6 @@
+/* Finds the failed or absent host that *halts* a job, which keeps the job's other hosts from starting (job_halt.h). A
+ * *participant* is a host of a rolling job; it is *absent* if its agents are down or have stopped, unless it is drained
+ * or rebooting. A *pool* is an indexed set of schedules, with a *mark* for each (pools.h). */
 #include "core/store/job_halt.h"
 
 #include "core/model/feature_version.h"

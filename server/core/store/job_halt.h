@@ -1,9 +1,11 @@
 /* job_halt: decides whether failed or absent hosts keep the other hosts of a job or group from starting. Private to
- * core.
+ * core. A *participant* is a host of a rolling job, which runs on every host. A *group* is a set of slots that several
+ * jobs share.
  *
  * A job is *halted* while more than `max_failures` of its hosts have failed. With `halts` (`on_error: stop`) in force,
- * absent hosts, whose agents are down or have stopped (pools.h), count as well. While a job is halted, only its failed
- * hosts may start. From feature version 7 on, a job that has participants is halted only if `halts` is in force.
+ * absent hosts, whose agents are down or have stopped (pools.h), count as well, except the host that is requesting the
+ * lock. While a job is halted, only its failed hosts may start. From feature version 7 on, a job that has participants
+ * is halted only if `halts` is in force.
  *
  * A halted job also halts the other jobs of a group. That applies to the group whose slot a failed run had taken, and
  * to the group in an absent participant's constraints, if those have `halts`. */
@@ -28,7 +30,7 @@ struct job_halt job_find_halt(const struct lock_table *table, struct slice job, 
 /* Whether the job is halted by its own hosts, ignoring its group. Uses the rule of feature version 6 and later. */
 bool job_is_halted(const struct lock_table *table, struct slice job);
 /* Whether the job's failed and absent hosts stay within `max_failures` if the schedule `schedule_id` counts as failed.
- * The pools may not show that failure yet. */
+ * The index in pools.h need not show that failure yet. */
 bool job_tolerates_failure(const struct lock_table *table, struct slice job, struct slice schedule_id);
 
 #endif

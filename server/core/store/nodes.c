@@ -1,5 +1,5 @@
 /* Stores the boot id and the host of each node of the cluster. There are few nodes, so they don't count towards
- * `state_bytes`, and can be stored even when the state is full. */
+ * `state_bytes`, and can be stored even when that has reached its limit. */
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
@@ -62,8 +62,8 @@ void nodes_clear(struct lock_table *table)
     }
 }
 
-/* A host with the node's own name takes precedence over a match by boot id. Such a host is known by its agents or, if
- * it runs only scripts and has no agent, by being a participant of a rolling job. */
+/* Finds the host on which the node runs. A host with the node's own name takes precedence over a match by boot id. Such
+ * a host is known by its agents or, if it runs only scripts and has no agent, by taking part in a rolling job. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
 {
     if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||

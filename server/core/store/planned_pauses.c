@@ -1,3 +1,6 @@
+/* Stores the *plans*: pauses of jobs that are to begin at a later time. When a plan begins, it creates a *freeze*,
+ * which blocks new grants in its scope of schedule ids. *Cluster time* is the leader's monotonic clock, and the
+ * *agreed* wall clock is that of a majority of voters. */
 #include "core/store/planned_pauses.h"
 
 #include "core/model/feature_version.h"
@@ -35,8 +38,8 @@ static uint64_t count_bytes(const struct planned_pause *pause)
     return freeze_image_count_bytes(&freeze) * (pause->has_begun ? 1 : 2);
 }
 
-/* The creation time of the plan's freeze, 1 ms before the start. Nodes and agents skip a turn only if the freeze is
- * older than the firing, and a firing exactly at the start of the pause must be skipped too. */
+/* The creation time of the plan's freeze, 1 ms before the start. Nodes and agents skip a host's run of a rolling job
+ * only if the freeze is older than the firing, and a firing exactly at the start of the pause must be skipped too. */
 static int64_t created_ms(const struct planned_pause *pause)
 {
     return pause->start_s * 1000 - 1;
@@ -180,7 +183,8 @@ static void begin(struct lock_table *table, const struct planned_pause *pause, i
             return;
         }
         image.created_wall_ms = before->created_wall_ms;
-        /* An extended freeze of a restore must stay one, so that it still blocks forced triggers. */
+        /* If the freeze that is extended was set by a restore from a backup, keep the actor that marks it as such. Only
+         * that kind of freeze blocks forced triggers. */
         if (before == freezes_find_of_restore(table)) {
             image.actor = slice_of(REVIVAL_ACTOR);
         }

@@ -1,9 +1,11 @@
-/* planned_pauses: pauses that are to begin at a later time. Such a *plan* is identified by its scope and its start.
+/* planned_pauses: pauses of jobs that are to begin at a later time. Such a *plan* is identified by its scope (a
+ * schedule id, or a prefix followed by '*') and its start. A *freeze* is a pause that is in effect, and the *agreed*
+ * wall clock is that of a majority of voters.
  *
  * The first log entry whose agreed wall clock has reached the start creates an ordinary freeze for the time that is
- * left. The plan is kept until its end, so that submitting the same plan again cannot undo an admin's resume. Creating
- * the freeze never fails, because a plan reserves the bytes for it and one of the LIMIT_FREEZES places. Each plan is an
- * immutable block, and is saved in snapshots as a `struct fleet_item`. */
+ * left, or extends the scope's freeze. The plan is normally kept until its end, so that submitting the same plan again
+ * cannot undo an admin's resume. Creating the freeze never fails, because a plan reserves the bytes for it and one of
+ * the LIMIT_FREEZES places. Each plan is an immutable block, and is saved in snapshots as a `struct fleet_item`. */
 #ifndef BATON_CORE_STORE_PLANNED_PAUSES_H
 #define BATON_CORE_STORE_PLANNED_PAUSES_H
 
@@ -20,8 +22,8 @@ struct freeze_view planned_pause_view(const struct lock_table *table, const stru
  * so the result is true if this scope has a place already, or if one is free. */
 bool planned_pauses_admit_scope(const struct lock_table *table, struct slice scope);
 
-/* Stores the plan, replacing any with the same scope and start, and begins it at once if it is due. Returns false if
- * there is no room. */
+/* Stores the plan, replacing any with the same scope and start, and begins it at once if it is due by the agreed wall
+ * clock. Returns false if there is no room. */
 bool planned_pauses_put(struct lock_table *table, const struct planned_pause *pause);
 void planned_pauses_remove(struct lock_table *table, const struct planned_pause *pause);
 
@@ -35,8 +37,8 @@ void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope);
 /* Whether a log entry with the agreed time `wall_ms` would begin a plan, or drop one that is over. */
 bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms);
 
-/* Begins the plans that are due, and drops those that are over. Call it before `freezes_end_due`, so that a plan can
- * continue a freeze that is ending. */
+/* Begins the plans that are due, and drops those that are over. Does nothing without an agreed wall clock. Call it
+ * before `freezes_end_due`, so that a plan can continue a freeze that is ending. */
 void planned_pauses_advance(struct lock_table *table);
 
 /* Finds a plan that must block the schedule although it has not begun, or returns NULL. The plan's period must contain
@@ -45,8 +47,9 @@ void planned_pauses_advance(struct lock_table *table);
 const struct planned_pause *planned_pauses_find_blocking(const struct lock_table *table, struct slice schedule_id,
                                                          int64_t instant_s);
 
-/* Fills `pauses` with the plans that cover the schedule or its job and have not begun, earliest first, and returns
- * their number. `includes_participants` adds the plans for single hosts of the job (JOB@HOST or JOB@PREFIX*). */
+/* Fills `pauses` with the plans that cover the schedule or its job and have not begun, earliest first and as many as
+ * fit. Returns their number. `includes_participants` adds the plans for single hosts of the job (JOB@HOST or
+ * JOB@PREFIX*). */
 size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_participants,
                            const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES]);
 

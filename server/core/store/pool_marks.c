@@ -1,5 +1,9 @@
 /* Computes a schedule's marks, which determine the pools that it is in (see pools.h). The marks depend only on the
- * schedule and on its host's agents, drain and reboot. They do not depend on the time or on the feature version. */
+ * schedule and on its host's agents, drain and reboot. They do not depend on the time or on the feature version.
+ *
+ * A *pool* is an indexed set of schedules. A *rolling job* runs on every host. A *participant* is one of its hosts,
+ * with the schedule JOB@HOST. A *round* is one firing of that job, and a *turn* is one participant's part of a round. A
+ * schedule's *ledger* records what became of each firing. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +15,7 @@
 #define RANK_TIME_BITS 44u
 static_assert(STAGE_LAST < 1u << (64 - RANK_TIME_BITS), "a stage fits above the time");
 
-/* A schedule has at most two marks of each kind, plus one for each grant and three for each record of its ledger. */
+/* A schedule has at most two marks of each kind, plus one for each grant and three for each firing in its ledger. */
 #define MARKS_MAX (2 * POOL_KINDS + DRAFT_GRANTS + 3 * DRAFT_FIRINGS)
 
 struct marking {
@@ -82,16 +86,18 @@ static void mark_progress(struct marking *marking)
 
 /* ---- marks for rounds ---- */
 
-/* Whether a participant whose open firing has this reason is not expected to request its turn for now. That is so if
- * its host has declined the firing or could not start it, or was refused because of a pause or a reboot. */
+/* Whether a participant whose open firing has this reason is not expected to request the lock for its turn for now.
+ * That is so if its host has reported that it won't run the firing (a *decline*) or could not start it, or was refused
+ * because of a pause or a reboot. */
 static bool stands_aside(enum firing_reason reason)
 {
     return firing_reason_is_decline(reason) || reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_REBOOTING ||
            reason == FIRING_REASON_COULD_NOT_START;
 }
 
-/* Adds the marks for the participant's turn in the round of `record`, and returns whether that turn is running or still
- * to come. A trigger for this participant alone is not a round, so it gets no marks here. */
+/* Adds the marks for the participant's turn in the round of `record`. Returns whether that turn is running, or is still
+ * to come on a host that is neither drained nor absent. A trigger for this participant alone is not a round, so it gets
+ * no marks here. */
 static bool mark_turn(struct marking *marking, const struct firing_image *record)
 {
     const struct schedule_image *image = &marking->draft->image;

@@ -1,3 +1,5 @@
+/* Maintains the *pools*, which are indexed sets of schedules, such as the hosts of one rolling job. An indexed schedule
+ * has an *entry*, with a *mark* for each pool that it is in (pools.h). */
 #include "core/store/pools.h"
 
 #include <stdio.h>

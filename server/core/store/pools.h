@@ -8,7 +8,13 @@
  * A *pool* is the range of marks with the same kind, name and key, such as the participants of one job. Finding its
  * size or its lowest value costs O(log n), so no acquire iterates over the participants of its job. The index is
  * derived from schedules, agents and drains, and is not saved in snapshots. An entry is replaced whenever its schedule
- * or its host changes. */
+ * or its host changes.
+ *
+ * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. A *round* is one
+ * firing of that job, and a *turn* is one participant's part of a round. *Constraints* are the settings that a client
+ * sends for a job. They include the *turn pause* between two turns, the *parents* that the job runs after, and the
+ * *stage*, by which turns are ordered. A *halt* records a failed run, which may keep the other hosts from starting. An
+ * admin's resume can *waive* a failure. */
 #ifndef BATON_CORE_STORE_POOLS_H
 #define BATON_CORE_STORE_POOLS_H
 
@@ -49,18 +55,18 @@ enum pool_kind {
     POOL_REBOOTING, /* participants whose host is rebooting; value: 1 if undrained and without a grant, else 0 */
     POOL_GRANT,     /* one mark per live grant of a JOB@HOST schedule; value: the fencing token */
     POOL_TURN_PAUSE_END, /* schedules with a turn pause after a run; value: its end, which may have passed */
-    POOL_CURSOR,         /* present participants with a timetable; value: the timetable's cursor */
+    POOL_CURSOR,         /* present participants with a timetable; value: its `next_s` */
     POOL_STAGED,         /* participants that declare a stage */
     POOL_EPOCH,          /* participants with a stage report; value: LIMIT_NUMBER_MAX − the report's epoch */
     POOL_FAULT,          /* participants with a stage that have failed or are absent; value: the stage */
     POOL_SUCCESS,        /* participants with a stage and a success; value: `last_success_wall_ms`; key: the stage */
 
     /* ---- pools named after a job, with a round (`firing_round`) as the key ---- */
-    /* Participants with a stage whose turn is running or still to come. Value: the stage. Key 0 stands for any
-     * round. */
+    /* Participants with a stage whose turn is running, or who are present and whose turn is still to come. Value: the
+     * stage. Key 0 stands for any round. */
     POOL_UNFINISHED,
-    /* Participants that report their stage and whose turn is still to come. Value: the report's epoch, or 0 if a new
-     * report is due. */
+    /* Present participants that report their stage and whose turn is still to come. Value: the report's epoch, or 0 if
+     * a new report is due. */
     POOL_REPORT,
     POOL_SKIPPED, /* participants that last skipped this round because the whole job was paused */
     POOL_WAITING, /* participants that are expected to request their turn; value: `pool_rank` */
@@ -75,7 +81,7 @@ enum pool_kind {
     POOL_LAST_REBOOT, /* schedules with a `last_reboot`; value: its end, or REBOOT_UNENDED_MS while it lasts */
 
     /* ---- pools named after a host ---- */
-    POOL_HOST_REBOOT,   /* schedules with a grant under which the host is rebooting (`has_reboot`) */
+    POOL_HOST_REBOOT,   /* schedules whose run is rebooting the host (`has_reboot`) */
     POOL_HOST_MAJORITY, /* schedules whose reboot waits for a missing node that the majority needs */
     POOL_HOST_VANISHED, /* former participants that left because their agent was gone for too long */
     POOL_HOST,          /* the host's participants, of all jobs */

@@ -1,6 +1,7 @@
-/* A schedule without a lock, a policy, a timetable or a halt is forgotten after LIMIT_FORGET_MS. Such schedules have
- * their own ordered set, apart from the deadline heap, so that the next expiry of a lock is found at once. Every change
- * of a schedule passes through table_keep, which maintains that set.
+/* A schedule is forgotten after LIMIT_FORGET_MS unless it has a lock, a policy, a timetable or a halt (a failed run
+ * that may block the job's other hosts). The schedules to be forgotten have their own ordered set, apart from the
+ * deadline heap, so that the next expiry of a lock is found at once. Every change of a schedule passes through
+ * table_keep, which maintains that set.
  *
  * An element of the set is one number. Its high bits hold the time at which the schedule is to be forgotten, truncated
  * to 40 bits, and its low 24 bits hold the schedule's slot number. Times are compared with wrap-around arithmetic. That
@@ -90,9 +91,9 @@ bool forgetting_has(const struct lock_table *table, const struct table_handle *h
     return ordered_find(&table->forgetting, &waiting, &waiting);
 }
 
-/* Drops ledger records that don't fit, because a command is never refused for the size of a ledger. A ledger may grow
- * only into the room that is left in the state after the rest of its schedule. Once the state is half full, it grows
- * only up to LIMIT_FIRINGS_ASSURED records. */
+/* Trims the schedule's *ledger*, its record of what became of each firing, because a command is never refused for the
+ * size of a ledger. A ledger may grow only into the room that is left below the limit for `state_bytes` after the rest
+ * of its schedule. Once half of that limit is used, it grows only up to LIMIT_FIRINGS_ASSURED records. */
 static void trim_ledger(const struct lock_table *table, const struct table_handle *handle, struct schedule_draft *draft)
 {
     const struct ledger_size before = draft->ledger_before;

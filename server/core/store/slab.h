@@ -1,5 +1,8 @@
 /* slab: stores each schedule as a packed, immutable block in a numbered slot, with copy-on-write for snapshots.
- * Commands reach it through table_keep (retention.h). Private to core. */
+ * Commands reach it through table_keep (retention.h). Private to core.
+ *
+ * A *draft* is the unpacked form of a schedule, and a *chunk* is an array of consecutive slots. Replaced memory is
+ * `doomed` while a snapshot may read it, and then `dead` until it is freed. */
 #ifndef BATON_CORE_STORE_SLAB_H
 #define BATON_CORE_STORE_SLAB_H
 
@@ -25,7 +28,8 @@ static inline struct schedule *table_schedule(const struct lock_table *table, co
  * heap. This is a change in memory, unrelated to a Raft commit. Afterwards the draft's slices point into the table,
  * until its next change. The caller maintains table->held. */
 struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
-/* Stores `draft` as a new schedule, and adds it to the indexes and the deadline heap, but not to the pools. */
+/* Stores `draft` as a new schedule, and adds it to the indexes and the deadline heap, but not to the index in
+ * pools.h. */
 struct table_handle *table_add(struct lock_table *table, struct schedule_draft *draft);
 /* Like `table_add`, but leaves out the indexes. For loading a snapshot, after which `index_load` builds them. */
 struct table_handle *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft);

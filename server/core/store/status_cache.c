@@ -1,3 +1,4 @@
+/* Invalidates the cached status of jobs (status_cache.h) when a schedule, an agent or a host changes. */
 #include "core/store/status_cache.h"
 
 #include "core/store/fleet.h"

@@ -2,7 +2,10 @@
  * and affects no result.
  *
  * An entry is dropped when its schedule changes, or when an agent that lists the schedule or that agent's host
- * changes. */
+ * changes.
+ *
+ * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. *Cluster time*
+ * is the leader's monotonic clock. */
 #ifndef BATON_CORE_STORE_STATUS_CACHE_H
 #define BATON_CORE_STORE_STATUS_CACHE_H
 

@@ -24,7 +24,10 @@
  * epoch. So a chunk is copied before its first change, and replaced memory goes to the `doomed` lists instead of
  * free(). Releasing the snapshot moves it to the `dead` lists, of which each later entry frees a bounded part, so that
  * neither step stalls the loop. Taking a snapshot normally allocates nothing, and chunks are small, because a large
- * allocation makes glibc consolidate all its free small blocks, which has taken 80 ms. */
+ * allocation makes glibc consolidate all its free small blocks, which has taken 80 ms.
+ *
+ * A *group* is a set of lock slots that several schedules share, and a *freeze* is an admin's pause of jobs. An
+ * *outcome* is a command's result. *State time* is the table's monotonic clock, which log entries advance. */
 #ifndef BATON_CORE_STORE_TABLE_H
 #define BATON_CORE_STORE_TABLE_H
 

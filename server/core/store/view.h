@@ -1,4 +1,5 @@
-/* view: what outcomes, events and reads show of a schedule. */
+/* view: builds the read-only *views* of a schedule for events, reads and outcomes. An *outcome* is a command's result,
+ * and a *draft* is the unpacked form of a schedule. */
 #ifndef BATON_CORE_STORE_VIEW_H
 #define BATON_CORE_STORE_VIEW_H
 
