@@ -1,6 +1,6 @@
-/* cache: a bounded cache of parsed cron expressions and time zones. service and replica/timetables each own one, and
- * pass it to the functions of definition.h. Zone files are reread every minute, so that an update of tzdata takes
- * effect without a restart. A cache is not thread-safe. */
+/* cache: a bounded cache of parsed cron expressions and time zones. The modules service and replica/timetables each own
+ * one, and pass it to the functions of definition.h. A cached zone is due to be reread after a minute, or after 5 s if
+ * it was missing, so that an update of tzdata takes effect without a restart. A cache is not thread-safe. */
 #ifndef BATON_CRON_CACHE_H
 #define BATON_CRON_CACHE_H
 

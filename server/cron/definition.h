@@ -1,10 +1,11 @@
 /* definition: validates, normalizes and evaluates the definition of a timetable (a cron expression or a period, and a
- * time zone). This is the entry header of server/cron.
+ * time zone). A timetable says when a job is due, and each such time is a firing. A firing's window is how late it may
+ * start. This is the entry header of server/cron.
  *
- * service normalizes a client's definition before it becomes a command. The leader loads a stored definition to compute
- * its firings (replica/timetables), and puts the results into commands. Apply must never call this module, because zone
- * files differ between nodes. The parser is that of client/shared/time, so servers and clients compute the same
- * instants. */
+ * The service normalizes a client's definition before it becomes a command in the Raft log. The leader loads a stored
+ * definition to compute its firings (replica/timetables), and puts the results into commands. Code that applies a
+ * command must never call this module, because zone files differ between nodes. The parser is that of
+ * client/shared/time, so servers and clients with the same zone files compute the same instants. */
 #ifndef BATON_CRON_DEFINITION_H
 #define BATON_CRON_DEFINITION_H
 
@@ -42,13 +43,14 @@ struct cron_problem {
     char why[CRON_WHY_BYTES]; /* the end of a sentence, without a full stop; may quote bytes of the input */
 };
 
-/* Validates a definition, and normalizes it so that equivalent definitions compare equal:
+/* Validates a definition, and normalizes it so that these differences in spelling don't affect a comparison:
  * - A "CRON_TZ=" or "TZ=" prefix moves to `timezone`, and an "@every" without "from" moves to `every_ms`.
  * - Blanks are collapsed, and @manual, @at and @every get a canonical spelling.
  * - `timezone` is always present, and is "UTC" with `every_ms` or @manual.
  *
- * Returns false and fills `problem` for wrong syntax, an expression that never fires, an unknown zone, two different
- * zones, or both or neither of `cron` and `every_ms`. */
+ * Returns false and fills `problem` for wrong syntax, an invalid period, an expression that never fires, an unknown
+ * zone, two different zones (a prefix may override a `timezone` of UTC), or both or neither of `cron` and
+ * `every_ms`. */
 bool cron_definition_normalize(struct cron_cache *cache, const struct cron_definition *given, int64_t now_ms,
                                struct cron_normal *normal, struct cron_problem *problem) MUST_CHECK;
 
@@ -57,8 +59,8 @@ bool cron_definition_normalize(struct cron_cache *cache, const struct cron_defin
 bool cron_definition_load(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                           struct timetable *timetable, struct cron_problem *problem) MUST_CHECK;
 
-/* Fills `instants_s` with the firings that follow `instants_s[0]`, until it has `max` items. Returns the number of
- * items including the first, which is 1 if the definition can't be loaded. */
+/* Fills `instants_s` with the firings that follow `instants_s[0]`, until it has `max` items or no firing is left.
+ * Returns the number of items including the first, which is 1 if the definition can't be loaded. */
 size_t cron_definition_continue(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                                 int64_t *instants_s, size_t max);
 
