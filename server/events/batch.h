@@ -1,5 +1,9 @@
 /* batch: a batch holds the text of several events, rendered once for all subscribers. A filter selects the events that
- * one subscriber gets. */
+ * one subscriber gets.
+ *
+ * The *ring* is the buffer of recent events from the log, and an event's *place* is its sequence number there. A
+ * *local* event, such as a refused acquire, is not from the log. A *permit* holds an API token's rights, including its
+ * prefixes. A *participant* is one host's schedule, JOB@HOST, of a job that runs on every host. */
 #ifndef BATON_EVENTS_BATCH_H
 #define BATON_EVENTS_BATCH_H
 
@@ -28,7 +32,7 @@ struct event_topic event_topic(const struct event *event); /* the result's `name
 /* The events that one subscriber gets. */
 struct event_filter {
     uint32_t types;              /* a set of API_EVENT_BIT */
-    const struct permit *permit; /* only names that it covers; must outlive the filter */
+    const struct permit *permit; /* hides names outside its prefixes; must outlive the filter */
     struct slice schedule;       /* only this schedule and its participants; absent: any */
     struct slice prefix;         /* only names with this prefix; absent: any */
     uint8_t schedule_bytes[LIMIT_NAME_BYTES];

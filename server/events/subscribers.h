@@ -51,7 +51,8 @@ void subscribers_refused(struct subscribers *subscribers, const struct api_reque
 /* Publishes an admin request that this node has served. The event is dropped if too many local events are queued. */
 void subscribers_admin(struct subscribers *subscribers, const struct api_request *request,
                        const struct api_admin_call *call);
-/* Publishes the leader if it or its term has changed. `leader` is NULL if none is known. */
+/* Publishes the leader if it or its term has changed. `leader` is NULL if none is known. The event is dropped if the
+ * queue of local events is full. */
 void subscribers_leader(struct subscribers *subscribers, const char *leader, uint64_t term);
 
 /* ---- subscribing ---- */
@@ -65,8 +66,9 @@ struct subscriber_begin {
     struct token *token; /* limits the events to its prefixes; referenced until the stream closes; may be NULL */
     uint64_t generation; /* the first part of each event id; the same for all subscribers */
 };
-/* Starts a stream. The client gets a comment line, then the events after its last id (or `reset` if those are lost),
- * and then new events. The caller must ensure that there are fewer than LIMIT_EVENT_READERS subscribers. */
+/* Starts a stream. The client gets a comment line, then past events, and then new events. The past events are those
+ * after its last id (or `reset` if those are lost), or without an id, up to `wanted->recent` of the newest. The caller
+ * must ensure that there are fewer than LIMIT_EVENT_READERS subscribers. */
 void subscribers_add(struct subscribers *subscribers, const struct subscriber_begin *begin);
 /* Ends every stream after its unsent data. */
 void subscribers_end(struct subscribers *subscribers);

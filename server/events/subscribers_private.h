@@ -14,7 +14,10 @@
  *     ring.first ≤ place of a subscriber that catches up < told ≤ place of a live subscriber ≤ ring.next
  *
  * The exception is a live subscriber that the current round has not served yet. Its place is still the one that it had
- * when the round began, and its next events are in the round's batch. */
+ * when the round began, and its next events are in the round's batch.
+ *
+ * A subscriber is *live* while it is up to date; the others catch up from the *ring*, the buffer of recent events.
+ * *Local* events, such as a refused acquire, don't come from the log and are not in the ring. */
 #ifndef BATON_EVENTS_SUBSCRIBERS_PRIVATE_H
 #define BATON_EVENTS_SUBSCRIBERS_PRIVATE_H
 
@@ -32,7 +35,9 @@
 enum {
     ASIDE_BYTES = LIMIT_EVENT_PORTION_BYTES / 2, /* the limit for the text of local events in one round */
     ASIDE_PIECES = EVENT_BATCH_PIECES / 2,       /* the limit for the number of local events in one round */
-    ASIDE_REFUSALS = ASIDE_PIECES - 8,           /* refusals and admin requests are dropped from this number on */
+    /* Once this many local events are queued for the next round, further events about refusals and admin requests are
+     * dropped. That leaves room for leader changes and keep-alive comments. */
+    ASIDE_REFUSALS = ASIDE_PIECES - 8,
 };
 
 struct subscriber {
