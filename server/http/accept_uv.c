@@ -1,6 +1,9 @@
 /* accept: accepts new connections, a limited number in each iteration of the event loop, and passes them to
  * libmicrohttpd (MHD). MHD doesn't accept them itself, because it spins on the listening socket when file descriptors
- * run out. */
+ * run out.
+ *
+ * To *evict* is to close a stalled connection, to make room for a new client (reserve.c). A *run* is one call of
+ * MHD_run. In *compatibility mode*, the server relies only on MHD's documented behaviour. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -86,9 +89,9 @@ struct arrivals {
 };
 
 /* Passes new connections to MHD. MHD serves all ready connections in one run, so ten thousand clients that connect
- * first and then send at once would stall the loop for 100 ms. With many connections, MHD therefore gets only those
- * that have sent data, which one poll finds out. watch_collect passes on the others when their data arrives, a limited
- * number at a time. With TLS, the kernel holds silent clients back instead. */
+ * first and then send at once would stall the loop for 100 ms. With many connections, MHD therefore normally gets only
+ * those that have sent data, which one poll finds out. watch_collect passes on the others when their data arrives, a
+ * limited number at a time. With TLS, the kernel holds silent clients back instead. */
 static void server_welcome(const struct http_server *server, const struct arrivals *arrivals)
 {
     bool is_crowd = server->certificate == NULL && server->n_connections > LIMIT_HTTP_ACCEPTS;
@@ -191,7 +194,7 @@ void server_accept(struct http_server *server)
 
 void server_stop_listening(struct http_server *server)
 {
-    /* Accept the clients that are already in the accept queue: closing the socket would reset them. */
+    /* Accept the queued clients, as far as the limits allow: closing the socket would reset them. */
     server->acceptable = true;
     server->accept_suspended = false;
     while (server->acceptable && !server->accept_suspended && !server_is_full(server)) {

@@ -1,5 +1,9 @@
 /* connection: moves connections between their states, and enforces each state's deadline. connection.h lists the
- * states. */
+ * states.
+ *
+ * The code calls a state a *place*. A `resting` connection has just sent a response, and a `waiting` one is kept
+ * alive between requests. A `held` request expects its response soon, and a `patient` one after a long wait. To
+ * *detach* a connection is to take it away from libmicrohttpd (MHD), to save its buffers there (detached.c). */
 #include <stdlib.h>
 #include <sys/socket.h>
 
@@ -12,7 +16,7 @@
  * After that time, a held request is suspended, and a resting connection is checked for its next request. Both steps
  * cost system calls, and the delay usually makes them unnecessary. */
 #define MOMENTS_PER_TIMEOUT 500u
-/* How long a `patient` request waits before it is detached. Most get their response sooner, and avoid that cost. */
+/* How long a `patient` request waits before it may be detached. Most get their response sooner, and avoid that cost. */
 #define PATIENCE_MS         20u
 
 static void connection_leave(struct connection *connection)

@@ -1,8 +1,9 @@
 /* connection: a client's socket, its state and its deadline.
  *
- * A connection carries one exchange at a time. libmicrohttpd (MHD) normally has the socket, except while the connection
- * is detached from it (detached.c). Timeouts belong to connections, because a client that is slow to send its request
- * line has no exchange yet. A connection is always in one state, called its `place`. These are the usual ones:
+ * A connection carries one exchange (a request and its response) at a time. libmicrohttpd (MHD) normally has the
+ * socket, except while the connection is detached from it (detached.c). Timeouts belong to connections, because a
+ * client that is slow to send its request line has no exchange yet. A connection is always in one state, called its
+ * `place`. These are the usual ones:
  *
  *      accept ──> reading ──> busy ──> sending ──> resting ──> waiting
  *                    ^                                │           │
@@ -27,9 +28,9 @@
  * deadline. In `greeting`, `reading`, `ending` and `idle`, the server shuts the socket down at the deadline.
  *
  * MHD doesn't report a partial request line, so the server counts bytes: a new request has begun if the socket has
- * received more than the earlier requests contained. The server checks this at the end of `resting`, and periodically
- * in `waiting`. A chunked request makes the count useless. Such a connection always goes from `resting` to `reading`,
- * so it may be idle only for the request timeout. */
+ * received more than the earlier requests contained. The server checks this at the end of `resting`, and
+ * periodically in `waiting`. Without TLS, a chunked request makes the count useless. Such a connection always goes
+ * from `resting` to `reading`, so it may be idle only for the request timeout. */
 #ifndef BATON_HTTP_CONNECTION_H
 #define BATON_HTTP_CONNECTION_H
 
@@ -102,7 +103,8 @@ void connection_move(struct connection *connection, enum connection_place place)
 uint64_t connection_time_in_place_ms(const struct connection *connection);
 void connection_free(struct connection *connection); /* doesn't close the socket, which the caller or MHD does */
 /* Handles the deadlines that have passed. A `greeting`, `reading`, `ending` or `idle` connection is shut down. A
- * `resting` or `waiting` one is checked for the start of its next request. MHD must run next. */
+ * `resting` or `waiting` one is checked for the start of its next request, in this call or, after many connections were
+ * detached, in a later one. MHD must run next. */
 void connections_expire(struct http_server *server, uint64_t now_ms);
 
 #endif

@@ -13,7 +13,10 @@
  * descriptor is free, and in compatibility mode.
  *
  * Detaching and returning cost several system calls, so an iteration of the event loop normally does at most
- * LIMIT_HTTP_MOVES of each. */
+ * LIMIT_HTTP_MOVES of each.
+ *
+ * A connection is `patient` from exchange_expect_wait until it is due to be detached; connection.h lists the states.
+ * In *compatibility mode*, the server relies only on MHD's documented behaviour. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -105,9 +108,9 @@ bool connection_leave_idle(struct connection *connection)
     return true;
 }
 
-/* While more than LIMIT_HTTP_KEPT connections are `patient`, the oldest are detached at once, because waiters can
- * arrive faster than LIMIT_HTTP_MOVES per iteration. Thousands would otherwise hold MHD's buffers at the same time, and
- * fragmentation would keep the heap at that size. */
+/* Detaches the `patient` connections that are due, where possible. While more than LIMIT_HTTP_KEPT connections are
+ * `patient`, the oldest count as due at once, because waiters can arrive faster than LIMIT_HTTP_MOVES per iteration.
+ * Thousands would otherwise hold MHD's buffers at the same time, and fragmentation would keep the heap at that size. */
 void server_leave(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;

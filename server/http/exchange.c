@@ -16,7 +16,9 @@
  *   at its end, because MHD can't respond in the middle of one. Beyond LIMIT_BODY_DISCARD_BYTES, the connection is
  *   closed without a response.
  * - A request whose length is ambiguous is closed without a response.
- * - A request whose headers leave too little memory for the response's headers gets 431. */
+ * - A request whose headers leave too little memory for the response's headers gets 431.
+ *
+ * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -205,7 +207,8 @@ static void exchange_count(const struct exchange *exchange)
     connection->taken += head->header_size + exchange->body.len;
 }
 
-/* Queues a response that closes the connection. The client may still be sending, so its input is drained. */
+/* Queues a response that closes the connection. The client may still be sending, so its further input is read and
+ * discarded, if the limits of drain_uv.c allow. */
 static enum MHD_Result exchange_queue_last(struct exchange *exchange)
 {
     CHECK(MHD_add_response_header(exchange->response, MHD_HTTP_HEADER_CONNECTION, "close") == MHD_YES);

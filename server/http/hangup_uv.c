@@ -1,6 +1,6 @@
-/* hangup: detects client disconnects while libmicrohttpd (MHD) isn't watching the socket: the exchange is suspended or
- * detached, or its stream has nothing to send. Streams are always watched. For other exchanges the owner calls
- * exchange_watch, which is how a waiter that hangs up leaves the wait queue.
+/* hangup: detects client disconnects while libmicrohttpd (MHD) isn't watching the socket: the exchange is suspended
+ * or detached, or its stream has nothing to send. A stream is watched from its start, unless it responds to HEAD.
+ * For other exchanges the owner calls exchange_watch, which is how a waiter that hangs up leaves the wait queue.
  *
  * The sockets are in a separate epoll set, whose descriptor the event loop polls, so they cost nothing until an event
  * occurs. To detect a disconnect, the set asks for EPOLLRDHUP, and epoll always adds resets and errors. Readability
@@ -12,7 +12,10 @@
  *
  * epoll identifies a socket by its open file description, which a duplicate descriptor (drain_uv.c) can keep alive. So
  * a socket must be removed from the set before its exchange ends or its descriptor changes. Each event points to its
- * connection, which stays valid because no owner callback runs while a batch of events is processed. */
+ * connection, which stays valid because no owner callback runs while a batch of events is processed.
+ *
+ * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). A
+ * *detached* connection has been taken away from MHD, to save its buffers there (detached.c). */
 #include <errno.h>
 #include <string.h>
 #include <sys/epoll.h>

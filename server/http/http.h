@@ -1,9 +1,10 @@
 /* http: the HTTP server, built on libmicrohttpd (MHD). It knows nothing of locks or JSON.
  *
- * The server owns the listening socket, the client connections and their timeouts. An *exchange* is one request and its
- * response. batond opens the server at startup. For each complete request, the server calls the `request` callback,
- * which is service_request in batond. The service, called the exchange's *owner* in this module, responds exactly once
- * with exchange_answer: inside the callback, or later, for example when Raft has committed a write.
+ * The server owns the listening socket, the client connections and their timeouts. An *exchange* is one request and
+ * its response. batond opens the server at startup. For each complete request that it accepts, the server calls the
+ * `request` callback, which is service_request in batond. The service, called the exchange's *owner* in this module,
+ * responds exactly once with exchange_answer: inside the callback, or later, for example when Raft has committed a
+ * write.
  *
  * MHD has no thread of its own. It runs on the event loop, just before the loop sleeps (server_uv.c), so none of these
  * functions needs a mutex. */
@@ -57,8 +58,8 @@ struct http_options {
     bool compat; /* use only MHD's documented behaviour, as the server does with an untested MHD version */
     /* Returns the maximum body size for this method and path. If NULL, the maximum is LIMIT_BODY_BYTES. */
     size_t (*body_limit)(void *arg, struct slice method, struct slice path);
-    /* Called once for each complete request. `exchange` and its data stay valid until the owner responds, but see
-     * exchange_expect_wait. */
+    /* Called once for each complete request that the server doesn't reject or drop itself (exchange.c). `exchange` and
+     * its data stay valid until the owner responds, but see exchange_expect_wait. */
     void (*request)(void *arg, struct exchange *exchange);
     /* Called instead of `request` if the body is too large. It must respond, with 413, before it returns. The server
      * then closes the connection. */
@@ -76,8 +77,9 @@ enum error http_read_certificate(struct http_server *server, const struct http_t
 /* The earliest expiry in the server's certificate chain, in Unix time; 0 for plain HTTP. */
 int64_t http_certificate_expiry_s(const struct http_server *server);
 uint16_t http_port(const struct http_server *server); /* the bound port, which the kernel chooses for port 0 */
-/* Begins the shutdown: stops accepting connections. Requests in progress continue, and each connection closes after its
- * next response. Must not be called from inside `request`. */
+/* Begins the shutdown: accepts the clients that are already queued, up to the connection limit, and stops listening.
+ * Requests in progress continue, and each connection closes after its next response. Must not be called from inside
+ * `request`. */
 void http_quiesce(struct http_server *server);
 /* Whether closing the server now would cut off a request: an exchange is pending, or input is still unread. */
 bool http_is_busy(const struct http_server *server);
@@ -128,13 +130,14 @@ bool exchange_admit_long(struct exchange *exchange) MUST_CHECK;
 void exchange_expect_wait(struct exchange *exchange);
 
 /* Call this instead of exchange_expect_wait if the response is likely within milliseconds, as for an ordinary write. It
- * saves the system calls of suspending the connection (inline_wait.c). The restrictions of exchange_expect_wait apply,
- * and exchange_watch must not be used. */
+ * usually saves the system calls of suspending the connection (inline_wait.c). The restrictions of exchange_expect_wait
+ * apply, and exchange_watch must not be used. */
 void exchange_expect_soon(struct exchange *exchange);
 
 /* Calls `gone` once if the client closes, half-closes or resets its connection before the owner has responded or begun
- * a stream. The callback runs from the event loop, never inside this call, and the owner must still respond. Call this
- * at most once for an exchange, inside `request` or while its connection is suspended. */
+ * a stream. If the kernel has no room for the watch, that is logged, and `gone` is not called. The callback runs from
+ * the event loop, never inside this call, and the owner must still respond. Call this at most once for an exchange,
+ * inside `request` or while its connection is suspended. */
 void exchange_watch(struct exchange *exchange, void (*gone)(void *arg), void *arg);
 
 /* Streaming responses. The owner calls exchange_stream_begin instead of exchange_answer, but not inside
@@ -161,7 +164,8 @@ size_t exchange_unsent(const struct exchange *exchange); /* bytes written and no
 /* Ends the stream after its unsent data. A client that doesn't read that data within the request timeout is
  * disconnected; otherwise the connection can be reused. A second call does nothing. */
 void exchange_end(struct exchange *exchange);
-/* Aborts the stream by closing the connection, so that the client can tell that the body is incomplete. */
+/* Aborts the stream by closing the connection, so that the client can tell that the body is incomplete. Does nothing if
+ * the stream was already ended or aborted. */
 void exchange_stream_cut(struct exchange *exchange);
 
 /* Responds to the exchange, inside `request` or at any later time. Copies the headers and the body, which are sent when

@@ -2,8 +2,8 @@
  * sockets.
  *
  * Some optimizations rely on behaviour that MHD's manual doesn't promise (docs/internals/libmicrohttpd.md). They are
- * enabled only for the versions with which tests/unit/server/http has passed. Other versions run in compatibility
- * mode. */
+ * enabled only for the versions with which tests/unit/server/http has passed. Other versions run in *compatibility
+ * mode*, without these optimizations. */
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,12 +1,15 @@
 /* reserve: keeps some connections available for short requests (renewals, releases, health checks, revocations),
- * whatever other clients do. Three rules cover everything that can occupy a connection for long:
+ * even if other clients occupy connections for long. There are three rules:
  *
  * - Requests that wait or stream are admitted only outside the reserve.
  * - Once half of the reserve is in use, every response closes its connection, so busy keep-alive clients take turns
  *   with new ones.
  * - When all connections are in use and a client waits to be accepted, a stalled connection is evicted: one that is
  *   idle, silent, or slow to send its request or to read its response. It is taken from the state that has the most
- *   connections, so that a flood of one kind displaces only connections of that kind. */
+ *   connections, so that a flood of one kind displaces only connections of that kind.
+ *
+ * The *reserve* is the last `options.reserve` connections below the connection limit. If it is 0, a full server
+ * evicts nothing. reserve_evict lists the states from which connections are evicted. */
 #include <sys/socket.h>
 
 #include "base/limits.h"

@@ -1,5 +1,10 @@
 /* server: the state of an HTTP server, and the functions that this module's files share. MHD is libmicrohttpd, and a
- * *run* is one call of MHD_run. connection.h explains the states (places) of a connection. */
+ * *run* is one call of MHD_run. connection.h explains the states (places) of a connection.
+ *
+ * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). A
+ * *held* exchange awaits its response without being suspended in MHD (inline_wait.c). A *detached* connection has
+ * been taken away from MHD, to save its buffers there (detached.c). In *compatibility mode*, the server relies only
+ * on MHD's documented behaviour. */
 #ifndef BATON_HTTP_SERVER_H
 #define BATON_HTTP_SERVER_H
 
@@ -81,8 +86,8 @@ void connection_give(struct connection *connection); /* passes the socket to MHD
 
 bool reserve_allows_keep_alive(const struct http_server *server);
 /* Both shut down up to `most` stalled connections, and return their number. The descriptors are free once MHD has run.
- * reserve_evict chooses the place with the most connections; reserve_evict_from takes those in `place` that have been
- * stalled for `grace_ms`. */
+ * reserve_evict chooses the fullest of the places that it may evict from; reserve_evict_from takes connections in
+ * `place` that have been stalled for `grace_ms`. */
 size_t reserve_evict(struct http_server *server, size_t most);
 size_t reserve_evict_from(struct http_server *server, enum connection_place place, uint64_t grace_ms, size_t most);
 
@@ -107,8 +112,8 @@ bool server_may_have_work(const struct http_server *server);
 
 /* ---- deferred.c ---- */
 
-/* Defers a complete request if this loop iteration has already had its quota. Returns true while the request is
- * deferred; MHD then calls the handler again in its next run. */
+/* Defers a complete request if this loop iteration has already had its quota, and exchange_can_be_deferred allows it.
+ * Returns true while the request is deferred; MHD then calls the handler again in its next run. */
 bool exchange_defer_if_over_limit(struct exchange *exchange);
 /* Lets the oldest deferred requests proceed, and resets the quota of new ones. Call it once in each loop iteration; MHD
  * must run next. */
@@ -120,8 +125,9 @@ enum error away_open(struct http_server *server, struct error_text *text) MUST_C
 /* Closes all detached connections, after sending as much of their responses as the sockets accept. MHD must have
  * stopped. */
 void away_close(struct http_server *server);
-void server_leave(struct http_server *server, uint64_t now_ms); /* detaches `patient` connections that are due */
-void server_return(struct http_server *server);                 /* sends the responses of detached connections */
+/* Detaches the `patient` connections that are due, where possible. */
+void server_leave(struct http_server *server, uint64_t now_ms);
+void server_return(struct http_server *server); /* sends the responses of detached connections */
 /* Detaches a `resting` connection and makes it `idle`; MHD must run next. Returns false if it can't be detached. */
 bool connection_leave_idle(struct connection *connection);
 void away_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
@@ -142,9 +148,10 @@ void watch_resume_handshakes(struct http_server *server); /* resumes all suspend
 
 /* ---- handshake_tls.c ---- */
 
-void handshake_init(struct connection *connection);   /* call when MHD reports a new TLS connection */
-void handshake_close(struct connection *connection);  /* call when MHD has closed a connection, with or without TLS */
-void handshakes_suspend(struct http_server *server);  /* after MHD has run: suspends handshakes that await a client */
+void handshake_init(struct connection *connection);  /* call when MHD reports a new TLS connection */
+void handshake_close(struct connection *connection); /* call when MHD has closed a connection, with or without TLS */
+/* Call after MHD has run. Suspends the handshakes that await their client, except in compatibility mode. */
+void handshakes_suspend(struct http_server *server);
 void handshake_resume(struct connection *connection); /* the caller must have removed the socket from the epoll set */
 /* Returns how long to delay MHD's next run when MHD reports a timeout of 0. In compatibility mode, MHD reports that for
  * as long as a TLS handshake waits for its client, which would spin the loop. Returns 0 in the normal mode, or if no
