@@ -1,3 +1,5 @@
+/* fleet_metrics: the metrics about jobs, hosts and agents, gathered in steps. An agent is the client that starts a
+ * host's jobs. An acknowledgement records that an operator knows of a job's problem. */
 #include "metrics/fleet_metrics.h"
 
 #include "auth/scoped_jobs.h"
@@ -52,7 +54,7 @@ static void put_ack(struct fleet_metrics *metrics, const struct job_status *job,
 }
 
 /* Writes the samples of an acknowledged job: one for the host that causes the job's state, with an empty label if no
- * host does, and one for each further down host that the acknowledgement covers. */
+ * host does, and one for each further down host that the acknowledgement covers, among at most STATUS_DETAILS hosts. */
 static void put_acks(struct fleet_metrics *metrics, struct lock_table *table, const struct job_status *job)
 {
     bool is_of_holder = job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_PARTICIPANT_DOWN;

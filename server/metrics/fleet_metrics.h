@@ -2,7 +2,10 @@
  * which the lock table may change.
  *
  * A job with a policy or a timetable also gets its own series, for up to LIMIT_METRIC_SCHEDULES jobs with a problem and
- * as many without. The same limit applies to the series of agents that are down. */
+ * as many without. The same limit applies to the series of agents that are down.
+ *
+ * A policy is the rules that an admin has set for a job, and a timetable says when the job is due. An agent is the
+ * client that starts a host's jobs. An acknowledgement records that an operator knows of a job's problem. */
 #ifndef BATON_METRICS_FLEET_METRICS_H
 #define BATON_METRICS_FLEET_METRICS_H
 
@@ -13,7 +16,7 @@ struct fleet_metrics {
     struct status_scan scan;
     struct buffer job_samples;
     size_t n_job_samples[2];         /* [1]: jobs with a problem; [0]: the others */
-    struct job_summary acknowledged; /* the acknowledged job that is being summarized, or was last */
+    struct job_summary acknowledged; /* collects the status of the current or last acknowledged job */
     bool is_summarizing;
     bool has_all_acks;
     struct buffer ack_samples;
@@ -29,8 +32,8 @@ struct fleet_metrics {
 };
 
 void fleet_metrics_close(struct fleet_metrics *metrics); /* frees the buffers, and zeroes the struct */
-/* Does one step, which examines about a hundred more of the jobs or hosts that `permit` covers (NULL: all). Call it
- * with the same permit until `is_done` is set. */
+/* Does one step, which examines a bounded number of the jobs or hosts that `permit`, the permissions of the client's
+ * API token, covers (NULL: all). Call it with the same permit until `is_done` is set. */
 void fleet_metrics_gather(struct fleet_metrics *metrics, struct lock_table *table, const struct permit *permit,
                           struct status_time now);
 /* Appends the gathered families, or nothing if `is_done` is not set. */

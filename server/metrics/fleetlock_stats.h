@@ -1,5 +1,6 @@
-/* fleetlock_stats: counts the locks that rebooting machines hold through FleetLock, and finds the oldest. These locks
- * never expire, and keep other machines from rebooting, so an operator needs to see when one is stuck. */
+/* fleetlock_stats: counts the locks that machines hold through FleetLock, a protocol that coordinates reboots, and
+ * finds the oldest. These locks never expire, and keep other machines from rebooting, so an operator needs to see when
+ * one is stuck. */
 #ifndef BATON_METRICS_FLEETLOCK_STATS_H
 #define BATON_METRICS_FLEETLOCK_STATS_H
 

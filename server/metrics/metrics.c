@@ -14,8 +14,8 @@
 #define METHODS 6u
 static const char *const method_names[METHODS] = {"GET", "HEAD", "POST", "PUT", "DELETE", "other"};
 
-/* The values of the label `result` of an acquire. A refusal by core uses its outcome code as the value. OUTCOME_ONE
- * counts those codes, so that the other results can follow them. */
+/* The values of the label `result` of an acquire. If the lock table refuses the acquire, the value is normally the
+ * outcome code (see `acquire_result`). OUTCOME_ONE counts those codes, so that the other results can follow them. */
 #define OUTCOME_ONE(name, text) +1
 enum acquire_result {
     ACQUIRE_GRANTED = OUTCOME_DONE,

@@ -4,8 +4,9 @@
  * each scrape. This module owns only counters and histograms, in tables of fixed size that no client can make grow. The
  * service passes in all other values at the time of the scrape (struct metrics_facts).
  *
- * A request is counted by the node that received it, and replicated state is reported only by the leader. Sums over all
- * nodes are therefore correct. */
+ * A request is counted by the node that received it, and the counts of locks, jobs and hosts are reported only by the
+ * leader. Sums of these over all nodes are therefore correct. The gauge baton_state_bytes, however, describes each
+ * node's own copy of the replicated state. */
 #ifndef BATON_METRICS_METRICS_H
 #define BATON_METRICS_METRICS_H
 
@@ -42,7 +43,7 @@ void metrics_count_operation(struct metrics *metrics, const struct command *comm
                              const struct outcome *outcome);
 void metrics_count_event(struct metrics *metrics, const struct event *event); /* call only on the leader */
 void metrics_count_revoked(struct metrics *metrics);                          /* one revoked lock */
-void metrics_count_freed(struct metrics *metrics);                            /* one slot freed by force */
+void metrics_count_freed(struct metrics *metrics);                            /* one lock released by force */
 void metrics_count_backup(struct metrics *metrics, int64_t wall_ms);          /* one complete download */
 /* Records the duration of one iteration of the event loop. */
 void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns);
@@ -51,7 +52,7 @@ void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns);
 struct metrics_facts {
     const struct replica_status *status;    /* NULL: the replica isn't open */
     const struct lock_table_counts *counts; /* NULL: the table isn't loaded */
-    const struct freeze_view *freezes;      /* the freezes that the client may see */
+    const struct freeze_view *freezes;      /* the freezes (blocks on new locks) that the client may see */
     size_t n_freezes;
     const struct storage_figures *storage;
     const struct process_figures *process;

@@ -1,3 +1,6 @@
+/* schedule_metrics: the per-schedule series of GET /metrics. A schedule is a job's lock with its history, and its
+ * policy is the rules that an admin has set for it. A timetable says when a job is due, and each such time is a
+ * firing. A firing's window is how late it may start, and each attempt at it is a run. */
 #include "metrics/schedule_metrics.h"
 
 #include <string.h>
@@ -24,7 +27,7 @@ enum family {
     LAST_UNPLANNED,
 };
 
-/* A lock that is renewed in time always has at least 1/NEAR_DEADLINE_PART of its TTL left. */
+/* A holder that renews in time is expected to keep at least 1/NEAR_DEADLINE_PART of its lock's TTL left. */
 enum { NEAR_DEADLINE_PART = 5 };
 
 enum { PORTION_BYTES = 256 * 1024, OTHER_METRICS_BYTES = 1024 * 1024 };
@@ -94,7 +97,7 @@ static void put_wall(struct schedule_metrics *metrics, enum family family, const
 }
 
 /* Whether the lock is about to expire unintentionally. That excludes a lock that is being revoked, a provisional one,
- * which is meant to be short, and one that its holder has chosen to let expire. */
+ * which is meant to lapse soon unless its holder confirms it, and one that its holder has chosen to let expire. */
 static bool is_near_deadline(const struct grant_view *lock, uint64_t margin_ms)
 {
     return !lock->is_revoking && !lock->is_provisional && !lock->lets_expire && lock->remaining_ms < margin_ms &&

@@ -3,7 +3,10 @@
  * There may be thousands, so service/scrape.c gathers them in portions over several iterations of the event loop. A
  * portion resumes after the last id, because the lock table may change or be replaced in between. The first
  * LIMIT_METRIC_SCHEDULES policies, and as many timetables, get their own series. The rest, and those that the client's
- * API token doesn't cover, are only counted. */
+ * API token doesn't cover, are only counted.
+ *
+ * A schedule is a job's lock with its history, and its policy is the rules that an admin has set for it. Its
+ * timetable says when the job is due. */
 #ifndef BATON_METRICS_SCHEDULE_METRICS_H
 #define BATON_METRICS_SCHEDULE_METRICS_H
 
@@ -40,8 +43,9 @@ struct schedule_metrics {
 void schedule_metrics_init(struct schedule_metrics *metrics);
 void schedule_metrics_close(struct schedule_metrics *metrics); /* frees, and leaves it initialised */
 
-/* Each gathers the next portion of the schedules that `permit` covers (NULL: all); pass the same permit each time.
- * `now_ms` is cluster time, which decides whether a schedule is overdue. `page` is scratch space for one portion. */
+/* Each gathers the next portion of the schedules that `permit`, the permissions of the client's API token, covers
+ * (NULL: all); pass the same permit each time. `now_ms` is cluster time, which decides whether a schedule is overdue.
+ * `page` is scratch space for one portion. */
 void schedule_metrics_gather_policies(struct schedule_metrics *metrics, struct lock_table *table,
                                       const struct permit *permit, uint64_t now_ms, struct policy_view *page);
 void schedule_metrics_gather_timetables(struct schedule_metrics *metrics, struct lock_table *table,
