@@ -10,7 +10,10 @@
  * hello and, if there is a cluster key, prove that they know it. Each later frame carries a checksum or, with a key, a
  * MAC that covers its sequence number, which exposes altered, replayed, reordered and reflected frames. Once a peer's
  * newer connection is accepted, nothing from its older one is delivered. Invalid input uses bounded resources, closes
- * the connection, and is reported through `note`. */
+ * the connection, and is reported through `note`.
+ *
+ * A *hello* is the frame in which a node introduces itself. *Bootstrap* is a new cluster's first phase, in which
+ * nodes only ask each other who founded it (*founding* questions and answers). */
 #ifndef BATON_PEER_PEER_H
 #define BATON_PEER_PEER_H
 
@@ -51,7 +54,8 @@ struct peer_handlers {
     void (*inbound_up)(void *arg, struct peer *peer, const struct frame_hello *hello);
     void (*inbound_down)(void *arg, struct peer *peer, enum peer_end end);
     /* The stream from this node to the peer has opened or closed. outbound_down also reports a failed dial, with
-     * `refused` if nothing listens on the peer's port. Bootstrap connections call none of these four handlers. */
+     * `refused` if nothing listens on the peer's port at its configured host. Bootstrap connections call none of these
+     * four handlers. */
     void (*outbound_up)(void *arg, struct peer *peer, const struct frame_hello *hello);
     void (*outbound_down)(void *arg, struct peer *peer, bool refused);
     /* Bootstrap (replica/cluster/bootstrap.h): a peer asks who founded the cluster. The handler fills in `answer`,
@@ -101,15 +105,17 @@ enum error peer_set_open(const struct peer_set_options *options, struct peer_set
 void peer_set_close(struct peer_set *set);
 uint16_t peer_set_port(const struct peer_set *set);
 
-/* Ends the bootstrap phase, in which only founding questions and answers are exchanged, and closes its connections.
- * From now on, a peer must present this cluster id and the incarnation that was given to peer_add. */
+/* Ends the bootstrap phase, and closes its connections. From now on, a peer must present this cluster id and the
+ * incarnation that was given to peer_add or peer_set_incarnation. A node with another name or incarnation may be passed
+ * to the `stranger` handler. */
 void peer_set_join(struct peer_set *set, const uint8_t cluster_id[16]);
 
 /* Sets the node id that later hellos announce. */
 void peer_set_node_id(struct peer_set *set, uint64_t node_id);
 
-/* Adds a peer. The set dials it and redials indefinitely, with a jittered back-off from 50 ms to 2 s. During bootstrap,
- * `incarnation` may be NULL, and any is accepted. `data` is for the caller (peer_data). */
+/* Adds a peer. The set dials it once there is a founding question for it or, after peer_set_join, a known incarnation.
+ * It redials indefinitely, with a jittered back-off from 50 ms to 2 s. During bootstrap, `incarnation` may be NULL, and
+ * any is accepted. `data` is for the caller (peer_data). */
 struct peer *peer_add(struct peer_set *set, const char *name, const char *host, uint16_t port,
                       const uint8_t *incarnation, void *data);
 /* If the incarnation changes, the peer's streams are closed without calling a handler. After peer_set_join, a peer
@@ -128,13 +134,15 @@ void peer_ask_founding(struct peer *peer, const struct frame_founding_question *
  * guarantee delivery. Frames of one priority keep their order: Raft messages go first, then operations, then snapshot
  * chunks.
  *
- * AppendEntries with entries goes to the network before this function returns, so that a follower's disk write overlaps
- * with the leader's. Other frames are sent at the end of the loop iteration. */
+ * An AppendEntries with entries flushes the queue before this function returns, so that a follower's disk write
+ * overlaps with the leader's. For other frames, the queue is flushed at the end of the loop iteration. A flush stops
+ * once the network holds LIMIT_PEER_SEND_AHEAD_BYTES of unsent data, and the rest follows as that data drains. */
 bool peer_send(struct peer *peer, const struct frame *frame) MUST_CHECK;
-/* Like peer_send, but the frame stays queued until the next peer_send to this peer, for at most LIMIT_PEER_DEFER_MS. A
+/* Like peer_send, but the flush is put off until the next peer_send to this peer, for at most LIMIT_PEER_DEFER_MS. A
  * queue that has reached LIMIT_PEER_SEND_AHEAD_BYTES is flushed at once. */
 bool peer_send_deferred(struct peer *peer, const struct frame *frame) MUST_CHECK;
-/* Sends the queued frames of all peers now, instead of at the end of the loop iteration. Calls no handler. */
+/* Flushes the queues of all peers now (see peer_send), instead of at the end of the loop iteration. Calls no
+ * handler. */
 void peer_set_flush(struct peer_set *set);
 bool peer_is_up(const struct peer *peer); /* whether the outbound stream has completed its handshake */
 bool peer_is_inbound_up(const struct peer *peer);

@@ -1,6 +1,9 @@
 /* peer_auth_tls: implements peer_auth.h with HMAC-SHA-256 and HKDF from GnuTLS. The TLS protocol itself is in
  * network_tls.c. No input can make these calls fail, so a failure means a bug or a lack of memory, and fails a
- * CHECK. */
+ * CHECK.
+ *
+ * A *hello* is the first message that each side of a peer connection sends. A *proof* is a MAC over both hellos,
+ * which shows that its sender knows the cluster's shared key. */
 #include "peer/peer_auth.h"
 
 #include <gnutls/crypto.h>

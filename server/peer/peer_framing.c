@@ -1,4 +1,7 @@
-/* peer_framing: writes and verifies the headers and seals of frames, in the format that peer_framing.h describes. */
+/* peer_framing: writes and verifies the headers and seals of frames, in the format that peer_framing.h describes.
+ *
+ * A *frame* is one message between members. Its *seal* is a checksum of its header and body or, with a cluster key,
+ * a MAC. */
 #include "peer/peer_framing.h"
 
 #include <string.h>

@@ -5,7 +5,10 @@
  * A hint is the source address of the member's authenticated connection to this node. This node also gets hints from
  * the nodes that it dials, which pass theirs on in their hellos. Dials alternate between the host name and the hint.
  * The handshake is the same for both, so a wrong hint, as behind NAT, only costs a failed dial. Hints are stored by
- * member name, because a member that replaces another gets a new `struct peer`. */
+ * member name, because a member that replaces another gets a new `struct peer`.
+ *
+ * A *hello* is the first frame of the handshake. No hint is kept for a loopback address, or for a member whose host
+ * is configured as an IP address. */
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>

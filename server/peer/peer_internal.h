@@ -12,7 +12,11 @@
  *
  * Every callback from the loop or the network runs between set_enter and set_leave. In between, a closed stream or
  * removed peer is only marked and unlinked, and the outermost set_leave frees it. So a handler may remove its peer or
- * close the whole set, and its caller only has to check whether the stream is dead. */
+ * close the whole set, and its caller only has to check whether the stream is dead.
+ *
+ * A *hello* is the first frame that each side sends. A *founding question* asks who founded the cluster. An
+ * *incarnation* is the random id of a node's data directory. A *stranger* claims to be in this cluster, but its name
+ * or incarnation is unknown here. A *hint* is the IP address at which a member was last seen. */
 #ifndef BATON_PEER_PEER_INTERNAL_H
 #define BATON_PEER_PEER_INTERNAL_H
 
@@ -219,10 +223,11 @@ struct slice address_host(struct slice address);
 
 /* Records hints after a handshake: an accepted stream's source address, or the hints in a dialled peer's hello. */
 void hints_learn(const struct stream *stream);
-/* Fills `hints` with the addresses of the other peers that have an inbound stream, and returns their number. They are
- * sent in the hello that accepts `stream`. */
+/* Fills `hints` with the known addresses of the other peers that have an inbound stream, and returns their number. They
+ * are sent in the hello that accepts `stream`. */
 size_t hints_collect(const struct stream *stream, struct frame_hint hints[LIMIT_MEMBERS]);
-/* Returns the IP address for this dial, or NULL to use the host name. Call it once per dial, as the two alternate. */
+/* Returns the IP address for this dial, or NULL to use the host name. Call it once per dial, because the two alternate
+ * if the peer has a hint. */
 const char *hint_for_dial(struct peer *peer);
 
 /* ---- peer_send.c ---- */

@@ -1,8 +1,8 @@
 /* peer_send: moves frames from a peer's send queue to the network.
  *
  * Frames normally leave at the end of the loop iteration, in one write per priority class. AppendEntries with entries
- * flushes the queue at once, so that it leaves before the leader starts its own disk write. A deferred frame waits for
- * a timer, or for the next frame that isn't deferred.
+ * flushes the queue at once, so that, without a backlog, it leaves before the leader starts its own disk write. A
+ * deferred frame waits for a timer, or for the next frame that isn't deferred.
  *
  * The network gets at most LIMIT_PEER_SEND_AHEAD_BYTES beyond what the kernel has accepted, and more when it reports
  * `drained`. The rest stays in the queue, where a vote can still overtake a snapshot chunk.
