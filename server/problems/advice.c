@@ -203,9 +203,9 @@ bool advice_only_reads(const struct advice *advice)
 
 /* Appends `action` unless the list already has it.
  *
- * The advice for a job with `after` triggers each ancestor with `--wait`, and the ancestor's own advice may trigger
- * that ancestor too. The two triggers become one: it has the options of the ancestor's own trigger plus `--wait`, and
- * takes the earlier of the two positions. */
+ * A job with the key `after` waits for other jobs, its ancestors. Its advice may trigger an ancestor with `--wait`, and
+ * the ancestor's own advice may trigger that ancestor too. The two triggers become one: it has the options of the
+ * ancestor's own trigger plus `--wait`, and takes the earlier of the two positions. */
 static void advice_merge_action(struct advice *advice, const struct advised_action *action)
 {
     for (size_t i = 0; i < advice_size(advice); i++) {

@@ -1,9 +1,10 @@
 /* advice: the actions that end a problem, as data. `baton status` prints each as a command line after "Next:".
  *
- * These actions are always safe. They never kill a run whose host may be alive, never trigger a job that is already
- * waiting to run, and never continue a round past a missing host. A command with such a risk is offered only as the
- * *alternative*, together with a *purpose*: a phrase that says what the command will cause. The same goes for a command
- * that ends or overrides a pause or a drain: see hold.h. */
+ * These actions are meant to be safe. They don't kill a run whose host may be alive, trigger a job that is already
+ * waiting to run, or let a rolling job (one that runs on every host) go on past a missing host. A command with such a
+ * risk is offered only as the *alternative*, together with a *purpose*: a phrase that says what the command will cause.
+ * The same goes for a command that ends or overrides a pause or a drain, unless that pause or drain is itself what is
+ * reported: see hold.h. */
 #ifndef BATON_PROBLEMS_ADVICE_H
 #define BATON_PROBLEMS_ADVICE_H
 
@@ -70,8 +71,8 @@ struct advice {
     struct advised_action alternative;
     const char *purpose; /* the alternative's purpose, a literal without a colon; NULL: no alternative */
     bool bars_triggers;  /* the job must not be triggered, so advice_merge adds no actions to this advice */
-    /* The number of leading actions that concern another job, whose halt caused this problem. advice_merge skips them,
-     * because that job's problem has its own advice. */
+    /* The number of leading actions that concern another job, whose failed or missing host has halted this job too.
+     * advice_merge skips them, because that job's problem has its own advice. */
     size_t n_root_actions;
     struct arena texts;
 };
@@ -84,8 +85,8 @@ struct advised_action *advice_at(const struct advice *advice, size_t position);
 bool advice_only_reads(const struct advice *advice);
 
 /* Adds the advice for a dependent problem to the advice for its cause: appends the actions of `effect` to `advice`, or
- * replaces those of `advice` if advice_only_reads is true for it. Does nothing if advice_only_reads is true for
- * `effect`, or if `advice->bars_triggers` is set. */
+ * replaces those of `advice` if advice_only_reads is true for it. Duplicates and the first `effect->n_root_actions` are
+ * left out. Does nothing if advice_only_reads is true for `effect`, or if `advice->bars_triggers` is set. */
 void advice_merge(struct advice *advice, const struct advice *effect);
 void advice_close(struct advice *advice);
 

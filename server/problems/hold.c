@@ -1,3 +1,5 @@
+/* A *hold* is a pause of a job or a drain of a host that keeps the job from running again (hold.h). This file adapts
+ * the job's *advice* to it: the commands that `baton status` suggests, and one riskier *alternative*. */
 #include "problems/hold.h"
 
 #include "problems/text.h"

@@ -1,7 +1,8 @@
-/* hold: a pause or a drain that keeps a job from running again, and so from ending its problem.
+/* hold: a pause of a job or a drain of a host that keeps a job from running again, and so from ending its problem.
  *
- * Somebody has set a hold on purpose, so advised actions neither end nor override it. The rules in job_advice.c ignore
- * holds, and hold_restrict_advice is applied to whatever they advise. */
+ * Somebody has set a hold on purpose, so the commands that `baton status` advises (advice.h) normally neither end nor
+ * override it. The rules in job_advice.c choose those commands, and hold_restrict_advice then adapts them to the
+ * hold. */
 #ifndef BATON_PROBLEMS_HOLD_H
 #define BATON_PROBLEMS_HOLD_H
 

@@ -1,15 +1,19 @@
-/* The advice for a job comes from the first rule that applies. The table `rules` at the end of this file has their
- * order.
+/* Chooses the advice for a job: the commands that `baton status` suggests to the operator. The advice comes from the
+ * first rule that applies. The table `rules` at the end of this file has their order.
  *
  * A rule normally advises the commands that end the problem once the operator has repaired the fault. It advises only a
  * command that shows information if the repair alone ends the problem, or if the command that would end it is not safe
  * (see advice.h). The unsafe command is then the rule's alternative.
  *
- * The rules ignore pauses and drains, which hold.c takes into account afterwards.
+ * The rules leave most pauses and drains to hold.c, which adapts the advice afterwards.
+ *
+ * A *trigger* is an extra firing, opened by `baton trigger`, and a *rerun* is a trigger that repeats an earlier firing
+ * under its planned time. A *rolling job* runs on every host. A *round* is one firing of it, and a *turn* is one host's
+ * part of a round. The job is *halted* while its other hosts may not start, because one has failed or is down. A
+ * *canary* is a host in an earlier stage of a rolling job, which must run before the later stages.
  *
  * A *child* is a job with the key `after`, which names its *parents*. Its *ancestors* are those parents and the jobs
- * that they in turn wait for. A *canary* is a host in an earlier stage of a rolling job, which must run before the
- * later stages. */
+ * that they in turn wait for. */
 #include "problems/job.h"
 
 #define PURPOSE_OF_GOING_ON "To go on without that host, so that the other hosts run the job"
@@ -27,7 +31,8 @@ static struct advised_action action_on_job(enum advice_verb verb, const struct j
     return (struct advised_action){verb, .job = job->id};
 }
 
-/* An action on the job. For a rolling job it is on JOB@HOST, with the host that caused the job's state. */
+/* An action on the job. For a rolling job it is on JOB@HOST, with the host that caused the job's state, unless that
+ * host runs the job under the plain id JOB. */
 static struct advised_action action_on_culprit(enum advice_verb verb, const struct job_status *job)
 {
     struct advised_action action = action_on_job(verb, job);
@@ -123,8 +128,9 @@ static bool turn_may_be_dropped(const struct job_status *job)
     return job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open;
 }
 
-/* Advises running the job again. An unfinished round gets `trigger --remaining`. A failed or missed firing is rerun
- * under its own planned time, with `trigger --firing`.
+/* Advises running the job again. An unfinished round gets `trigger --remaining`, unless that could leave out the host
+ * with the problem (turn_may_be_dropped). A failed or missed firing is rerun under its own planned time, with `trigger
+ * --firing`.
  *
  * A firing that is still open cannot be rerun, so a plain trigger makes up for it. A host's turn in a rolling job and a
  * failed trigger also get a plain trigger, unless they were themselves reruns. */
@@ -429,8 +435,9 @@ static void advise_for_late_retry_of_halt(struct advice *advice, const struct jo
     add_look_at_late_retry(advice, action_on_retry(ADVISE_TRIGGER, halting_host(job)));
 }
 
-/* Advises a trigger for the failed host. If the round's window has closed, `trigger --remaining` covers both that host
- * and the hosts that the halt made miss their turns. Those hosts still wait until the failed one has succeeded. */
+/* Advises a trigger for the failed host. If hosts have missed this job's round and the round is over, it advises
+ * `trigger --remaining`, which covers both the failed host and those that missed their turns. Those hosts still wait
+ * until the failed one has succeeded. */
 static void advise_retry_of_halt(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *failed = halting_host(job);
@@ -489,7 +496,8 @@ static bool firing_awaits_ancestors(const struct job_status *job)
     return job->cause.retry.awaits_parent && job->cause.retry.pending.is_waiting && job->cause.ancestors.count > 0;
 }
 
-/* Advises triggers only for the ancestors. The job's own open firing starts by itself once they have succeeded. */
+/* Advises triggers only for the ancestors that are not pending and have a host. The job's own open firing starts by
+ * itself once the ancestors have succeeded. If none needs a trigger, advises looking at the first one's history. */
 static void advise_for_waiting_child(struct advice *advice, const struct job_status *job)
 {
     size_t n_before = advice_size(advice);
@@ -536,8 +544,8 @@ static void advise_awaiting_ancestor(struct advice *advice, const struct job_sta
                            trigger_of_child(job));
 }
 
-/* Triggers the ancestors and then the child. The child comes last, because its window may be shorter than the
- * ancestors' runs. It gets a plain trigger, because a rerun would wait for the parents' firings at the original
+/* Advises triggers for the ancestors and then for the child. The child comes last, because its window may be shorter
+ * than the ancestors' runs. It gets no rerun, because a rerun would wait for the parents' firings at the original
  * time. */
 static void advise_for_missed_child(struct advice *advice, const struct job_status *job)
 {

@@ -1,3 +1,5 @@
+/* Builds this node's health report for the other cluster members, and combines all members' reports into one list. The
+ * entries of a report are called *reasons*. Each is a problem, or a *note*, which is not a fault. */
 #include "problems/members.h"
 
 #include <stdio.h>

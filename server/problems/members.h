@@ -1,5 +1,6 @@
-/* members: the health of all cluster members. Each node regularly sends the others a report of its own problems
- * (node.h). These functions build that report, and combine all reports into one list. */
+/* members: the health of all cluster members. Each node regularly sends the others a report of the problems that it
+ * finds (node.h), except those marked `is_local`. These functions build that report, and combine all reports into one
+ * list. */
 #ifndef BATON_PROBLEMS_MEMBERS_H
 #define BATON_PROBLEMS_MEMBERS_H
 
@@ -27,7 +28,8 @@ struct node_hosts {
  * be NULL. */
 void members_add_own_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list);
 /* Like members_add_own_health, but also adds the problems that the other members have reported, each under the name of
- * its sender. `facts->status` must not be NULL. */
+ * its sender. It skips problems that are already listed, outdated reports, and those of members that are being
+ * rebooted. `facts->status` must not be NULL. */
 void members_add_all_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list);
 
 #endif

@@ -1,5 +1,6 @@
-/* Merges each problem into its root cause, so that the cause is shown once. For example, a host that is down has one
- * entry, which names the jobs that it has stopped. */
+/* Merges problems into their root cause, so that GET /status shows the cause once. For example, a host that is down has
+ * one entry, which names the jobs that it has stopped. Problems that an operator has acknowledged are not merged. A
+ * *note* is an entry that is not a fault (problem.h). */
 #include "core/model/fleet.h"
 #include "core/status.h"
 #include "problems/problem.h"
@@ -38,7 +39,8 @@ static void problem_merge(struct problem *root, struct problem *effect)
         if (!slice_is_present(root->advice.alternative.without)) {
             buffer_printf(&root->text, " Start that host and its agent first.");
         }
-        /* Replace the host's alternative, a drain, by the job's, because a drain alone would not end the halt. */
+        /* The job offers `resume --without`, which lets its other hosts go on without this one. That replaces the
+         * host's own alternative, a drain, because a drain alone would leave the job halted. */
         advice_set_alternative(&root->advice, effect->advice.purpose, effect->advice.alternative);
     }
 }

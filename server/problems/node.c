@@ -127,8 +127,8 @@ static void reasons_collect_files(const struct health_facts *facts, struct probl
 }
 
 /* Adds an entry for each certificate that has expired or expires within CERTIFICATE_WARNING_S. While at least a quarter
- * of the certificate's lifetime is left, the entry is only a note, because a short-lived certificate will probably be
- * renewed in time. */
+ * of the certificate's lifetime is left, the entry is only a note and not a fault, because a short-lived certificate
+ * will probably be renewed in time. */
 static void reasons_collect_certificates(const struct health_facts *facts, struct problem_list *list)
 {
     static const char *const names[CERTIFICATE_ROLES] = {

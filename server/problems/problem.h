@@ -74,7 +74,8 @@ void problem_set_host(struct problem *problem, struct slice host);
 void problem_add_affected_host(struct problem *problem, struct slice host);
 
 /* Merges each problem into the one that caused it, so that a cause is shown once. For example, a host that is down
- * absorbs the problems of its jobs. Call it once, on the complete list. */
+ * absorbs the problems of its jobs. Acknowledged problems are not merged, and a note is hidden if the problem that it
+ * predicts is listed. Call it once, on the complete list. */
 void problem_list_merge(struct problem_list *list);
 
 #endif

@@ -1,4 +1,5 @@
-/* removal: the notes about jobs that were removed from all hosts. */
+/* removal: the notes about jobs that were removed from all hosts. A *note* is an entry of GET /status that is not a
+ * fault (problem.h). */
 #ifndef BATON_PROBLEMS_REMOVAL_H
 #define BATON_PROBLEMS_REMOVAL_H
 
