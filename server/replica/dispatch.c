@@ -1,6 +1,9 @@
 /* dispatch: implements the callbacks of the peer module. on_frame receives every frame that a member sends after the
  * handshake, and routes it by kind: Raft messages to raft_io.c, forwarded operations and their outcomes to
- * requests/forward.c, and so on. The other callbacks tell the replica's modules that a stream has opened or closed. */
+ * requests/forward.c, and so on. The other callbacks tell the replica's modules that a stream has opened or closed.
+ *
+ * A "stream" is a connection between two members, and a "frame" is one message on it. The founders are the cluster's
+ * initial members (cluster/bootstrap.h). */
 #include "replica/dispatch.h"
 
 #include <stdio.h>
@@ -230,8 +233,9 @@ static bool on_founding_question(void *arg, const struct frame_founding_question
         replica_fatal(replica, REPLICA_EXIT_DATA, "the initial members in the identity file can't be read");
         return false;
     }
-    /* A node that joined later or was restored has no founders, and no original SPEC to compare. It repeats the asker's
-     * SPEC, because the asker would disregard a response with a different one. */
+    /* `spec` is the initial member list (`--cluster`), and the asker disregards a response whose list differs from
+     * its own. A node that joined later or was restored has no founders, and no original list to compare, so it
+     * repeats the asker's list. */
     struct slice spec = identity->initialised && n_founders == 0 ? question->spec : identity->spec;
     founding_reply(spec, replica->options.name, identity->incarnation, founders, n_founders, !identity->initialised,
                    answer);
@@ -257,7 +261,7 @@ static void on_note(void *arg, struct slice about, const char *sentence)
 }
 
 /* Appends the address at which other members reach this node to `text`, with a terminating NUL. It comes from the
- * node's entry in `--moved` if there is one, and otherwise from SPEC. */
+ * node's entry in `--moved` if there is one, and otherwise from the member list that the node was started with. */
 static void render_own_raft_address(const struct replica *replica, struct buffer *text)
 {
     const struct replica_member *own = members_find_moved(replica, replica->options.name);

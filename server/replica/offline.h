@@ -37,9 +37,9 @@ void offline_describe(const struct storage_entry *entry, struct buffer *text);
 /* ---- a new cluster ---- */
 
 /* offline_found turns an empty data directory into that of a one-node cluster whose state is `table`. The node's
- * identity lists no founders, and further nodes must join it. The caller has already called lock_table_revive, and
- * `node_id` is the member id that it reserved. `done` is called once, on the loop. This struct, the storage and the
- * table must stay alive until then. */
+ * identity lists no founders (initial members), and further nodes must join it. The caller has already prepared the
+ * table with lock_table_revive, and `node_id` is the member id that it reserved. `done` is called once, on the loop.
+ * This struct, the storage and the table must stay alive until then. */
 struct offline_founding {
     struct storage *storage;
     const struct loop *loop;

@@ -4,13 +4,14 @@
  * log, and append_done tells libraft when they are durable. Only then does a follower acknowledge them, or the leader
  * count its own copy. libraft commits an entry once a majority of the voters has stored it.
  *
- * io_send turns a message into a frame for the member's stream. If the stream is down or full, the message is dropped,
- * and Raft's retries make up for it. raft_side_receive turns an incoming frame into a message for libraft. Both
- * directions pass through libraft/workarounds.c.
+ * io_send turns a message into a frame for the member's stream (the connection to it). If the stream is down or
+ * full, the message is dropped, and Raft's retries make up for it. raft_side_receive turns an incoming frame into a
+ * message for libraft. Both directions pass through the "guards" of libraft/workarounds.c, which are numbered
+ * workarounds for libraft's defects.
  *
  * These functions never call back into libraft while libraft is calling them: completed sends and snapshot requests
- * wait in `callbacks` until the next turn. docs/internals/libraft.md ("The raft_io contract") specifies each
- * function. */
+ * wait in `callbacks` until the next "turn", the replica's work at the end of a loop iteration.
+ * docs/internals/libraft.md ("The raft_io contract") specifies each function. */
 #include "replica/raft_io.h"
 
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * locks expire. It borrows the storage. It knows nothing of HTTP or JSON, and leaves the decision on a command to core.
  *
  * batond opens one replica at startup. service calls replica_submit for each write, and replica_read before a
- * linearizable read. A write takes this path:
+ * linearizable read. A write that changes the table takes this path:
  *
  *   requests/operations.c  queues the command
  *   requests/forward.c     on a follower, sends the command to the leader and receives the outcome
@@ -12,9 +12,14 @@
  *   raft_io.c              writes the entry to storage and sends it to the followers, as libraft directs
  *   requests/apply.c       on every node, applies the entry once a majority of the voters has it on disk
  *
- * All functions and callbacks run on the event loop's thread. A "turn" is the work that the replica does at the end of
- * a loop iteration. A callback may call replica_submit and replica_read, which only queue work for a turn. "The pool"
- * is the loop's thread pool, and SPEC is the list of members that the node was started with. */
+ * All functions and callbacks run on the event loop's thread. A "turn" is the work that the replica does at the end
+ * of a loop iteration. A callback may call replica_submit and replica_read, which only queue work for a turn. "The
+ * pool" is the loop's thread pool, and SPEC is the list of members that the node was started with.
+ *
+ * A "schedule" is a named lock, its "timetable" says when its job is due, and each such time is a "firing". An agent
+ * is a process that runs a host's jobs. A feature version is a version of the replicated behaviour; the cluster uses
+ * one that its members support. A node has its "disk reserve" while its disk has room for the next WAL segment, a
+ * snapshot and a margin. */
 #ifndef BATON_REPLICA_REPLICA_H
 #define BATON_REPLICA_REPLICA_H
 
@@ -77,8 +82,8 @@ struct replica_options {
     unsigned commit_timeout_ms; /* an operation times out this long after replica_submit, or after its wait ends */
     /* Snapshot thresholds, which tests and the simulator lower. 0 selects the default: 16 MiB, 128 MiB and
      * LIMIT_SNAPSHOT_TRAILING (docs/internals/libraft.md, "Settings"). A snapshot is due when the entries since the
-     * last snapshot exceed both `snapshot_entry_bytes` and half of that snapshot's size. It is also due when their WAL
-     * records exceed `snapshot_log_bytes`. */
+     * last snapshot exceed both `snapshot_entry_bytes` and half of that snapshot's size. It is also due when their
+     * WAL records exceed `snapshot_log_bytes`. A full disk changes these rules (`is_due` in snapshot/snapshot.c). */
     uint64_t snapshot_entry_bytes;
     uint64_t snapshot_log_bytes;
     unsigned snapshot_trailing; /* how many of the entries that a snapshot covers stay in the log */
@@ -105,9 +110,10 @@ struct replica_options {
 enum error replica_open(const struct replica_options *options, struct replica **replica, struct error_text *text)
     MUST_CHECK;
 
-/* Shuts the replica down. It refuses new operations, and a leader tries for up to one election timeout to transfer
- * leadership. Pending operations get `within_ms` to finish; those still proposed or forwarded then end as
- * OPERATION_UNKNOWN. Finally the replica is freed and `closed` is called. The caller closes the storage afterwards. */
+/* Shuts the replica down. It refuses new operations, and a leader with another responding voter tries for up to one
+ * election timeout to transfer leadership. Pending operations get `within_ms` to finish; those still proposed or
+ * forwarded then end as OPERATION_UNKNOWN. Finally the replica is freed and `closed` is called. The caller closes
+ * the storage afterwards. */
 void replica_close(struct replica *replica, uint64_t within_ms, void (*closed)(void *arg), void *arg);
 /* Simulates a crash: frees the replica without calling back or touching the disk. Work on the pool isn't awaited, so
  * the simulator must discard the loop's posts and work at the same time. Call this before storage_crash. */
@@ -115,10 +121,10 @@ void replica_crash(struct replica *replica);
 
 /* ---- joining ---- */
 
-/* batond calls these two before replica_open, to turn an empty data directory into a new member of a running cluster.
- * replica_join_begin stores the node's name and incarnation (storage.h) before batond asks the cluster to add the node;
- * `self` is the node's own entry in SPEC. replica_join_end stores the ids from the cluster's response. The log starts
- * empty, and the leader fills it. */
+/* batond calls these two before replica_open, to turn an empty data directory into a new member of a running
+ * cluster. replica_join_begin stores the node's name and incarnation (the random id of its data directory) before
+ * batond asks the cluster to add the node; `self` is the node's own entry in SPEC. replica_join_end stores the ids
+ * from the cluster's response. The log starts empty, and the leader fills it. */
 enum error replica_join_begin(struct storage *storage, const struct loop *loop, const struct replica_member *self,
                               struct error_text *text) MUST_CHECK;
 enum error replica_join_end(struct storage *storage, const uint8_t cluster_id[16], uint64_t node_id,
@@ -157,9 +163,10 @@ struct operation {
     struct waiter *waiter; /* NULL unless this is an acquire with a wait */
 };
 
-/* Queues the operation. In the next turn, a leader proposes it and a follower forwards it to the leader. Without a
- * leader, the operation waits for up to two election timeouts. A command that needs a newer feature version than the
- * cluster's ends as OPERATION_NOT_READY, and replica_rules_wait_for gives the reason. */
+/* Queues the operation. Normally in the next turn, a leader proposes it and a follower forwards it to the leader. It
+ * is refused if the queue is full or the replica is closing. Without a leader, the operation normally waits for up
+ * to two election timeouts (`expire_queued` in requests/operations.c). A command that needs a newer feature version
+ * than the cluster's ends as OPERATION_NOT_READY, and replica_rules_wait_for gives the reason. */
 void replica_submit(struct replica *replica, struct operation *operation);
 
 /* Tells the replica that the operation's client has gone. An operation that is still queued, here or in the leader's
@@ -185,16 +192,17 @@ struct replica_wall_time {
     int64_t ms;     /* Unix time */
     bool is_agreed; /* false: `ms` is the best guess, and must not name or close a firing */
 };
-/* Returns the wall-clock time on which a majority of the voters agree, even if this node's own clock differs. The time
- * can jump backward. */
+/* Returns the wall-clock time on which a majority of the voters agree, even if this node's own clock differs.
+ * Without such a majority, it extrapolates the last agreed time, or uses this node's clock if there was none;
+ * `is_agreed` then holds only if a voter's clock confirms the extrapolation. The time can jump backward. */
 struct replica_wall_time replica_wall_time(struct replica *replica);
 
 /* ---- health ---- */
 
 #define REPLICA_HEALTH_EVERY_MS 1000u
 
-/* Sends this node's health report to the connected members. Call it every REPLICA_HEALTH_EVERY_MS: a report expires
- * after five such periods. */
+/* Sends this node's health report to the connected members whose build supports it. Call it every
+ * REPLICA_HEALTH_EVERY_MS: a report expires after five such periods. */
 void replica_send_health(struct replica *replica, const struct frame_health *report);
 
 /* ---- linearizable reads ---- */
@@ -274,7 +282,9 @@ struct replica_status {
     uint64_t term;
     uint64_t commit_index;
     uint64_t applied_index;
-    bool caught_up;         /* this node has applied what was committed when it first knew a leader */
+    /* This node has applied what was committed when it first knew a leader. If a snapshot from the leader didn't fit
+     * on its disk, it must have reached that snapshot's index too. */
+    bool caught_up;
     bool ready;             /* this node knows a leader and has caught up */
     const char *waiting;    /* what the node is waiting for, such as "for a leader"; or NULL */
     bool snapshot_busy;     /* a snapshot was due for a minute and could not be taken */

@@ -2,7 +2,10 @@
  *
  * replica_open first has the node's identity stored or checked. A new node that hasn't joined a cluster then agrees
  * with its peers on the initial members, the "founders" (cluster/bootstrap.h), and writes the first log entry. Every
- * node then loads its newest snapshot on the thread pool, and on_loaded starts libraft. */
+ * node then loads its newest snapshot on the thread pool, and on_loaded starts libraft.
+ *
+ * The "identity" is the file with the node's name, its ids and its incarnation (the random id of its data
+ * directory). */
 #include "replica/startup.h"
 
 #include <stdlib.h>
@@ -117,8 +120,9 @@ static uint64_t guards_log_bytes(void *arg)
     struct replica *replica = arg;
     struct storage_figures figures;
     storage_figures(replica->options.storage, &figures);
-    /* With neither a next segment nor the disk reserve, the log must be compacted soon. UINT64_MAX keeps guard 12
-     * (docs/internals/libraft.md) from delaying the snapshot for lagging followers. */
+    /* With neither a next WAL segment nor the disk reserve (room for a segment and a snapshot), the log must be
+     * compacted soon. UINT64_MAX keeps guard 12 (docs/internals/libraft.md) from delaying the snapshot for lagging
+     * followers. */
     return figures.reserve_ok || figures.segment_ready ? figures.log_bytes_since_snapshot : UINT64_MAX;
 }
 

@@ -1,5 +1,8 @@
 /* status: reports the state of this node and its members (replica_status). It changes neither Raft's state nor the lock
- * table. */
+ * table.
+ *
+ * SPEC is the list of members that the node was started with (`--cluster`). A member's "streams" are the two
+ * connections between it and this node. */
 #include <stdio.h>
 
 #include "core/model/feature_version.h"
