@@ -11,7 +11,10 @@
  *   5. All members are empty                 → decided, with the incarnations from the responses.
  *   6. Otherwise                             → wait, and report which members haven't responded.
  *
- * Rules 1 to 5 ignore a response with a different SPEC, but founding_waiting reports it. */
+ * Rules 1 to 5 ignore a response with a different SPEC, but founding_waiting reports it.
+ *
+ * SPEC is the list of members that the node was started with (`--cluster`). The founders are the cluster's initial
+ * members, each with its incarnation (the random id of its data directory). A "seat" records one member's response. */
 #include "replica/cluster/bootstrap.h"
 
 #include <stdlib.h>

@@ -9,7 +9,7 @@ struct campaign {
     uint64_t ticked_ms;                /* the time of the last tick */
     bool term_written;                 /* a term was stored since then; the write may have blocked the loop */
     bool vote_written;                 /* a vote was stored together with that term */
-    bool yields;                       /* this node has given up its current round in favour of a rival */
+    bool yields;                       /* this node has abandoned its own election in favour of a rival */
     raft_id promised;                  /* the member that libraft has just granted a pre-vote; 0: none */
     raft_term stored_term;             /* the term of the last call to campaign_store */
     raft_term voted_term;              /* the last term in which this process granted a vote */
@@ -25,7 +25,8 @@ void campaign_tick(struct replica *replica);
 bool campaign_admits(struct replica *replica, struct member *from, const struct raft_message *message);
 void campaign_received(struct replica *replica); /* call this after libraft has handled an admitted message */
 void campaign_sent(struct replica *replica, struct member *to, const struct raft_message *message);
-/* Stores a term and a vote in one write, which blocks the loop. Writes nothing if that term is already stored. */
+/* Stores a term and a vote in one write, which blocks the loop. Writes nothing if that term or a higher one is already
+ * stored. */
 void campaign_store(struct replica *replica, raft_term term, raft_id vote);
 
 #endif

@@ -167,10 +167,10 @@ static void ask_for_votes(struct replica *replica)
     }
 }
 
-/* Called when the silent candidate has stored its vote in advance. Asks for votes if this voter is first, and otherwise
- * sets the timer for its turn. Voters that ask at the same moment would yield to each other (campaign.c). Their writes
- * probably take about as long as this node's, so the gap between turns grows with that duration. If the write took a
- * whole election time-out, libraft's own time-outs take over. */
+/* Called when the silent candidate has stored its vote in advance. Asks for votes if this voter is first, and
+ * otherwise sets the timer for the moment at which it may ask. Voters that ask at the same moment would yield to
+ * each other (campaign.c). Their writes probably take about as long as this node's, so the gap between two voters'
+ * requests grows with that duration. If the write took a whole election time-out, libraft's own time-outs take over. */
 static void wait_for_turn(struct replica *replica)
 {
     struct failover *failover = replica->failover;
@@ -228,10 +228,11 @@ bool failover_can_leave(struct replica *replica)
     return false;
 }
 
-/* Returns the fittest voter (full_disk.h) that has the whole log, or NULL if there is none yet. A voter that lags would
- * ignore the transfer, and proposals would be refused for an election time-out. An unfit voter is chosen only if no
- * fitter one responds, or if at most half an election time-out is left for the transfer. Until then, a fitter voter may
- * still catch up. */
+/* Returns the fittest responding voter that has the whole log, or NULL if there is none yet. A voter is unfit if its
+ * disk is full or it is stopping (full_disk.h). If `heir_id` is set, only that member is considered. A voter that
+ * lags would ignore the transfer, and proposals would be refused for an election time-out. An unfit voter is chosen
+ * only if no fitter one responds, or if at most half an election time-out is left for the transfer. Until then, a
+ * fitter voter may still catch up. */
 static struct member *choose_successor(struct replica *replica)
 {
     struct raft *raft = &replica->raft;

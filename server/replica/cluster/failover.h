@@ -1,4 +1,6 @@
-/* failover: a fast election when the leader is gone, and leadership transfer. */
+/* failover: a fast election when the leader is gone, and leadership transfer.
+ *
+ * A "stream" is a connection between two members. A "handover" is a leadership transfer. */
 #ifndef BATON_REPLICA_CLUSTER_FAILOVER_H
 #define BATON_REPLICA_CLUSTER_FAILOVER_H
 
@@ -32,8 +34,9 @@ void failover_set_timeout(struct raft *raft, unsigned timeout_ms);
 /* Takes the next step of a leadership transfer. Call it repeatedly. Returns true once this node follows another
  * leader. */
 bool failover_leave(struct replica *replica);
-/* Starts a leadership transfer after which this node keeps running. The successor is `heir_id`, or any suitable voter
- * if that is 0. Nothing is proposed meanwhile, and the attempt ends after one election time-out. */
+/* Starts a leadership transfer after which this node keeps running. The successor is `heir_id`, or any suitable
+ * voter if that is 0. Nothing is proposed meanwhile, and the attempt ends after one election time-out. Does nothing
+ * if this node doesn't lead, is already transferring or shutting down, or no other voter responds. */
 void failover_resign(struct replica *replica, uint64_t heir_id);
 void failover_tick(struct replica *replica);
 bool failover_can_leave(struct replica *replica); /* true if this node leads and another voter responds */

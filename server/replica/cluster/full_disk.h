@@ -2,7 +2,11 @@
  *
  * Followers report their fitness in each AppendEntries result. A leader without its reserve hands over to a fit voter
  * that keeps up, and a node without its reserve campaigns late. Both are only preferences: when no fit voter can lead,
- * a full one does, so that renewals and releases continue. */
+ * a full one does, so that renewals and releases continue.
+ *
+ * A node has its "disk reserve" while its disk has room for the next WAL segment, a snapshot and a margin. Without
+ * it the node is "full". A node is "unfit" while it is full or stopping, and "fit" once it has had its reserve for
+ * some seconds. */
 #ifndef BATON_REPLICA_CLUSTER_FULL_DISK_H
 #define BATON_REPLICA_CLUSTER_FULL_DISK_H
 

@@ -3,7 +3,10 @@
  *
  * The configuration keeps the address that a member joined with. `--moved` overrides it, and the address in the
  * member's own hello (the first frame of a stream) overrides both. Changing an address therefore needs no quorum: the
- * member that has moved dials the others, and they dial back. */
+ * member that has moved dials the others, and they dial back.
+ *
+ * SPEC is the list of members that the node was started with (`--cluster`). The founders are the cluster's initial
+ * members. A "stream" is a connection between two members; there is one in each direction. */
 #include "replica/cluster/members.h"
 
 #include <stdlib.h>

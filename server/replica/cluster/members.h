@@ -1,4 +1,5 @@
-/* members: changes the list of members, and opens and closes their streams. */
+/* members: changes the list of members, and opens and closes their streams (the connections between this node and
+ * each member). */
 #ifndef BATON_REPLICA_CLUSTER_MEMBERS_H
 #define BATON_REPLICA_CLUSTER_MEMBERS_H
 
@@ -11,7 +12,8 @@ void members_sync(struct replica *replica, const struct raft_configuration *conf
 struct member *member_add(struct replica *replica, uint64_t id, const struct address *address);
 /* Returns the entry of `--moved` for the member `name`, or NULL. */
 const struct replica_member *members_find_moved(const struct replica *replica, const char *name);
-/* Takes the Raft address from a member's authenticated hello, and uses it for all later dials. */
+/* Takes the Raft address from a member's authenticated hello (the first frame of a stream), and uses it for later
+ * dials. An invalid address is ignored. */
 void member_follow(struct member *member, struct slice raft_address);
 /* Opens and closes streams to match the list of members. Call this after the list has changed. */
 void members_settle_streams(struct replica *replica);

@@ -1,6 +1,7 @@
-/* outbox: copies each response, because an outcome points into the table. The responses that one iteration of the event
- * loop produces for a member are sent in one frame, if they fit. If the stream is down or full, they are dropped, and
- * the follower reports OPERATION_UNKNOWN. */
+/* outbox: collects the leader's responses to the operations that followers have forwarded. It copies each response,
+ * because an outcome points into the lock table. The responses that one iteration of the event loop produces for a
+ * member are sent in one frame, if they fit. If the stream is down or full, they are dropped, and the follower
+ * treats their outcomes as unknown (OPERATION_UNKNOWN). */
 #include "replica/cluster/outbox.h"
 
 #include <stdlib.h>

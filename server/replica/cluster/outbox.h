@@ -6,9 +6,9 @@
 #include "codec/frame.h"
 #include "replica/state/state.h"
 
-/* An outbox has the responses for one member's next FRAME_OUTCOMES. Responses that list the same holders, as all
- * refusals for a schedule without a free slot do, share that list if it has more than one holder. The last OUTBOX_LISTS
- * lists are remembered for sharing. */
+/* An outbox has the responses for one member's next FRAME_OUTCOMES. Responses that list the same holders, such as
+ * refusals for a lock whose slots are all taken, share that list if it has more than one holder. The last
+ * OUTBOX_LISTS lists are remembered for sharing. */
 #define OUTBOX_LISTS 8u
 struct outbox {
     struct arena arena; /* copies of outcomes */

@@ -1,4 +1,6 @@
-/* quorum_first: decides for each AppendEntries that raft_io.c sends whether it may be deferred (quorum_first.h). */
+/* quorum_first: decides for each AppendEntries that raft_io.c sends whether it may be deferred, which means held
+ * back for a few milliseconds. Under load, followers that the majority doesn't need then store several entries with
+ * one write (quorum_first.h). */
 #include "replica/cluster/quorum_first.h"
 
 void quorum_first_note_result(struct replica *replica, struct member *member)

@@ -1,14 +1,18 @@
 /* reconfigure: carries out a membership change, step by step, on libraft's configuration.
  *
- * The requested change is part of the replicated state (core/commands/member.c), and there is one at a time. The leader
- * compares it with libraft's configuration and takes the next step: add the new member as a spare, make it a standby,
- * promote it to voter when it has caught up, and remove the member that it replaces. The step depends on nothing else,
- * so a new leader continues where the old one stopped. A leader that is to be removed transfers leadership, and its
- * successor removes it.
+ * The requested change is part of the replicated state (core/commands/member.c), and there is one at a time. The
+ * leader compares it with libraft's configuration and takes the next step: add the new member as a spare, make it a
+ * standby, promote it to voter when it has caught up, and remove the member that it replaces. Which step is next
+ * follows from that comparison alone, so a new leader continues where the old one stopped. A leader that is to be
+ * removed transfers leadership, and its successor removes it.
  *
- * When the last step is committed, the leader proposes an empty entry. A member that has stored this entry knows that
- * the change is committed. The leader proposes the end of the change only when every reachable voter has stored it,
- * because until then some voter might still count a removed member. */
+ * When the last step is committed, the leader proposes an empty entry. A member that has stored this entry knows
+ * that the change is committed. The leader proposes the end of the change only when every reachable, responding
+ * voter has stored it, because until then some voter might still count a removed member.
+ *
+ * A standby receives the log but doesn't vote, and a spare does neither. An "objection" is the leader's reason to
+ * refuse a request. A feature version is a version of the replicated behaviour; the cluster uses one that its
+ * members support. */
 #include "replica/cluster/reconfigure.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* reconfigure: the leader carries out the membership change that the lock table asks for. */
+/* reconfigure: the leader carries out the requested membership change, which is stored in the lock table. Each
+ * "step" is one change of libraft's configuration, such as adding, promoting or removing a member. */
 #ifndef BATON_REPLICA_CLUSTER_RECONFIGURE_H
 #define BATON_REPLICA_CLUSTER_RECONFIGURE_H
 

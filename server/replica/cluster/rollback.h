@@ -1,4 +1,7 @@
-/* rollback: detects a member that restarted with less than it had stored, such as an old copy of its data directory. */
+/* rollback: detects a member that restarted with less than it had stored, such as an old copy of its data directory.
+ *
+ * A member's "watermark" is its stored term and the highest committed entry that it has stored. The other members
+ * remember it, and a process that starts below it was "rolled back". */
 #ifndef BATON_REPLICA_CLUSTER_ROLLBACK_H
 #define BATON_REPLICA_CLUSTER_ROLLBACK_H
 
@@ -16,7 +19,8 @@ struct rollback {
 void rollback_open(struct replica *replica); /* call this before any stream is up */
 /* True if this node was found to be rolled back. It must not take part in Raft, and exits soon. */
 bool rollback_is_fenced(const struct replica *replica);
-/* Sends the watermarks on a new outbound stream. Call this before anything else is sent on it. */
+/* Sends the watermarks on a new outbound stream, if the member's build understands them. Call this before anything
+ * else is sent on it. */
 void rollback_stream_up(struct replica *replica, struct member *member);
 void rollback_take_watermark(struct replica *replica, struct member *member, const struct frame_watermark *frame);
 /* On the leader, checks an AppendEntries result for a sign of a rollback. Returns false if the member rejects entries
@@ -24,7 +28,7 @@ void rollback_take_watermark(struct replica *replica, struct member *member, con
 bool rollback_admits_result(struct replica *replica, struct member *member,
                             const struct frame_append_entries_result *result);
 void rollback_tick(struct replica *replica);
-void rollback_report(struct replica *replica); /* sends this node's watermark to all members at once */
+void rollback_report(struct replica *replica); /* sends the watermarks to the members without delay */
 /* Whether the member's newest process is known to lack what an earlier one had stored. */
 bool rollback_is_known(const struct replica *replica, const struct member *member);
 

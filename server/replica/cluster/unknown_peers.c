@@ -1,14 +1,14 @@
 /* unknown_peers: handles connections from nodes that the local configuration doesn't list yet, or has dropped.
  *
  * This node may have been down while members were added, and one of those may be the leader. A new node even begins
- * with an empty log. So any node that proves that it belongs to this cluster is accepted as a "guest", until the local
- * log reaches the entry that added it.
+ * with an empty log. So a node that proves that it belongs to this cluster is normally accepted as a "guest", until
+ * the local log reaches the entry that added it. unknown_peers_judge and unknown_peers_welcome have the exceptions.
  *
- * A node that was removed is told so, and then stops for good. That must never happen to a member that this node merely
- * hasn't heard of yet. Member ids come from a counter in the replicated state, and are never reused. So a removal is
- * certain if the counter has passed the id, and the id is neither in the configuration nor being added. This holds
- * because the configuration comes from the log, which is never behind the state. An uncommitted configuration proves
- * nothing. */
+ * A node that was removed is told so, and then stops for good. That must never happen to a member that this node
+ * merely hasn't heard of yet. Member ids come from a counter in the lock table, and are never reused. So a removal
+ * is certain if the counter has passed the id, and the id is neither in the configuration nor being added. This
+ * holds because the configuration comes from the log, which is never behind the table. An uncommitted configuration
+ * proves nothing. */
 #include "replica/cluster/unknown_peers.h"
 
 #include <stdio.h>
@@ -115,9 +115,10 @@ void unknown_peers_tell_removed(void *arg, struct peer *peer)
 }
 
 /* Called when a member of an existing cluster dials this node before this node has bootstrapped. A node that is the
- * only member of its SPEC has no peer to ask whether its cluster already exists. So a connection from a member that
- * joined later is the only sign that the node has lost its data, and the node then exits. The hello may be
- * unauthenticated, but a forged one can do no more than keep an empty node from starting. */
+ * only one in its initial member list (`--cluster`) has no peer to ask whether its cluster already exists. So a
+ * connection from a member that joined later is the only sign that the node has lost its data, and the node then
+ * exits. The hello (the connection's first frame) may be unauthenticated, but a forged one can do no more than keep
+ * an empty node from starting. */
 void unknown_peers_miss_us(void *arg, const struct frame_hello *hello)
 {
     struct replica *replica = arg;
