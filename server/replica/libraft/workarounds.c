@@ -1,6 +1,10 @@
-/* workarounds: the guards, numbered as in docs/internals/libraft.md ("Workarounds"). A message that triggers none of
- * libraft's defects passes through unchanged. Debian builds libraft with NDEBUG, which removes its assertions, so this
- * file also validates the fields of incoming messages that libraft only asserts. */
+/* workarounds: the "guards", each of which keeps one known defect of libraft from being triggered. They are numbered
+ * as in docs/internals/libraft.md ("Workarounds"). A message that triggers none of libraft's defects passes through
+ * unchanged. Debian builds libraft with NDEBUG, which removes its assertions, so this file also validates the fields
+ * of incoming messages that libraft only asserts.
+ *
+ * The "trail" is libraft's record of the terms in its log. A standby is a member that receives the log but doesn't
+ * vote. */
 #include "replica/libraft/workarounds.h"
 
 #include <stdio.h>
