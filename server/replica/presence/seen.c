@@ -1,3 +1,5 @@
+/* seen: keeps the time of each agent's last heartbeat in memory, as a "sighting" (seen.h). An agent is a `baton
+ * agent` process, which runs the jobs of a host and sends heartbeats. Its key is a hash of its host and its name. */
 #include "replica/presence/seen.h"
 
 #include <stdlib.h>
@@ -77,8 +79,9 @@ int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_i
     return sighting != NULL && sighting->wall_ms > agent->seen_wall_ms ? sighting->wall_ms : agent->seen_wall_ms;
 }
 
-/* Sends the other members the keys of the agents whose heartbeats this node has recorded since the last call. A lost
- * frame isn't repeated, because it only leaves a member with an older time. */
+/* Sends the other members the keys of the agents whose heartbeats this node has recorded since the last call.
+ * Members whose build is too old for FRAME_SEEN are skipped. A lost frame isn't repeated, because it only leaves a
+ * member with an older time. */
 static void tell_members(struct replica *replica)
 {
     struct buffer keys;

@@ -1,4 +1,7 @@
-/* timeouts: produces the leader's commands that mark silent agents as down, and that forget agents that stay away. */
+/* timeouts: produces the leader's commands that mark silent agents as down, and that forget agents that stay away.
+ *
+ * An agent is a `baton agent` process, which runs the jobs of a host and sends heartbeats. The leader checks all
+ * agents in a "pass", which may take several calls. */
 #ifndef BATON_REPLICA_PRESENCE_TIMEOUTS_H
 #define BATON_REPLICA_PRESENCE_TIMEOUTS_H
 
@@ -21,10 +24,10 @@ struct timeouts {
     struct command commands[TIMEOUTS_PER_ENTRY];
 };
 
-/* Sets `*commands` to the time-out commands that are due, and returns their number. They point into the table, and the
- * caller must propose them in the next entry. `serving_ns` is the time since which this leader has been able to handle
- * requests without a break, or 0 if it can't now. Every agent gets a full time-out from then. A call does a bounded
- * amount of work; if more remains, it continues in a later turn of the event loop. */
+/* Sets `*commands` to the time-out commands that are due, and returns their number. They point into the table, and
+ * the caller must propose them in the next entry. `serving_ns` is the time since which this leader has been able to
+ * handle requests without a break, or 0 if it can't now. Every agent gets a full time-out from then. A call does a
+ * bounded amount of work; if more remains, it continues in a later iteration of the event loop. */
 size_t timeouts_collect(struct replica *replica, struct replica_wall_time now, uint64_t serving_ns,
                         const struct command **commands);
 
