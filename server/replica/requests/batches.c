@@ -1,14 +1,20 @@
 /* batches: turns operations into log entries, and routes the outcomes back.
  *
- * In each turn, `propose` packs the leader's own operations, the forwarded ones and the selected waiters into one
- * entry, stamped with cluster time. batch_propose hands the entry to libraft's raft_apply, which despite its name only
- * appends and replicates it. At most LIMIT_ENTRIES_IN_FLIGHT entries are outstanding; later operations wait and share
- * the next entry. A new leader proposes nothing else until its first entry is applied (state/cluster_time.c). A command
- * that would change nothing may be answered without an entry (refusals.h, timetables/unchanged.h).
+ * In each turn of the event loop, `propose` packs the leader's own operations, the forwarded ones and the selected
+ * waiters (acquires that wait for a lock) into one entry, stamped with cluster time. batch_propose hands the entry
+ * to libraft's raft_apply, which despite its name only appends and replicates it. At most LIMIT_ENTRIES_IN_FLIGHT
+ * entries are outstanding; later operations wait and share the next entry. A new leader proposes nothing else until
+ * its first entry is applied (state/cluster_time.c). A command that would change nothing may be answered without an
+ * entry (refusals.h, timetables/unchanged.h).
  *
  * An entry carries the run id (a random id of this process) and a batch number. Apply finds the batch by these, not
- * through libraft's callbacks, so operations get their outcomes even if a later leader commits the entry. An operation
- * ends as OPERATION_UNKNOWN if another entry takes its entry's place in the log, or if its commit timeout passes. */
+ * through libraft's callbacks, so operations get their outcomes even if a later leader commits the entry. An
+ * operation ends as OPERATION_UNKNOWN if another entry takes its entry's place in the log, or if its commit timeout
+ * passes, unless `operation_answer` retries it.
+ *
+ * An operation is a submitted command with its callback, and a batch is this process's record of one entry that it
+ * proposed. Cluster time is the clock by which locks expire; the state time is its value in the last applied entry.
+ * The wall clock is "agreed" if the voters' clocks confirm it (state/wall_clock.c). */
 #include "replica/requests/batches.h"
 
 #include <stdlib.h>
@@ -315,8 +321,9 @@ static void propose_rules(struct replica *replica, uint32_t version)
     batch_propose_one(replica, batch_new(replica), &command, stamp_now(replica));
 }
 
-/* Packs as many requests as fit. The waiters in `called_first` and the overturned refusals go first. Then local
- * operations, forwarded operations and the other selected waiters take turns, so that no source starves another. */
+/* Packs as many requests as fit. The waiters in `called_first` go first, then the acquires that were held back as
+ * refusals but need an entry after all. After them, local operations, forwarded operations and the other selected
+ * waiters alternate, so that no source starves another. */
 static void pack_requests(struct replica *replica, struct packing *packing)
 {
     struct waiters *waiters = replica->waiters;
@@ -342,9 +349,9 @@ static bool has_requests(const struct replica *replica)
            operations->foreign.first != NULL || refusals_first_overturned(replica) != NULL;
 }
 
-/* True if an entry is needed because a pause or drain is due to begin or end by the wall clock, which takes effect only
- * when an entry is applied. An entry in flight may already do that, so a new one is needed only when the whole log is
- * applied. */
+/* True if an entry is needed because a pause of a job, or a drain of a host (no new runs there), is due to begin or end
+ * by the wall clock. That takes effect only when an entry is applied. An entry in flight may already do that, so a new
+ * one is needed only when the whole log is applied. */
 static bool wall_needs_entry(struct replica *replica, int64_t wall_ms)
 {
     return lock_table_is_due_by_wall(replica->table, wall_ms) &&
@@ -359,8 +366,8 @@ static bool needs_entry(struct replica *replica, struct stamp stamp)
            (stamp.wall.is_agreed && (!replica->clock.told_agreed || wall_needs_entry(replica, stamp.wall.ms)));
 }
 
-/* Proposes at most one entry. Returns false if there was nothing to do. Timetable ticks and agent time-outs are few,
- * and go first so that they always fit. */
+/* Proposes at most one entry. Returns false if there was nothing to do. Timetable ticks (commands that open and close
+ * firings) and agent time-outs are few, and go first so that they always fit. */
 static bool propose(struct replica *replica)
 {
     struct packing packing = {.stamp = stamp_now(replica)};

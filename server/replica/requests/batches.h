@@ -1,6 +1,8 @@
 /* batches: on the leader, packs queued operations into log entries and proposes them to libraft. A batch is this
  * process's record of one such entry, and says who is waiting for each command's outcome. operations.c calls
- * `batches_turn` in every turn of the event loop, and apply.c reports the outcomes. */
+ * `batches_turn` in every turn of the event loop, and apply.c reports the outcomes. An operation is a submitted
+ * command with its callback, and a waiter is an acquire that waits for a lock. The run id is a random id of this
+ * process. */
 #ifndef BATON_REPLICA_REQUESTS_BATCHES_H
 #define BATON_REPLICA_REQUESTS_BATCHES_H
 
@@ -40,7 +42,7 @@ struct batch {
     raft_index read_index; /* the commit index when the reads were attached; followers read at this index */
 };
 
-void batches_turn(struct replica *replica); /* proposes the pending commands, if this node leads */
+void batches_turn(struct replica *replica); /* proposes the pending commands, if this node leads and may propose */
 void batches_tick(struct replica *replica, uint64_t now_ns);
 void batches_leadership_lost(struct replica *replica);
 /* apply.c calls the next three functions, in this order. `batches_find` returns NULL if this process has no batch for

@@ -1,5 +1,6 @@
-/* confirm: both sides of a confirmation round (confirm.h). The leader sends a numbered FRAME_CONFIRM to the voters, and
- * counts their responses. A member responds unless it knows a newer term. */
+/* confirm: both sides of a confirmation round (confirm.h), by which the leader verifies that it still leads. The
+ * leader sends a numbered FRAME_CONFIRM to the voters, and counts their responses. A member responds unless it knows
+ * a newer term. */
 #include "replica/requests/confirm.h"
 
 #include "core/model/feature_version.h"
@@ -73,7 +74,7 @@ void confirm_start_round(struct replica *replica)
         }
     }
     if (has_majority(replica, confirm->started)) {
-        replica_want_turn(replica); /* this node is the only voter, so no response will cause a turn */
+        replica_want_turn(replica); /* this node is the only voter, so no response will wake the replica */
     }
 }
 

@@ -129,7 +129,8 @@ static void answer_refused(struct replica *replica)
     }
 }
 
-/* Refuses the queued operations whose command, wait or permit needs a newer feature version than the cluster's. */
+/* Refuses the queued operations whose command, wait or permit (the rights of the client's API token) needs a newer
+ * feature version than the cluster's. */
 static void refuse_newer(struct replica *replica)
 {
     struct operations *operations = replica->operations;

@@ -1,5 +1,6 @@
 /* read_index: implements `replica_read`, the linearizable read. A read waits until this node's lock table has every
- * write that was acknowledged before the read began. read_index.c explains how. */
+ * write that was acknowledged before the read began. For that, the leader commits a "barrier": any entry that it
+ * proposes after the read arrived. A batch (batches.h) is its record of such an entry. read_index.c has the details. */
 #ifndef BATON_REPLICA_REQUESTS_READ_INDEX_H
 #define BATON_REPLICA_REQUESTS_READ_INDEX_H
 
@@ -22,7 +23,7 @@ struct reads {
     struct chain waiting; /* reads that need a barrier entry (on the leader) or a request to the leader */
     struct chain asked;   /* reads for which a FRAME_READ_INDEX was sent to the leader */
     struct chain indexed; /* reads that wait until this node has applied their `index` */
-    struct chain refused; /* reads that fail in the next turn, with the status that is stored in `number` */
+    struct chain refused; /* reads that fail in the loop's next turn, with the status stored in `number` */
     struct read_request *requests;
     size_t n_requests;
     uint64_t n_pending;

@@ -1,5 +1,6 @@
 /* refusals: holds back the acquires that the leader's table would refuse, and decides them again once leadership is
- * confirmed. refusals.h explains why that is safe. */
+ * confirmed by a round of messages (confirm.h). An acquire that then needs a log entry after all is "overturned".
+ * refusals.h explains why that is safe. */
 #include "replica/requests/refusals.h"
 
 #include <stdlib.h>

@@ -35,8 +35,8 @@ struct refusals {
     struct key_slot keys[REFUSALS_KEY_SLOTS];
 };
 
-/* Called before the leader packs `command` for `item`. `resolved` is that command with its facts filled in. Returns
- * true if the command is held back, and must not be packed. */
+/* Called before the leader packs `command` for `item`. `resolved` is that command with the instants that the leader
+ * computed for it (timetables/facts.h). Returns true if the command is held back, and must not be packed. */
 bool refusals_take(struct replica *replica, struct stamp stamp, const struct command *command,
                    const struct command *resolved, const struct item *item);
 /* Called for every command that goes into the next entry. */
@@ -46,7 +46,7 @@ struct refusal *refusals_first_overturned(const struct replica *replica); /* NUL
 void refusal_free(struct refusal *refusal);                               /* the caller has taken over its item */
 
 void refusals_answer_confirmed(struct replica *replica);
-void refusals_request_round(struct replica *replica); /* call this after the last `refusals_take` of a turn */
+void refusals_request_round(struct replica *replica); /* call after a loop iteration's last `refusals_take` */
 void refusals_tick(struct replica *replica, uint64_t now_ns);
 /* Called when leadership ends or the replica closes. Local operations return to the queue, and forwarded ones end as
  * OPERATION_NO_LEADER. */

@@ -2,13 +2,16 @@
  *
  * If the client goes away, replica_cancel ends the waiter here, or asks the leader to end it with a FRAME_CANCEL.
  *
- * If this node loses leadership, a waiter that the scheduler hasn't examined yet moves on to the next leader. A
- * proposed waiter stays until the fate of its entry is known. All others have changed nothing, and their clients get a
- * 503. A follower is told so with OPERATION_CANCELLED, because on OPERATION_NO_LEADER it would silently put the acquire
- * at the end of the next leader's queue.
+ * If this node loses leadership, a waiter that the scheduler hasn't examined yet moves on to the next leader, unless
+ * it is a local one on its last try. A proposed waiter stays until the fate of its entry is known. All others have
+ * changed nothing, and their clients get a 503. A follower is told so with OPERATION_CANCELLED, because on
+ * OPERATION_NO_LEADER it would silently put the acquire at the end of the next leader's queue.
  *
  * If a stream closes, the follower ends the waiters that it forwarded as OPERATION_UNKNOWN, and the leader drops its
- * copies. */
+ * copies.
+ *
+ * A waiter is the record of such an acquire. It is NEW until the leader's scheduler examines it, PARKED while it
+ * waits, CALLED once it is selected for a log entry, and then PROPOSED (wait/queue.h). */
 #include "replica/requests/wait_cancel.h"
 
 #include <string.h>
@@ -62,7 +65,7 @@ static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, ui
 }
 
 /* Asks the leader, with FRAME_CANCEL, to end the forwarded waiters that were cancelled. A frame that can't be sent now
- * is tried again in the next turn. If the stream is lost, `wait_cancel_stream_lost` ends those waiters. */
+ * is tried again in the event loop's next turn. If the stream is lost, `wait_cancel_stream_lost` ends those waiters. */
 void wait_cancel_send(struct replica *replica)
 {
     uint64_t numbers[LIMIT_CANCELS];

@@ -10,7 +10,7 @@
 void wait_ops_submit(struct replica *replica, struct operation *operation); /* creates the operation's waiter */
 void wait_ops_turn(struct replica *replica);
 void wait_ops_tick(struct replica *replica);
-/* Called when the waiter has been packed into a batch. */
+/* Called when the waiter has been packed into a batch, this process's record of a log entry (batches.h). */
 void wait_ops_proposed(struct replica *replica, struct waiter *waiter);
 /* Called when this follower has forwarded the waiter to the leader `member_id`. */
 void wait_ops_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id);

@@ -1,18 +1,24 @@
-/* wait_scheduler: selects the waiters that the leader proposes next.
+/* wait_scheduler: selects the waiters (acquires that wait for a lock, wait/queue.h) that the leader proposes next.
+ * The others stay "parked" in the queue of their job.
  *
- * Apply only marks the queues, groups and duplicates that a change may affect (wait_wakeup.c). In the next turn, the
- * scheduler "looks at" their waiters: lock_table_probe predicts the outcome of each acquire without changing the table.
- * A waiter that would be granted, or refused for a reason that waiting can't resolve, is "called": batches.c proposes
- * it, and apply decides the real outcome. A new waiter is called without a probe if no others are waiting.
+ * Apply only marks the queues, groups and duplicates (sets of one schedule's waiters) that a change may affect
+ * (wait_wakeup.c). In the event loop's next turn, the scheduler "looks at" their waiters: lock_table_probe predicts
+ * the outcome of each acquire without changing the table. A waiter that would be granted, or refused for a reason
+ * that waiting can't resolve, is "called": batches.c proposes it, and apply decides the real outcome. A new waiter
+ * is called without a probe if no others are waiting.
  *
- * Waiters are called in queue order, and only as many as there are free slots, counting those already called. So a
- * release probes about one waiter even if ten thousand wait. A turn makes at most LIMIT_WAITER_LOOKS probes, and leaves
- * the rest to the next turn.
+ * Waiters that need a slot are normally called in queue order, and only as many as there are free slots, counting
+ * those already called. So a release probes about one waiter even if ten thousand wait. A turn makes at most
+ * LIMIT_WAITER_LOOKS probes, and leaves the rest to the next turn.
  *
- * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor, the window of a running firing
- * ends, a host goes down, another job's reboot or pause ends, one of a job's several groups gets a free slot, or
- * constraints change in a schedule without a timetable. So each tick also probes a few waiters in rotation:
- * participants of rolling jobs, waiters with an occurrence, and those that have met such an obstacle. */
+ * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor (the instant up to which
+ * nothing may run), the window of a running firing ends, a host goes down, another job's reboot or pause ends, one
+ * of a job's several groups gets a free slot, or constraints change in a schedule without a timetable. So a periodic
+ * timer also probes a few waiters in rotation: participants of rolling jobs, waiters with an occurrence, and those
+ * that have met such an obstacle.
+ *
+ * A rolling job runs on each of its hosts, the "participants". A round is one of its firings, in which the hosts go
+ * in ordered stages, and a turn pause is a delay between two hosts. A group is a set of jobs that share slots. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>
@@ -57,8 +63,8 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     waiter->command.wait_age = waiter_age(waiter, replica_now_ns(replica));
     lock_table_probe(replica->table, &waiter->command, &probe);
     bool awaits_stage = probe.code == OUTCOME_EARLIER_STAGE;
-    /* A stage report causes no event that would mark the queue. So the queue is checked again when a probe finds that a
-     * waiter no longer awaits an earlier stage. */
+    /* A host's report on its stage causes no event that would mark the queue. So the queue is checked again when a
+     * probe finds that a waiter no longer awaits an earlier stage. */
     if (waiter->awaits_stage && !awaits_stage) {
         wait_queue_recheck(replica->waiters, waiter->queue);
     }
@@ -123,9 +129,9 @@ static enum verdict call_if_room(struct replica *replica, struct waiter *waiter,
     return CALLED;
 }
 
-/* A probe sees the state time, which stands still between entries, but the next entry will carry the current cluster
- * time. So the functions below treat a lock or a delay as over once cluster time has reached its end. The waiter then
- * goes into the entry that ends it, ahead of new requests. */
+/* A probe sees the state time, the cluster time of the last applied entry, but the next entry will carry the current
+ * cluster time. So the functions below treat a lock or a delay as over once cluster time has reached its end. The
+ * waiter then goes into the entry that ends it, ahead of new requests. */
 static uint64_t state_time_ms(const struct replica *replica)
 {
     struct lock_table_counts counts;
@@ -168,8 +174,8 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
 }
 
 /* Returns how many of the schedule's locks expire in the next entry. If none does, the queue is marked again at the
- * first deadline. The lapse of a provisional grant is noted here, ahead of its event, because the next waiter goes into
- * the same entry that causes the lapse. */
+ * first deadline, if there is one. The lapse of a provisional grant (one that its holder has yet to confirm) is noted
+ * here, ahead of its event, because the next waiter goes into the same entry that causes the lapse. */
 static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, struct slice id)
 {
     struct schedule_view view;
@@ -393,8 +399,8 @@ static void look_at_swept(struct replica *replica, unsigned *left)
     }
 }
 
-/* After a freeze was set, finds the queues of frozen jobs. Each gets a sweep, which probes all of its parked
- * waiters. */
+/* After a freeze (a block on new grants) was set, finds the queues of frozen jobs. Each gets a sweep, which probes all
+ * of its parked waiters. */
 static void look_for_frozen(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;

@@ -1,6 +1,11 @@
 /* wait_wakeup: translates changes of the table into marks on the wait queues. Except for wait_wakeup_packed, it runs
- * during apply, so it only marks the queues, groups and duplicates that may be affected. wait_scheduler.c probes their
- * waiters in the next turn. */
+ * during apply, so it only marks the queues, groups and duplicates (sets of one schedule's waiters) that may be
+ * affected. wait_scheduler.c probes their waiters in the event loop's next turn.
+ *
+ * A waiter is an acquire that waits for a lock. To probe it is to predict its outcome, which is "final" if waiting
+ * can't change it. A marked queue is probed in order until a waiter blocks the rest, and a swept queue is probed in
+ * full. A group is a set of jobs that share slots. A rolling job runs on each of its hosts, the "participants",
+ * possibly with a delay between two hosts, the "turn pause". */
 #include "replica/requests/wait_wakeup.h"
 
 #include "replica/state/state.h"
@@ -95,7 +100,8 @@ static void note_deadline(struct waiters *waiters, struct wait_queue *queue)
 }
 
 /* Sweeps the queues of the job and its group when a halt begins, and also when one ends, because the host that caused
- * it may then be kept out by another host's halt. */
+ * it may then be kept out by another host's halt. A halt keeps the other hosts of a rolling job from starting, because
+ * one has failed or is down. */
 static void note_halt(struct waiters *waiters, const struct event *event)
 {
     const struct wait_group *group = group_named(waiters, event->halt.image.group);
@@ -105,9 +111,9 @@ static void note_halt(struct waiters *waiters, const struct event *event)
     }
 }
 
-/* Handles a new freeze. It starts a scan of all queues (`look_for_frozen` in wait_scheduler.c), which finds the jobs
- * that are frozen as a whole. A scope JOB@HOST or JOB@PREFIX* covers only some waiters of a queue, so those are marked
- * here. */
+/* Handles a new freeze, which blocks new grants in `scope`. Starts a scan of all queues (`look_for_frozen` in
+ * wait_scheduler.c), which finds the jobs that are frozen as a whole. A scope JOB@HOST or JOB@PREFIX* covers only some
+ * waiters of a queue, so those are marked here. */
 static void note_freeze(struct waiters *waiters, struct slice scope)
 {
     waiters->scan = waiters->queues.first;
