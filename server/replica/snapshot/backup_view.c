@@ -1,5 +1,6 @@
 /* backup_view: lends the table's copy-on-write snapshot to a backup. The table has one such snapshot at a time, so a
- * backup waits until a Raft snapshot is written, and a Raft snapshot waits until the backup has ended. */
+ * backup waits until a Raft snapshot is written, and a Raft snapshot waits until the backup has returned it. That
+ * lent snapshot is called the "view". To "recall" it is to ask the backup to return it early. */
 #include "replica/snapshot/backup_view.h"
 
 #include "replica/snapshot/snapshot.h"

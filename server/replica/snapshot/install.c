@@ -7,7 +7,10 @@
  * InstallSnapshot, whose data is just a handle. With that handle, its snapshot_put takes the file and its restore takes
  * the decoded table. The last acknowledgement is sent after libraft has got the message.
  *
- * A leader runs one transfer per member at a time, and a node receives only one snapshot at a time. */
+ * A leader runs one transfer per member at a time, and a node receives only one snapshot at a time.
+ *
+ * "The pool" is the event loop's thread pool. A "guard" is a numbered workaround for a defect of libraft
+ * (libraft/workarounds.h). */
 #include "replica/snapshot/install.h"
 
 #include <stdlib.h>

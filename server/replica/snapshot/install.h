@@ -6,7 +6,7 @@
 #include "replica/state/state.h"
 
 /* Starts sending a snapshot to `member`, at libraft's request. Does nothing while a transfer to that member is
- * running. */
+ * running, or the member is unreachable. */
 void install_send(struct replica *replica, struct member *member, const struct raft_install_snapshot *install);
 void install_take_ack(struct replica *replica, struct member *member, const struct frame_snapshot_ack *frame);
 void install_take_descriptor(struct replica *replica, struct member *member,
@@ -28,8 +28,9 @@ struct storage_snapshot_writer *install_take_writer(struct replica *replica, str
                                                     struct storage_snapshot_info *info);
 void install_member_removed(struct replica *replica, struct member *member);
 void install_close(struct replica *replica, bool crash);
-/* Call this after passing an InstallSnapshot to libraft. It drops the received snapshot, unless libraft is installing
- * it or guard 6 (docs/internals/libraft.md) is holding the message. */
+/* Call this after passing an InstallSnapshot to libraft. It drops the received snapshot, unless libraft is
+ * installing it or the message is being held until libraft has finished a snapshot of its own (guard 6 in
+ * docs/internals/libraft.md). */
 void install_settle(struct replica *replica);
 
 #endif

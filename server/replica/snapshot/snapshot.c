@@ -1,12 +1,17 @@
 /* snapshot: takes and writes snapshots, loads one at startup, and lets libraft install one that was received.
  *
- * This file decides when a snapshot is due, and libraft picks the moment. libraft's snapshot threshold is normally out
- * of reach, and is lowered to 1 while a snapshot is due. On a full disk the log runs on recycled segments, so a
- * snapshot is due as soon as it would free one.
+ * This file decides when a snapshot is due, and libraft picks the moment. libraft's snapshot threshold is normally
+ * out of reach, and is lowered to 1 while a snapshot is due. On a full disk the log runs on recycled segments, so a
+ * snapshot is also due when it would free one that is needed (is_due_to_recycle). None is due if the snapshot itself
+ * wouldn't fit.
  *
  * The table's copy-on-write view is taken inside `fsm->snapshot`, encoded and written on the thread pool, and released
  * on the loop. libraft sees a snapshot only as a handle of 16 bytes. The data stays in storage, and the decoded table
- * of a received snapshot stays in install.c until snapshots_fsm_restore swaps it in. */
+ * of a received snapshot stays in install.c until snapshots_fsm_restore swaps it in.
+ *
+ * A "put" is libraft's request to store a snapshot. A node has its "disk reserve" while its disk has room for the
+ * next WAL segment, a snapshot and a margin. A "guard" is a numbered workaround for a defect of libraft
+ * (libraft/workarounds.h). */
 #include "replica/snapshot/snapshot.h"
 
 #include <stdlib.h>
@@ -22,9 +27,9 @@
 #include "replica/snapshot/install.h"
 #include "replica/state/state.h"
 
-/* The default thresholds for a snapshot. libraft keeps the entries since the last snapshot in memory, so the next one
- * is due when they exceed SNAPSHOT_ENTRY_BYTES or, for a large state, half the size of the last snapshot. It is also
- * due when their WAL records exceed SNAPSHOT_LOG_BYTES. */
+/* The default thresholds for a snapshot. libraft keeps the entries since the last snapshot in memory, so the next
+ * one is due when they exceed SNAPSHOT_ENTRY_BYTES or, for a large table, half the size of the last snapshot. It is
+ * also due when their WAL records exceed SNAPSHOT_LOG_BYTES. */
 #define SNAPSHOT_ENTRY_BYTES (16ull * 1024u * 1024u)
 #define SNAPSHOT_LOG_BYTES   (128ull * 1024u * 1024u)
 

@@ -1,3 +1,5 @@
+/* space: makes room on a follower's disk for a snapshot from the leader (space.h). An "offer" is the message in
+ * which the leader announces the snapshot and its size. The leader repeats it until the follower responds. */
 #include "replica/snapshot/space.h"
 
 /* How long this node keeps making room after an offered snapshot didn't fit. This is longer than the leader's longest
