@@ -1,8 +1,10 @@
-/* feature_version: decides when the leader raises the cluster's feature version.
+/* feature_version: decides when the leader raises the cluster's feature version, the version of the replicated
+ * behaviour. Names in the code also call it "rules".
  *
  * Each member announces the newest version that its build supports in its hello, the first frame of a stream. A node
  * exits on an entry that it can't apply, so the leader proposes only a version that all members support, including
- * spares. A disconnected member counts with its last hello, and a member that has sent none blocks the raise.
+ * spares (non-voters that get no log entries). A disconnected member counts with its last hello, and a member that
+ * has sent none blocks the raise.
  *
  * The leader ignores a member that has been unreachable for ten minutes. Otherwise, a dead member could block the very
  * version that is needed to replace it. If it returns with an old build, it exits and asks for an upgrade. */

@@ -1,6 +1,6 @@
 /* member: defines struct member, which is what this node knows about one Raft node of the cluster, including itself:
- * its address, its streams, and the state that the replica's modules keep for it. cluster/members.h adds and removes
- * members. The functions here only look them up and tell whether they are reachable. */
+ * its address, its streams, and the state that the replica's modules keep for it. A "hello" is the first frame of a
+ * stream. cluster/members.h adds and removes members. The functions here only look them up and query them. */
 #ifndef BATON_REPLICA_STATE_MEMBER_H
 #define BATON_REPLICA_STATE_MEMBER_H
 
@@ -72,7 +72,7 @@ struct member {
     bool heard;                             /* the member has been heard from */
     uint64_t heard_ns;                      /* when it was last heard */
     enum member_fitness fitness;            /* from its newest AppendEntries result */
-    bool is_left;                           /* the member is silent, so this leader has dropped its waiters */
+    bool is_left;                           /* the member is silent, so its waiting acquires were dropped */
     uint8_t run_id[16];                     /* identifies the process at the other end of the inbound stream */
     uint8_t taken_run_id[16];               /* the process whose newest FRAME_OPERATIONS had `taken_sequence` */
     uint64_t taken_sequence;
@@ -101,7 +101,8 @@ struct members {
 
 struct member *member_by_id(struct replica *replica, uint64_t id);
 bool member_reachable(const struct member *member); /* true for this node, or if both streams are up */
-/* For the leader: true if the member has been silent for ten election timeouts, even if its streams are up. */
+/* For the leader: true if the member has been silent for ten election timeouts, even if its streams are up. False for a
+ * member that has never been heard, or has no `peer`. */
 bool member_is_silent(const struct replica *replica, const struct member *member);
 /* For the leader: true if the member is connected and was heard within two election timeouts, or this node hasn't led
  * for that long. Don't use it for spares, which get no heartbeats. */
