@@ -1,10 +1,12 @@
-/* ticks: finds the timetables that need a tick, and builds those commands for the leader.
+/* ticks: finds the timetables that need a tick, and builds those commands for the leader. A tick opens the firings
+ * whose planned times ("instants") have come, and closes overdue ones, by the wall-clock time that the voters agree
+ * on (the "agreed time"). It may summarize a run of missed instants as a "gap".
  *
- * Once a second, the leader makes a *pass* over the timetables that are due, in the order of the table's index. A pass
- * is split into *steps*, each of which examines a bounded number of timetables and fills at most one entry. Only one
- * entry with ticks is in flight at a time. So each step sees the effect of all earlier ticks, and client requests share
- * an entry with only a few ticks. A timetable that stays due, for example because its time zone is missing, is examined
- * once a second.
+ * Once a second, the leader makes a *pass* over the timetables that are due, in the order of the table's index. A
+ * pass is split into *steps*, each of which examines a bounded number of timetables and fills at most one entry.
+ * Only one entry with the ticks of a step is in flight at a time. So each step sees the effect of all earlier steps,
+ * and client requests share an entry with only a few ticks. A timetable that stays due, for example because its time
+ * zone is missing, is examined once a second.
  *
  * A timetable's cursor is the first instant that no tick has opened. If the cursor lies too far ahead, the timetable
  * doesn't become due when it should. So a *sweep* checks every cursor whenever that may have happened: after an

@@ -1,5 +1,5 @@
 /* ticks: on the leader, builds the tick commands. A tick opens the firings of one timetable whose planned time has
- * come, and closes those whose window has ended. */
+ * come, and closes those whose window (the time in which they may start) and grace period have ended. */
 #ifndef BATON_REPLICA_TIMETABLES_TICKS_H
 #define BATON_REPLICA_TIMETABLES_TICKS_H
 
@@ -26,8 +26,9 @@ struct catch_up {
 };
 
 /* If `command` replaces or deletes a timetable, fills `catch_up` with the ticks that must precede it in the entry. They
- * record the due firings that no pass (ticks.c) has reached yet. Returns the number of ticks. The command's facts must
- * already be resolved (facts.h). */
+ * record the due firings that the periodic ticks haven't reached yet. Returns the number of ticks, which is 0 if this
+ * leader can't grant locks, has no agreed time, or can't evaluate the timetable. `facts_resolve` or `facts_refresh`
+ * must already have been called for the command. */
 size_t ticks_before(struct replica *replica, struct replica_wall_time now, const struct command *command,
                     struct catch_up *catch_up);
 

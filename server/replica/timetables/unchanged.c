@@ -1,3 +1,6 @@
+/* unchanged: lets the leader respond without a log entry to a timetable declaration or an agent's heartbeat that
+ * changes nothing. A heartbeat may name the agent's stored report by its "revision" instead of repeating it. A tick
+ * is the leader's command that opens and closes firings. */
 #include "replica/timetables/unchanged.h"
 
 #include "base/checksum.h"
