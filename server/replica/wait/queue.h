@@ -72,7 +72,7 @@ struct wait_queue { /* the waiters of one job; freed when the last one leaves */
     struct chain_link ready;        /* in ready_queues while marked, if the queue has no group */
     struct min_heap_link candidate; /* in the group's `candidates` while marked, if the queue has a group */
     struct waiter *next;            /* the next waiter to probe; NULL: all were probed since the last mark */
-    bool is_blocked;                /* no waiter can be granted until the queue is marked again */
+    bool is_blocked;                /* no grant is expected until the queue is marked again */
     struct min_heap_link cool;      /* in `cools`; the key is the monotonic time at which to mark the queue again */
     struct chain_link armed;        /* in `armed` after a grant or renewal, until `cool` has been recomputed */
     struct chain_link swept;        /* in `swept` while a sweep is pending */

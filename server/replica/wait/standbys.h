@@ -2,10 +2,10 @@
  * is a waiting acquire with `is_standby`, by which a host offers to run a firing if the current holder doesn't finish
  * it.
  *
- * A hung or disconnected host doesn't close its connection, so the leader can't tell its standby from a live one. The
- * leader finds out by dismissing the standby, with a response that makes a live client send its request again. This is
- * done only to parked waiters that ask for a provisional grant, and that are standbys or participants of a rolling
- * job. */
+ * A hung or disconnected host doesn't close its connection, so the leader can't tell its standby from a live one.
+ * The leader finds out by dismissing the standby, with a response that makes a live client send its request again.
+ * This is done only to waiters that are parked in their queue, that ask for a provisional grant (one that lapses
+ * unless its holder confirms it), and that are standbys or hosts of a rolling job. */
 #ifndef BATON_REPLICA_WAIT_STANDBYS_H
 #define BATON_REPLICA_WAIT_STANDBYS_H
 
@@ -14,9 +14,9 @@
 /* Records in the queue and the group that the provisional grant with fencing token `token` has lapsed, or is about to.
  * Either may be NULL. */
 void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token);
-/* Dismisses the waiter if a provisional grant of its job or group was made while it was waiting, and has lapsed since.
- * That grant's host didn't confirm it, so this waiter's host may be unreachable too. Returns true if the waiter was
- * dismissed. */
+/* Dismisses the waiter if it is of a kind that may be dismissed (see above), and a provisional grant of its job or
+ * group was made while it was waiting, and has lapsed since. That grant's host didn't confirm it, so this waiter's host
+ * may be unreachable too. Returns true if the waiter was dismissed. */
 bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter);
 /* Gives an arriving standby one of the LIMIT_STANDBYS places of its occurrence. If all are taken, and a standby that
  * may be dismissed has waited for LIMIT_PROVISIONAL_MS, all that may be dismissed lose their places to make room. A
