@@ -3,7 +3,10 @@
  * Each item gets its own request object and passes through the same code as a single acquire, so it is authorized,
  * counted, logged and rendered in the same way. The items share the batch's HTTP exchange, but don't respond on it:
  * their response bodies are collected here, and are sent together when the last item has ended. Items start in the
- * client's order, in portions (portion.h). */
+ * client's order, in portions (portion.h).
+ *
+ * An item that could not be parsed only gets its error as its result. A *portion* is a group of items that are
+ * submitted together, and an *outcome* is the lock table's decision about an item. */
 #ifndef BATON_SERVICE_ACQUIRE_BATCH_H
 #define BATON_SERVICE_ACQUIRE_BATCH_H
 

@@ -1,3 +1,5 @@
+/* agents: renders the response to the heartbeat of an agent, and logs the state changes of agents. An *agent* is the
+ * `baton agent` process that starts the jobs of a host. */
 #include "service/agents.h"
 
 #include "api/hosts.h"

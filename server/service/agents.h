@@ -1,10 +1,14 @@
-/* agents: renders the response to an agent's heartbeat, and logs the state changes of agents on the leader. */
+/* agents: renders the response to an agent's heartbeat, and logs the state changes of agents on the leader.
+ *
+ * An *agent* is the `baton agent` process that starts the jobs of a host. A *trigger* is an extra firing of a job,
+ * outside its timetable. */
 #ifndef BATON_SERVICE_AGENTS_H
 #define BATON_SERVICE_AGENTS_H
 
 #include "service/request.h"
 
-/* Renders an accepted heartbeat, with the triggers that this node's table has for the agent's jobs. */
+/* Renders the response to an accepted heartbeat. It lists the triggers that this node's table has for the agent's jobs,
+ * as far as the API token covers them, for up to LIMIT_LIST_TIMETABLES jobs. */
 void request_render_heartbeat(const struct request *request, const struct fleet_notes *notes,
                               struct api_answer *answer);
 

@@ -2,7 +2,11 @@
  *
  * During a rolling upgrade, some nodes can't apply the newest fields. Some fields are then dropped, so that jobs keep
  * running. Others are rejected as unknown, as an older node would, so that the client can retry without them. A command
- * that still needs a newer version, for example because of its constraints, is refused. */
+ * that still needs a newer version, for example because of its constraints, is refused.
+ *
+ * The *feature version* is the set of commands and fields that the cluster has enabled; it rises as the members are
+ * upgraded. A *timetable* says when a job is due. *Constraints* are a job's conditions for starting, such as its
+ * group or the jobs that must run before it. An *agent* is the `baton agent` process that starts the jobs of a host. */
 #include "service/declare.h"
 
 #include <stdio.h>
@@ -50,7 +54,8 @@ static bool definition_normalize(struct request *request, struct timetable_defin
     definition->timezone = request_copy(request, normal.definition.timezone);
     definition->window_ms = definition->window_ms != 0 ? definition->window_ms : normal.default_window_ms;
     /* A cron expression can begin with a marker for its daylight saving (DST) rule. An older member couldn't parse that
-     * if it became the leader, so the marker is dropped. The job then still gets its ledger and its attempts. */
+     * if it became the leader, so the marker is dropped while there is such a member. The job's firings are then still
+     * recorded, and can still be retried. */
     if (timetable_has_marker(definition) &&
         replica_rules_wait_for(service->replica, RULES_VERSION_DST_MARKER) != NULL) {
         *definition = timetable_without_marker(definition);
@@ -233,7 +238,8 @@ static bool refuse_as_unknown(struct request *request, const char *field, const 
 /* If an agent reports that it has rejected a configuration file, chooses the job id prefixes whose clients get to see
  * that. Clients normally see an agent through its jobs, but a file that was never valid has added no jobs. So the
  * prefix that the agent names is used, narrowed to the prefixes of its API token. If the agent names no prefix and has
- * no jobs, all of the token's prefixes are used. Returns false if the arena is full. */
+ * no jobs, all of the token's prefixes are used. A result that covers all ids, or none, is not stored. Returns false if
+ * the arena is full. */
 static bool bind_rejection_prefixes(struct request *request)
 {
     struct agent_report *report = &request->parsed.command.heartbeat.report;

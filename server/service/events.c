@@ -1,9 +1,12 @@
-/* events: handles GET /events, and passes the replica's events to the subscribers. The leader also passes them to the
- * metrics and the log.
+/* events: handles GET /events, and passes the replica's events to the subscribers. A leader that has caught up also
+ * passes them to the metrics and the log. service_record_event drops the events about failures that a job tolerates.
  *
  * A client that reconnects may name an event that it got from another node and that this node has not applied yet. The
  * handler then waits for a read barrier, after which this node has applied every event that any node has sent. An id
- * that is still unknown then is invalid, and the client gets a `reset` event. */
+ * that is still unknown then is invalid, and the client gets a `reset` event.
+ *
+ * The *subscribers* are the clients that read the event stream. A *read barrier* waits until this node has applied
+ * everything that was committed before the request. */
 #include <inttypes.h>
 #include <stdio.h>
 

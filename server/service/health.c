@@ -120,8 +120,8 @@ static void show_health(const struct request *request, struct api_answer *answer
     bool can_serve = node_check_health(&facts, &list);
     health_render(&facts, &list, can_serve, answer);
     if (problem_list_size(&list) != request->service->n_announced_problems) {
-        /* The problems have changed since the last health report. Send a new report at once, because this client may
-         * next ask another node for GET /status. */
+        /* The number of problems has changed since the last health report. Send a new report at once, because this
+         * client may next ask another node for GET /status. */
         service_announce_health(request->service);
     }
     problem_list_close(&list);

@@ -1,6 +1,10 @@
-/* hosts: every page of GET /hosts contains the counts of all hosts by state, so each page needs a pass over all hosts.
- * The pass does a limited amount of work in each iteration of the event loop, and resumes after the name of the last
- * host that it visited. A host that changes during the pass is counted once, in either its old or its new state. */
+/* hosts: every page of GET /hosts contains the counts by state of all hosts that the client may see, so each page
+ * needs a pass over all hosts. The pass does a limited amount of work in each iteration of the event loop, and
+ * resumes after the name of the last host that it visited. A host that changes during the pass is counted once, in
+ * either its old or its new state.
+ *
+ * An *agent* is the `baton agent` process that starts the jobs of a host. A request's *job scope* is the set of job
+ * id prefixes that its API token and its query allow. A *drain* is an admin's order that a host starts no new runs. */
 #include "service/hosts.h"
 
 #include <stdlib.h>
@@ -58,8 +62,8 @@ static bool host_select(const struct job_scope *scope, const struct host_view *w
     return is_whole || host->n_agents > 0;
 }
 
-/* Lists in `shown` the locks that the host holds, up to `max`. A notifier's lock is left out, because a notifier is not
- * a job, and a drain doesn't wait for it. */
+/* Lists in `shown` up to `max` of the host's locks that the request may see. The lock of a notifier (`baton notify`) is
+ * left out, because a notifier is not a job, and a drain doesn't wait for it. */
 static void describe_running(const struct request *request, struct lock_table *table, size_t max,
                              struct api_host *shown)
 {

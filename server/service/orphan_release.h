@@ -6,7 +6,10 @@
  * - A script has sent a form with release=no, and gets a 504 in plain text. It skips its job and doesn't retry, but the
  *   expiry of its grant would count as a success.
  * - The replica has repeated an acquire whose outcome was unknown, and finds that the grant of the first attempt has
- *   already ended. The client never learned of that grant. */
+ *   already ended. The client never learned of that grant.
+ *
+ * Such an acquire is called *orphaned*. Its grant is not released while the service is stopping, or if
+ * LIMIT_GIVE_BACKS releases are already pending. */
 #ifndef BATON_SERVICE_ORPHAN_RELEASE_H
 #define BATON_SERVICE_ORPHAN_RELEASE_H
 

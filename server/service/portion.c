@@ -3,7 +3,8 @@
 #include "base/limits.h"
 #include "service/service_private.h"
 
-/* The extra cost of an acquire that declares a timetable, whose time zone may have to be read from a file. */
+/* The extra cost of an acquire that has a timetable or constraints. A timetable's time zone may have to be read from a
+ * file. */
 #define DECLARATION_COST (LIMIT_PORTION_COST / 64)
 
 bool portion_is_full(const struct portion *portion)

@@ -1,6 +1,9 @@
 /* problem_search: collects the problems and notes that don't come from the scan of the jobs, for GET /status and
  * GET /metrics. It visits the hosts, nodes, notifiers and pauses that the client may see, and calls server/problems to
- * check each. */
+ * check each.
+ *
+ * A *problem* is a fault, such as a failed job or a host that is down. A *note* is information that is not a fault.
+ * A *notifier* is a `baton notify` process, and a *pause* is an admin's order that a job starts on no host. */
 #ifndef BATON_SERVICE_PROBLEM_SEARCH_H
 #define BATON_SERVICE_PROBLEM_SEARCH_H
 
@@ -23,7 +26,8 @@ struct problem_search {
     struct name_copy last_host;
     size_t n_visited; /* hosts visited in this step */
     size_t n_notes;
-    int64_t quiet_since_wall_ms; /* no agent has gone down since this time; 0: none ever has */
+    /* No agent in `scope` has gone down since this time; 0: none is known to have gone down. */
+    int64_t quiet_since_wall_ms;
     bool is_done;
 };
 void problem_search_step(struct problem_search *search, struct lock_table *table);

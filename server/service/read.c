@@ -1,6 +1,9 @@
 /* read: handles the requests that read the lock table. A read first waits for a read barrier (replica_read), which
  * makes it linearizable, unless the client asks for `consistency=stale`. Views point into the table, so they are filled
- * and rendered in one call, before anything can change the table. */
+ * and rendered in one call, before anything can change the table.
+ *
+ * A *read barrier* waits until this node has applied everything that was committed before the request. A *view* is a
+ * struct that describes an item of the table, and a *policy* holds the stored settings of a schedule. */
 #include <string.h>
 
 #include "api/status/actions.h"
@@ -12,8 +15,9 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* Returns the estimated time since the last applied entry. The table's time advances only with entries, so in a quiet
- * cluster it lags by up to a second. Callers subtract the result from the remaining times that they show. */
+/* Returns the estimated time since the last applied entry. The table's time advances only with entries, so it lags in a
+ * quiet cluster: normally by up to a second while a lock can expire. Callers subtract the result from the remaining
+ * times that they show. */
 static uint64_t time_since_entry_ms(const struct request *request, const struct lock_table *table)
 {
     struct lock_table_counts counts;
@@ -133,8 +137,8 @@ static void show_status(struct request *request, struct lock_table *table, struc
     api_render_status(parsed->schedule_id, &view, waiting, answer);
 }
 
-/* An API token that is restricted to prefixes sees only part of a list. For such a token, this adds the length of the
- * unfiltered list to the response, as `total`. */
+/* An API token that is restricted to prefixes sees only part of a list. For such a token and the routes below, this
+ * adds the length of the unfiltered list to the response, as `total`. */
 static void count_list(const struct request *request, const struct lock_table *table, struct api_answer *answer)
 {
     struct lock_table_counts counts;
@@ -177,9 +181,9 @@ static size_t drop_surplus_runs(struct run_view *runs, size_t n_runs)
     return n;
 }
 
-/* Removes the policies that are not overdue from a page, and returns the new count. The page is filtered after it was
- * read, so that its cost stays bounded even if few policies are overdue. A page can therefore be empty without being
- * the last. */
+/* Removes the policies whose jobs are not overdue from a page, and returns the new count. The page is filtered after it
+ * was read, so that its cost stays bounded even if few are overdue. A page can therefore be empty without being the
+ * last. */
 static size_t keep_overdue(struct policy_view *policies, size_t n_policies, uint64_t now_ms)
 {
     size_t n = 0;

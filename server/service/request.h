@@ -2,7 +2,10 @@
  *
  * service_request takes a request object when an HTTP request is complete, and the object returns to the pool with the
  * response. It contains the parsed command, an arena for its strings, and the operation that is submitted to the
- * replica. An object that releases an orphaned grant (orphan_release.c) stays in use after its response. */
+ * replica. An object that releases an orphaned grant (orphan_release.c) stays in use after its response.
+ *
+ * A costly batch of renewals, or the removal of a host, is submitted as several commands in a row, called
+ * *portions*. A grant is *orphaned* if no client can claim it. */
 #ifndef BATON_SERVICE_REQUEST_H
 #define BATON_SERVICE_REQUEST_H
 

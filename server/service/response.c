@@ -1,5 +1,9 @@
 /* response: adds the common headers to a rendered response, counts it, and passes it to the HTTP server.
- * request_refuse_status chooses the error response for an operation that ended without an outcome. */
+ * request_refuse_status chooses the error response for an operation that ended without an outcome.
+ *
+ * An *operation* is a command that was submitted to the replica, and its *outcome* is the lock table's decision. A
+ * *firing* is one time at which a job is due. The *feature version* is the set of commands and fields that the
+ * cluster has enabled; it rises as the members are upgraded. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,7 @@
 /* routes: the handlers that request_dispatch calls, and the life cycle functions of those that keep state. A handler
- * takes over the request: it responds, at once or later, and returns the request object to the pool. */
+ * takes over the request: it responds, at once or later, and returns the request object to the pool.
+ *
+ * A *scrape* is a request for GET /metrics. */
 #ifndef BATON_SERVICE_ROUTES_H
 #define BATON_SERVICE_ROUTES_H
 
@@ -39,7 +41,8 @@ void scrapes_close(struct service *service);
 /* The time for which a scan of all jobs may run in one iteration of the event loop. */
 #define STATUS_PORTION_NS 2000000u
 struct status_time service_status_time(struct service *service);
-void request_show_status(struct request *request); /* reads the state of jobs; responds in a later iteration */
+/* Handles a request that needs the state of jobs, normally in a later iteration of the event loop. */
+void request_show_status(struct request *request);
 void status_queue_open(struct service *service);
 void status_queue_end(struct service *service); /* responds to all queued requests with 503 */
 

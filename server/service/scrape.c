@@ -1,10 +1,10 @@
-/* scrape: handles GET /metrics. This node's own counters are rendered in one call. The series of the individual
- * schedules are gathered before that, in portions (schedule_metrics.h), so that a scrape of thousands of schedules
- * blocks the event loop no longer than any other request.
+/* scrape: handles GET /metrics; one such request is a *scrape*. This node's own counters are rendered in one call.
+ * The series of the individual schedules (named locks) are gathered before that, in portions (schedule_metrics.h),
+ * so that a scrape of thousands of schedules blocks the event loop only briefly at a time.
  *
- * The series about schedules, jobs and hosts come from the replicated state, which is the same on every node, so only
- * the leader exports them. Each series then exists once, sums over all nodes are correct, and a node that is cut off
- * from the cluster raises no alert from its outdated state. */
+ * The series about schedules, jobs and hosts come from the replicated state, which is the same on every node, so
+ * only the leader exports them. Each series then normally exists once, sums over all nodes are correct, and a node
+ * that is cut off from the cluster raises no alert from its outdated state. */
 #include <stdlib.h>
 
 #include "auth/scoped_list.h"
@@ -131,8 +131,8 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
 
 /* ---- gathering in portions ---- */
 
-/* Gathers the states of jobs and hosts, and then the problems, for up to STATUS_PORTION_NS. Returns true when both are
- * complete, and false if another call is needed. Below feature version 5 there is nothing to gather. */
+/* Gathers the states of jobs and hosts, and then the problems, for about STATUS_PORTION_NS. Returns true when both are
+ * complete, and false if another call is needed. A cluster below RULES_VERSION_FLEET has nothing to gather. */
 static bool scrape_gather_fleet(struct service *service, struct lock_table *table, const struct permit *permit,
                                 struct fleet_metrics *fleet)
 {

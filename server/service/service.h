@@ -11,7 +11,7 @@
  *
  * A disconnect never releases a lock whose grant was already sent. It does cancel a waiting acquire. If the client
  * disconnects before the response and has sent no Idempotency-Key, nobody can learn of the grant, so the service
- * releases it (orphan_release.c). */
+ * normally releases that *orphaned* grant (orphan_release.h has the conditions). */
 #ifndef BATON_SERVICE_SERVICE_H
 #define BATON_SERVICE_SERVICE_H
 

@@ -1,5 +1,6 @@
-/* stale_write: judges a request by its age and by whether its client has disconnected. Both cost system calls, so a new
- * request is checked only shortly after the event loop has stalled, or if the HTTP server has deferred it. */
+/* stale_write: judges a request by its age and by whether its client has disconnected. Both cost system calls, so a
+ * new request is checked only shortly after the event loop has stalled, or if the HTTP server has deferred
+ * (postponed) it during a burst. */
 #include "service/stale_write.h"
 
 enum {

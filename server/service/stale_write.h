@@ -1,11 +1,12 @@
-/* stale_write: detects a write that was delayed on this node and that its client has given up.
+/* stale_write: detects a write that was delayed on this node and that its client has given up. Such a write is
+ * *stale*.
  *
  * A request can wait in the socket buffer of a stalled node, behind a burst, or in the queue of a node that has no
- * leader. Meanwhile its client retries on another node and sends further requests. If the old request ran afterwards,
- * it would undo those: it could restore an old policy, lift a newer freeze, or free the slot of a later holder.
- * Renewals, releases and revocations that name a fencing token are harmless in any order, and are never stale. A late
- * acquire with a TTL undoes nothing either, but is dropped if it has an Idempotency-Key and its client has
- * disconnected, because nobody would use the lock. */
+ * leader. Meanwhile its client retries on another node and sends further requests. If the old request ran
+ * afterwards, it would undo those: it could restore an old policy, lift a newer pause of a job, or free the slot of
+ * a later holder. Renewals, releases and revocations that name a fencing token are harmless in any order, and are
+ * never stale. A late acquire with a TTL undoes nothing either, but is dropped if it has an Idempotency-Key and its
+ * client has disconnected, because nobody would use the lock. */
 #ifndef BATON_SERVICE_STALE_WRITE_H
 #define BATON_SERVICE_STALE_WRITE_H
 
@@ -29,8 +30,8 @@ bool stale_write_can_undo(const struct command *command);
  * if the HTTP server has deferred the request for long. */
 bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, const struct command *command,
                             const struct exchange *exchange);
-/* Whether the request has been on this node for at least 100 ms, and its client has closed the connection. Makes one or
- * two system calls. */
+/* Whether the client has closed the connection, and its last bytes arrived at least 100 ms ago. Makes up to two system
+ * calls. */
 bool stale_write_is_abandoned(const struct exchange *exchange);
 
 #endif

@@ -3,7 +3,12 @@
  *
  * These requests can take long: counting jobs by state needs a scan of all jobs, and the state of a rolling job needs a
  * scan of its participants. So the requests wait in a queue, and each iteration of the event loop works on the queue
- * for about STATUS_PORTION_NS. */
+ * for about STATUS_PORTION_NS.
+ *
+ * A *rolling job* runs on each of its hosts, called its *participants*, and a *round* is one firing of such a job. A
+ * job's *summary* is the data that is gathered, in steps, to compute its state. A *problem* is a fault, such as a
+ * failed job or a host that is down. A *note* is information that is not a fault. With an *acknowledgement*, an
+ * admin marks a job's problem as known. */
 #include "api/status/jobs.h"
 
 #include <stdlib.h>
@@ -25,7 +30,8 @@
 struct job_page {
     struct status_scan scan;
     struct job_summary summary;
-    struct status_match match; /* the job that `summary` is for */
+    /* The job that the scan has found, and that `summary` describes. */
+    struct status_match match;
     bool is_summarizing;
     struct problem_list problems;
     struct problem_search search;
@@ -165,8 +171,8 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
 
 /* ---- rounds ---- */
 
-/* Renders one host of the current round. A round always lists all of its hosts, but once the body has reached
- * LIMIT_JOB_PAGE_BYTES, their messages are left out. */
+/* Renders one host of the current round. The size of the body doesn't shorten a round's list of hosts, but once the
+ * body has reached LIMIT_JOB_PAGE_BYTES, their messages are left out. */
 static void rounds_add_host(void *arg, struct slice host, const struct firing_view *firing)
 {
     struct job_page *page = arg;

@@ -1,5 +1,5 @@
 /* token_expiry: the check runs for every authenticated request, so its log lines are limited to one an hour for each
- * API token and client address. */
+ * API token and client address. The expiry of the token allows one more line at once. */
 #include "service/token_expiry.h"
 
 #include <arpa/inet.h>

@@ -1,5 +1,5 @@
-/* token_expiry: rejects an API token after its `expires=` time, by this node's wall clock. It also logs the clients
- * that use an API token that has expired or will expire within 30 days. */
+/* token_expiry: rejects an API token after its `expires=` time, by this node's wall clock. It also logs, at a
+ * limited rate, the clients that use an API token that has expired or will expire within 30 days. */
 #ifndef BATON_SERVICE_TOKEN_EXPIRY_H
 #define BATON_SERVICE_TOKEN_EXPIRY_H
 

@@ -1,8 +1,8 @@
 /* waiters: admission control for acquires that ask to wait for a lock. The wait queue itself is in the replica.
  *
- * A waiter occupies a connection on the node that received it, so that node enforces the connection reserve and the API
- * token's max_waiters. An acquire that may not wait is normally still tried once: the lock may be free, or its
- * idempotency key may already have a grant. */
+ * A waiter occupies a connection on the node that received it, so that node enforces the reserve of connections for
+ * short requests, and the API token's max_waiters. An acquire that may not wait is normally still tried once: the
+ * lock may be free, or its idempotency key may already have a grant. */
 #ifndef BATON_SERVICE_WAITERS_H
 #define BATON_SERVICE_WAITERS_H
 

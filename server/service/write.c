@@ -9,8 +9,12 @@
  * certainly changed nothing, or 504 if it may still take effect. A 504 for an acquire includes an idempotency key,
  * which makes a retry safe.
  *
- * A client that sends no key, such as curl in a crontab line, usually doesn't retry. So if the outcome of its acquire
- * is unknown, the replica retries on its behalf (request_is_repeated_for_client). */
+ * A client that sends no key, such as curl in a crontab line, usually doesn't retry. So if the outcome of its
+ * acquire is unknown, the replica normally retries on its behalf (request_is_repeated_for_client decides).
+ *
+ * An *outcome* is the lock table's decision about a command. A *portion* is one of several commands into which a
+ * costly request is split. A *firing* is one time at which a job is due. A *halt* keeps the other hosts of a job
+ * from starting, because one has failed or is down. */
 #include <string.h>
 
 #include "base/check.h"
@@ -125,8 +129,8 @@ static void log_trigger(const struct service *service, const struct trigger_comm
              LOG_SLICE("reason", or_empty(trigger->reason)));
 }
 
-/* Logs a change to a schedule's timetable, firings, halt or acknowledgement. Call this only for a command that
- * succeeded and was not a repeat. */
+/* Logs a change to a schedule's timetable or firings, the end of its halt by an admin, or a change to the
+ * acknowledgement of its problem. Call this only for a command that succeeded and was not a repeat. */
 static void log_firings_change(const struct request *request, const struct outcome *outcome)
 {
     const struct service *service = request->service;
@@ -388,9 +392,10 @@ static void request_make_key(struct request *request, struct slice *key)
     *key = slice_of(request->made_key);
 }
 
-/* Replaces the occurrence @minute, @hour or @day by the current minute, hour or day. If the client sent its own key,
- * the command also carries the period, so that the state machine recognizes a retry that arrives in a later period.
- * While a member is too old to decode the period, it is left out, and such a retry gets idempotency_conflict. */
+/* Replaces the occurrence (the firing's name) @minute, @hour or @day by the current minute, hour or day. If the client
+ * sent its own key, the command also carries the period, so that the state machine recognizes a retry that arrives in a
+ * later period. While a member is too old to decode the period, it is left out, and such a retry gets
+ * idempotency_conflict. */
 static void request_expand_occurrence(struct request *request)
 {
     struct service *service = request->service;
@@ -459,8 +464,9 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
-/* Whether the replica should repeat this acquire if its outcome is unknown. It does not for a client that sent its own
- * key: that client can retry on another node, which is better if this node is cut off. */
+/* Whether the replica should repeat this acquire if its outcome is unknown. It does not for a waiter or an item of a
+ * batch, nor for a client that sent its own key: that client can retry on another node, which is better if this node is
+ * cut off. */
 static bool request_is_repeated_for_client(const struct request *request)
 {
     return request->parsed.route == API_ACQUIRE && request->key_is_made && request->parsed.wait_ms == 0 &&
@@ -477,9 +483,9 @@ static void request_submit(struct request *request, uint64_t wait_ms)
     } else if (request->parsed.command.kind == COMMAND_RENEW_BATCH) {
         renew_batch_begin(request);
     }
-    /* Tell the HTTP server how long the response may take. A batch does that once for all of its items. For an
-     * acknowledgement it is too late: its command is submitted after a read, when service_request has already
-     * returned. */
+    /* Tell the HTTP server how long the response may take. A batch does that once for all of its items. For the
+     * acknowledgement of a job's problem it is too late: that command is submitted after a read, when service_request
+     * has already returned. */
     bool is_kept = request->batch == NULL && request->parsed.route != API_ACK_PUT && request_keep_text(request);
     if (is_kept && wait_ms > 0) {
         exchange_expect_wait(request->exchange);
