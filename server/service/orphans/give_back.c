@@ -1,5 +1,8 @@
 /* give_back: each give-back has one operation, which holds either the repeated acquire or the release. An attempt that
- * ends without an outcome is made again after a delay, for which all give-backs share one timer. */
+ * ends without an outcome is made again after a delay, for which all give-backs share one timer.
+ *
+ * A *give-back* releases a grant that no client can claim. If the *outcome* of the acquire (the lock table's
+ * decision) is unknown, the give-back first repeats the acquire to learn it. */
 #include "service/orphans/give_back.h"
 
 #include <string.h>
@@ -8,7 +11,8 @@
 
 enum {
     GIVE_BACK_DELAY_MS = 500,
-    GIVE_BACK_UNKNOWN_MS = 600000, /* how long an acquire is repeated to learn its outcome, unless its TTL is shorter */
+    /* How long an acquire is repeated to learn its outcome. A shorter TTL or release=no changes that. */
+    GIVE_BACK_UNKNOWN_MS = 600000,
     GIVE_BACK_PLANNED_EXPIRY_MS = 24 * 3600 * 1000,
 };
 
@@ -22,8 +26,9 @@ static void give_back_submit(struct give_back *give_back, struct command command
 }
 
 /* Sets the time at which the attempts stop. Normally that is in `useful_ms`, when the lock has expired anyway. But if
- * the acquire had release=no, the expiry counts as a successful run, and only a late release corrects that. So the
- * attempts then go on for long enough to outlast an outage. */
+ * the acquire had release=no, by which a client announces that it won't release the lock, the expiry normally counts as
+ * a successful run, and only a late release corrects that. So the attempts then go on for long enough to outlast an
+ * outage. */
 static void give_back_set_time_limit(struct give_back *give_back, uint64_t useful_ms)
 {
     uint64_t limit_ms = give_back->lets_expire ? GIVE_BACK_PLANNED_EXPIRY_MS : useful_ms;
