@@ -13,8 +13,8 @@
  * it. DISK_UV_LOOK is for read-only use: opening writes nothing, and a missing directory is an error. */
 enum disk_uv_io { DISK_UV_AUTO, DISK_UV_AIO, DISK_UV_POOL, DISK_UV_LOOK };
 
-/* Opens the data directory and fills in `disk`. A missing directory is created with mode 0700; its parent must
- * exist. */
+/* Opens the data directory and fills in `disk`. Except with DISK_UV_LOOK, a missing directory is created with mode
+ * 0700; its parent must exist. */
 enum error disk_uv_open(struct disk *disk, uv_loop_t *loop, const char *directory, enum disk_uv_io io,
                         struct error_text *text) MUST_CHECK;
 /* Releases the directory's lock and frees the disk. No file may be open. `closed` is called later, on the loop. */

@@ -29,17 +29,17 @@ enum storage_file {
 #define STORAGE_PATH_TAKING       "snapshot/taking.tmp"
 #define STORAGE_PATH_RECEIVING    "snapshot/receiving.tmp"
 
-/* The cluster and the node incarnation that a data directory's files belong to, and the directory's salt. The salt is
- * 16 random bytes that never leave the directory. It goes into the checksum of each record header, so that a client
- * can't craft a payload that looks like a record. */
+/* The cluster and the incarnation (the random id of the data directory) that the files belong to, and the directory's
+ * salt. The salt is 16 random bytes that never leave the directory. It goes into the header checksum of each WAL
+ * record, so that a client can't craft a payload that looks like a record. */
 struct storage_owner {
     uint8_t cluster_id[16];
     uint8_t incarnation[16];
     uint8_t salt[16];
 };
 
-/* The size of the prefix that every file begins with: magic, format, cluster id, incarnation and a checksum of these.
- * Later formats keep this layout. */
+/* The size of the prefix that every file except the lock file begins with: magic, format, cluster id, incarnation and a
+ * checksum of these. Later formats keep this layout. */
 #define STORAGE_PREFIX_BYTES 56u
 void storage_prefix_encode(uint8_t *p, enum storage_file kind, const struct storage_owner *owner);
 /* Verifies the prefix at `p`. Returns ERROR_CORRUPT for a bad checksum or magic, ERROR_VERSION for another format, and

@@ -7,7 +7,12 @@
  * - snapshot/newest is updated if a crash came between a snapshot's rename and that update.
  * - Leftovers are deleted: temporary files, older snapshots, and a segment above the one in log/highest.
  *
- * Segments before the beginning of the log become spares for recycling. */
+ * Segments before the beginning of the log become *spares* for reuse, if they have the right size and there are fewer
+ * than LIMIT_SPARE_SEGMENTS. The others are deleted too.
+ *
+ * A *segment* is one file of the write-ahead log (WAL), and a *record* is one disk write of log entries. Each
+ * record's `chain` is a checksum derived from the record before it. The file log/highest has the highest segment's
+ * number, and snapshot/newest the newest snapshot's index. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,7 +2,8 @@
  *
  * On the thread pool, it writes the header block, which records where the log begins. It then syncs and renames the
  * file, syncs the directory, and updates snapshot/newest. Back on the loop, the segments before the log's new beginning
- * become spares, and older snapshots are deleted. If a crash comes in between, the next startup does that cleanup.
+ * become spares (beyond LIMIT_SPARE_SEGMENTS, they are deleted), and older snapshots are deleted once no reader has
+ * them open. If a crash comes in between, the next startup does that cleanup.
  *
  * This node's own snapshot keeps the log's checksum chain. The log then begins with the first record of the oldest
  * segment that still holds an entry to keep.
@@ -14,7 +15,10 @@
  *
  * If the disk has no room for that segment, the install keeps the chain too, and the old log stays on disk. That log
  * ends before the snapshot's index or has another term there, so a startup drops it (replay.c). The next record with
- * entries is a STORAGE_RECORD_RESTART, which discards it for good. */
+ * entries is a STORAGE_RECORD_RESTART, which discards it for good.
+ *
+ * A *segment* is one file of the write-ahead log (WAL), and a *spare* is a dropped segment that is kept for reuse. A
+ * *record* is one disk write of log entries, and the *chain* links each record to the one before it by a checksum. */
 #include <stdlib.h>
 #include <string.h>
 

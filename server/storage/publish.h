@@ -1,4 +1,6 @@
-/* publish: makes a snapshot the newest one, and unlinks the files that it replaces. */
+/* publish: makes a snapshot the newest one, deletes older snapshots, and drops the WAL segments that are no longer
+ * needed. Up to LIMIT_SPARE_SEGMENTS dropped segments are kept for reuse, and the others are deleted. An *install*
+ * publishes a snapshot from the leader, which replaces the whole log. */
 #ifndef BATON_STORAGE_PUBLISH_H
 #define BATON_STORAGE_PUBLISH_H
 

@@ -2,7 +2,10 @@
  *
  * The old identity is moved away first, and the new one is moved in last. In between, the directory always has a log, a
  * vote or snapshots but no identity, which storage_open refuses. After an interruption, the names that are still in
- * `from` show which steps remain. */
+ * `from` show which steps remain.
+ *
+ * The *identity* is the file that names the node and its cluster. `from` is the subdirectory with the new contents,
+ * and `keep` is the one that receives the old contents. */
 #include <errno.h>
 #include <stdio.h>
 

@@ -2,8 +2,11 @@
  *
  * storage_open locks the directory and reads the identity. If the directory is initialized, load.c then verifies all of
  * it. storage_close waits for everything in flight, cancels what is queued, ends the log with a STORAGE_RECORD_CLOSED
- * if the shutdown is orderly, and frees the storage. If a write fails while the storage is open, `fatal` is called and
- * the storage is marked `dead`: it completes no further request. */
+ * if the shutdown is orderly, and frees the storage. If a write fails and no caller can get the error, as with a write
+ * to the log, `fatal` is called and the storage is marked `dead`: it completes no further request.
+ *
+ * A *segment* is one file of the write-ahead log (WAL). An *incarnation* is the random id of a node's data
+ * directory. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -413,8 +416,8 @@ uint64_t storage_reserve_bytes(const struct storage *storage)
     return storage->options.snapshot_reserve_bytes + (storage->snapshots == NULL ? 0 : storage->snapshots->info.size);
 }
 
-/* Whether to warn about free space. This becomes true well before the reserve (`need` bytes) is gone, so that an
- * operator has time to act. */
+/* Whether to warn about free space. `need` is the reserve: the space for the next segment and a snapshot. The result
+ * becomes true well before the reserve is gone, so that an operator has time to act. */
 static bool space_is_low(const struct storage *storage, uint64_t need)
 {
     const struct storage_look *look = &storage->look;

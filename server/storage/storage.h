@@ -7,10 +7,14 @@
  *
  * docs/internals/storage.md ("Rules") lists the guarantees. In short: an append is acknowledged only when it is
  * durable, an acknowledged block is never overwritten while it is needed, a write torn by a crash is distinguished from
- * corruption, missing files are detected, and a failed write ends the process.
+ * corruption, missing files are detected, and a failed write to the log ends the process.
  *
  * Functions run on the event loop's thread, unless their comment says that they run on the pool (the loop's thread
- * pool). */
+ * pool).
+ *
+ * The WAL consists of fixed-size files, the *segments*. A *record* is one disk write to a segment, and holds any
+ * number of entries. A snapshot is written and read in pieces, the *chunks*. The *replica* is the module that runs
+ * Raft. */
 #ifndef BATON_STORAGE_STORAGE_H
 #define BATON_STORAGE_STORAGE_H
 
@@ -54,8 +58,9 @@ struct storage_options {
     uint64_t segment_bytes; /* LIMIT_SEGMENT_BYTES, or less in tests; a multiple of the block size */
     /* The disk space to keep free in addition to the next segment and a snapshot as large as the newest one. */
     uint64_t snapshot_reserve_bytes;
-    /* Called when a write, sync, rename or unlink fails (docs/internals/storage.md, rule 7). batond logs the error and
-     * exits with 1. The simulator returns, and storage then calls no other callback. */
+    /* Called when a write, sync, rename or unlink fails (docs/internals/storage.md, rule 7), except in a function that
+     * returns the error. A disk without room for the next segment is fatal only once the log can't go on (segment.c).
+     * batond logs the error and exits with 1. The simulator returns, and storage then calls no other callback. */
     void (*fatal)(void *arg, const char *path, uint64_t offset, const char *what, int os_error);
     /* Called with a message for the log, such as the removal of a torn record. May be NULL. */
     void (*note)(void *arg, const char *sentence);
@@ -77,8 +82,8 @@ enum error storage_open(const struct storage_options *options, struct storage **
     MUST_CHECK;
 
 /* Waits for the writes in flight, completes all unacknowledged requests with ERROR_CANCELED, frees the storage, and
- * calls `closed`, which may be NULL. With `orderly`, it first writes a record that marks a clean shutdown. No snapshot
- * writer or reader may still be open. */
+ * calls `closed`, which may be NULL. With `orderly`, it first ends the log with a record that marks a clean shutdown,
+ * if there is room. No snapshot writer or reader may still be open. */
 void storage_close(struct storage *storage, bool orderly, void (*closed)(void *arg), void *arg);
 /* Frees the storage and its open snapshot writers and readers at once, without calling back or touching the disk. It is
  * for the simulator's crashes and for `only_look`. Pending appends and publishes aren't accessed, so their owners may
@@ -177,7 +182,8 @@ struct storage_append {
  * storage_flush or at the end of the loop iteration, so that a leader can send the entries to its followers first. */
 void storage_append(struct storage *storage, struct storage_append *append, uint64_t first_index,
                     const struct storage_entry *entries, size_t n_entries);
-/* Starts writing the queued entries now, if a write slot is free. It doesn't wait for the disk. */
+/* Starts writing the queued entries now, unless LIMIT_LOG_WRITES records are in flight or the log must wait for a
+ * segment or a snapshot from the leader. It doesn't wait for the disk. */
 void storage_flush(struct storage *storage);
 size_t storage_entry_limit(const struct storage *storage);  /* LIMIT_ENTRY_BYTES, or less with small segments */
 uint64_t storage_next_index(const struct storage *storage); /* the index after the last entry, queued or stored */
@@ -206,13 +212,14 @@ enum error storage_snapshot_finish(struct storage_snapshot_writer *writer, struc
 /* Closes and unlinks the temporary file, and frees the writer. Runs on the pool or the loop. */
 void storage_snapshot_discard(struct storage_snapshot_writer *writer);
 
-/* storage_snapshot_publish durably makes a finished snapshot the newest one, and drops the older snapshot and the
- * segments that are no longer needed. It takes ownership of the writer. A failure calls `fatal`.
+/* storage_snapshot_publish durably makes a finished snapshot the newest one. It drops the segments that are no longer
+ * needed, and the older snapshot once no reader has that open. It takes ownership of the writer. A failure calls
+ * `fatal`.
  *
- * With `trailing` > 0, the log keeps at least that many of the entries that the snapshot covers. With 0, the snapshot
- * is one from the leader and replaces the whole log: the next index is info->index + 1 at once, and appends may follow
- * before `done`. Such an install needs no free space, and is allowed only if the log doesn't contain the snapshot's
- * last entry (same index and term). */
+ * With `trailing` > 0, the log keeps at least that many of the entries that the snapshot covers, if it has that many.
+ * With 0, the snapshot is one from the leader and replaces the whole log: the next index is info->index + 1 at once,
+ * and appends may follow before `done`. Such an install needs no free space, and is allowed only if the log doesn't
+ * contain the snapshot's last entry (same index and term). */
 struct storage_publish {
     void (*done)(struct storage_publish *publish, enum error error); /* ERROR_NONE or ERROR_CANCELED */
     void *data;
@@ -229,8 +236,8 @@ struct storage_trailing {
     uint64_t bytes; /* the size of the entries' WAL records, which is more than the entries take in memory */
 };
 /* Computes the `trailing` argument of storage_snapshot_publish for a snapshot at `index`: how many of the entries that
- * the snapshot covers can stay in the log without exceeding `most.entries` or `most.bytes`. The result is at least
- * 1. */
+ * the snapshot covers can stay in the log without exceeding `most.entries` or `most.bytes`. The result is at least 1,
+ * even if that entry's record exceeds `most.bytes`. */
 unsigned storage_snapshot_trailing(const struct storage *storage, uint64_t index, struct storage_trailing most);
 
 /* Whether a snapshot with this size and number of chunks fits on the disk, by the last check of free space. */
@@ -254,14 +261,15 @@ void storage_snapshot_reader_close(struct storage_snapshot_reader *reader);
 
 /* ---- statistics ---- */
 struct storage_figures {
-    uint64_t log_bytes_since_snapshot;       /* the size of the WAL records after the newest snapshot */
-    uint64_t entry_bytes_since_snapshot;     /* the size of the entries' payloads in those records */
-    uint64_t free_bytes;                     /* measured at most once a second */
-    bool reserve_ok;                         /* the next segment, a snapshot and snapshot_reserve_bytes fit */
-    bool space_low;                          /* the reserve is at risk or gone: the operator should free space */
-    bool segment_ready;                      /* the next segment exists, or can be made by recycling a file */
-    uint64_t segment_bytes;                  /* the size of a segment */
-    uint64_t oldest_last_index;              /* dropping the log up to this index frees a segment */
+    uint64_t log_bytes_since_snapshot;   /* the size of the WAL records after the newest snapshot */
+    uint64_t entry_bytes_since_snapshot; /* the size of the entries' payloads in those records */
+    uint64_t free_bytes;                 /* measured at most once a second */
+    bool reserve_ok;                     /* the next segment, a snapshot and snapshot_reserve_bytes fit */
+    bool space_low;                      /* little space is free: the operator should free some */
+    bool segment_ready;                  /* the next segment exists, or can be made by recycling a file */
+    uint64_t segment_bytes;              /* the size of a segment */
+    /* Dropping the log up to this index frees its oldest segment. UINT64_MAX if that segment is still being written. */
+    uint64_t oldest_last_index;
     bool appending;                          /* an append is in flight or queued */
     uint64_t writes;                         /* records written since start */
     const struct histogram *write_durations; /* the time until each record was durable; owned and updated by storage */

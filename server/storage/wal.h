@@ -1,6 +1,10 @@
 /* wal: the write path of the log. wal.c implements storage_append and storage_flush, and owns the queue of appends and
  * the slots for writes in flight. The other files of storage use the functions below at startup, at shutdown, and when
- * a segment or a snapshot becomes ready. */
+ * a segment or a snapshot becomes ready.
+ *
+ * A *segment* is one file of the write-ahead log (WAL), and a *record* is one disk write of log entries. Each
+ * record's `chain` is a checksum derived from the record before it. A STORAGE_RECORD_MARKER has no entries, and
+ * proves at startup that the record before it was durable. */
 #ifndef BATON_STORAGE_WAL_H
 #define BATON_STORAGE_WAL_H
 
