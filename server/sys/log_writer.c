@@ -1,5 +1,6 @@
-/* log_writer: if no earlier lines are buffered, which is nearly always so, a line goes straight to write(2). Whatever
- * write(2) doesn't accept is buffered, and each later line first tries to flush the buffer. */
+/* log_writer: if no earlier lines are buffered, which is nearly always so, a line goes straight to write(2). What would
+ * block is buffered, up to LIMIT_JOURNAL_BYTES, and each later line first tries to flush the buffer. Lines are dropped
+ * if the buffer is full or a write fails. */
 #include "sys/log_writer.h"
 
 #include <errno.h>

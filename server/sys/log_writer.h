@@ -17,7 +17,7 @@ enum log_writer_format { LOG_WRITER_TEXT, LOG_WRITER_JSON };
 
 /* How a write is kept from blocking. */
 enum log_writer_way {
-    LOG_WRITER_DIRECTLY, /* a regular file: plain write(2) */
+    LOG_WRITER_DIRECTLY, /* anything else, such as a regular file: plain write(2) */
     LOG_WRITER_SOCKET,   /* a socket: send(2) with MSG_DONTWAIT */
     /* A pipe or a terminal: reopened with O_NONBLOCK, because other processes share the original's flags. */
     LOG_WRITER_REOPENED,
