@@ -3,7 +3,9 @@
  * A node may be running in the directory, and its writes can look like damage. For example, the node may rename a file
  * just before this command opens it. Or this command may miss a record that is being written, but see a later record
  * that declares it durable. So after an error the directory is read again, up to LOOKS times in all, until a read finds
- * no damage or the same damage as the previous one. */
+ * no damage or the same damage as the previous one.
+ *
+ * The identity is the file in a data directory that names its node and cluster. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -5,7 +5,9 @@
  * counts from 1.
  *
  * After an interruption, a node refuses to start on the directory until the same command is run again. That command
- * starts over, except that `recover` finishes the replacement if the old identity has already been moved away. */
+ * starts over, except that `recover` finishes the replacement if the old identity has already been moved away.
+ *
+ * The identity is the file in a data directory that names its node and cluster. */
 #include <errno.h>
 #include <ftw.h>
 #include <stdio.h>

@@ -1,5 +1,8 @@
 /* new_cluster: the steps that `batond restore` and `batond recover` (restore.c) share. Both turn a saved lock table
- * into the data directory of a new single-node cluster. */
+ * into the data directory of a new single-node cluster.
+ *
+ * The identity is the file in a data directory that names its node and cluster. The new files are built in the
+ * subdirectory `new.tmp`, which is renamed to `new` when it is complete. */
 #ifndef BATON_TOOLS_NEW_CLUSTER_H
 #define BATON_TOOLS_NEW_CLUSTER_H
 
@@ -15,7 +18,7 @@ struct new_cluster {
     bool has_disk;
     struct spec self; /* the new cluster's member list, which has only this node */
     struct lock_table *table;
-    struct buffer reason; /* the reason text for the freeze that the new cluster starts with */
+    struct buffer reason; /* the reason to store in the new cluster's initial freeze, which blocks new locks */
     /* the new directory, while it is built in `new.tmp` */
     struct disk new_disk;
     struct storage *storage;

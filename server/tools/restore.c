@@ -1,5 +1,5 @@
-/* batond restore and batond recover: create a new single-node cluster. `restore` takes the state from a backup, and
- * `recover` from the data directory of a node whose cluster has lost its majority. */
+/* batond restore and batond recover: create a new single-node cluster. `restore` takes the state, which is the lock
+ * table, from a backup, and `recover` from the data directory of a node whose cluster has lost its majority. */
 #include <stdio.h>
 #include <string.h>
 
