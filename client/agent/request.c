@@ -162,8 +162,10 @@ static bool check_reboot_ttl(const struct config_job *job, const struct ttl_poli
     return policy->is_known && policy->most_ms >= ttl_ms;
 }
 
-/* A file is often checked on a machine without access to the service. So for a job that only has a `ttl`, the policy is
- * read only if an endpoint is configured, and never from the default endpoint. */
+/* Checks each job's TTL against its policy on the service. A configuration is often checked on a machine without access
+ * to the service. So for a job with `ttl` but without `reboot_if`, the policy is read only if an endpoint is
+ * configured; otherwise the default policy is assumed. For a job with `reboot_if`, it is read even from the default
+ * endpoint. */
 bool request_check_policies(const struct config *config)
 {
     bool has_endpoints = config_client_options(config).endpoints != NULL;

@@ -36,8 +36,8 @@ void stop_begin(struct agent *agent, int signal_number)
     int running = 0;
     for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
         running += pending_is_running(pending);
-        /* If the agent is already stopping, send SIGTERM to each `baton run`, whichever signal has arrived. At its
-         * second SIGTERM, `baton run` cuts the grace period short. */
+        /* If the agent is already stopping, pass a further SIGINT, SIGQUIT or SIGTERM on to each `baton run` as
+         * SIGTERM. At its second SIGTERM, `baton run` cuts the grace period short. */
         if (agent->stops) {
             (void)kill(pending->child.pid, SIGTERM);
             pending->child.stop = CHILD_SIGNALLED;

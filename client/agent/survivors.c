@@ -31,8 +31,10 @@ static bool share_endpoint(const char *one, const char *other)
     return false;
 }
 
-/* Parses a process's command line, which is `len` bytes of NUL-separated arguments. If an agent with this holder and
- * service has started the process (launch.c), returns the state of its job. Otherwise returns NULL. */
+/* Parses a process's command line, which is `len` bytes of NUL-separated arguments. If it is that of a `baton run` that
+ * an agent has started (launch.c), returns the state of its job in `agent`. Returns NULL for any other process, for an
+ * unknown job, if --holder differs from the holder of `agent`, or if --endpoint lists none of the endpoints of `agent`.
+ * An option is compared only if both sides have a value for it. */
 static const struct job_state *job_of_arguments(const struct agent *agent, const char *arguments, size_t len)
 {
     const struct config *config = agent->config;

@@ -66,9 +66,10 @@ void record_mark_delivered(struct record *record, int receiver, const struct dig
 struct episode *record_find(const struct record *record, const char *key);
 struct episode *record_find_job(const struct record *record, const char *id);
 
-/* Returns the record as malloc'd ASCII text of at most RECORD_BYTES_MAX. Episodes that don't fit are only counted. The
- * next active notifier infers them: a subject that has been broken since before a receiver's last message was in that
- * message. */
+/* Returns the record as malloc'd ASCII text of at most RECORD_BYTES_MAX. Episodes that don't fit are left out, and
+ * those of them that were already reported are counted. The next active notifier infers those: a subject that has been
+ * broken since before a receiver's last message was in that message. If an omitted episode still has news for a
+ * receiver, the stored watermarks are set back to that receiver's last message, so that the problem is found again. */
 char *record_encode(const struct record *record);
 
 /* Parses the text of record_encode into an empty record. Returns false if the text is invalid, and the record then

@@ -302,8 +302,8 @@
 #define LIMIT_LIST_HOST_JOBS      100u
 /* Bytes of a page of hosts. Past it: the page ends early, with `next`. */
 #define LIMIT_LIST_HOSTS_BYTES    (2u * 1024u * 1024u)
-/* Steps to merge the job lists of one host's agents. Past it: no more ids are shown, and a job that several agents list
- * is counted once for each. */
+/* Steps to merge the job lists of one host's agents. Past it: no more ids are shown, and each job that has not been
+ * merged yet is counted once for every distinct list that contains it. */
 #define LIMIT_MERGE_STEPS         200000u
 /* State changes of agents that the leader logs in a minute, per new state. Past it: one line counts the rest. */
 #define LIMIT_AGENT_LOG_LINES     100u
@@ -348,8 +348,8 @@
  * iterations of the event loop. Refusals and admin requests are not stored for later, so they are dropped once they
  * fill half of a portion. */
 #define LIMIT_EVENT_PORTION_BYTES (64u * 1024u)
-/* Readers that are sent new events in one iteration of the event loop. Past it: the others follow in later
- * iterations. */
+/* Up-to-date readers that are sent new events in one call of fanout_turn, which can run twice between two polls for
+ * I/O. Past it: the others follow in later calls. */
 #define LIMIT_EVENT_TURN_READERS  64u
 /* Unsent bytes of a streaming response. Past it: the connection is closed. */
 #define LIMIT_STREAM_BYTES        (256u * 1024u)

@@ -15,10 +15,11 @@
 
 struct timer; /* owned by the implementation */
 
-/* A callback that runs once at the end of the current loop iteration, after its I/O events. replica uses one to batch
- * an iteration's commands into one log entry. The caller owns the struct, which must stay valid until `run` is called
- * or the post is cancelled. Posting it twice has no further effect; `run` may post it again, for the next iteration.
- * Zero-initialize it, then set `run` and `data`. */
+/* A deferred callback. Once posted, it runs once: after the loop has handled the current I/O events, or before it next
+ * polls for I/O, whichever comes first. replica uses one to batch an iteration's commands into one log entry. The
+ * caller owns the struct, which must stay valid until `run` is called or the post is cancelled. Posting it while it is
+ * queued has no effect. `run` may post it again, which can't starve I/O, although the next call may come before the
+ * next poll. Zero-initialize it, then set `run` and `data`. */
 struct post {
     void (*run)(struct post *post);
     void *data;

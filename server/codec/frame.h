@@ -299,7 +299,8 @@ struct frame_outcomes {
     size_t n_results;
 };
 
-/* Cancels forwarded operations that are waiting for a lock, because their clients have disconnected. */
+/* Asks the leader to cancel forwarded operations that are waiting for a lock. A node sends it if their clients have
+ * disconnected, if their API tokens no longer permit them, or if it is shutting down. */
 struct frame_cancel {
     uint8_t run_id[16];
     const uint64_t *numbers;

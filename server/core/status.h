@@ -386,7 +386,9 @@ struct job_summary {
     uint64_t typical_hash;
     size_t n_votes;
     uint32_t typical_definition;
-    struct name_copy typical_group; /* the group of the participants with `typical_definition` */
+    /* The `group` setting of the participants whose job definition has the hash `typical_definition`. That hash is the
+     * winner of a majority vote among the participants' job definitions. */
+    struct name_copy typical_group;
     size_t n_definition_votes;
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;

@@ -260,8 +260,9 @@ static bool id_is_before(struct event_ring_id a, struct event_ring_id b)
     return a.index < b.index || (a.index == b.index && a.number < b.number);
 }
 
-/* Notes the id of a new event, and checks that ids increase. The first event after the ring was opened or cleared sets
- * `gone`: the ring is complete from the start of that event's log entry. */
+/* Records `id` as the newest event id, and checks that ids increase. `ring->gone` is the id after which the ring has
+ * every event. The first event after the ring was opened or cleared sets it to the last possible id of the previous log
+ * entry. */
 static void note_id(struct event_ring *ring, struct event_ring_id id)
 {
     if (ring->knows_gone) {

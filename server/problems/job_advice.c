@@ -219,7 +219,8 @@ static bool cause_is_missing_host(const struct job_status *job)
            (!freeze_is_in_force(&cause->retry.drain) || cause->kind == CAUSE_HALT);
 }
 
-/* The host of a rolling job that is away and has caused the problem, or NULL. */
+/* Returns the facts about the host whose absence has caused a rolling job's problem, or NULL if there is none. A host
+ * counts as absent (`is_away`) if its agent is down or has stopped, and the host is not rebooting. */
 static const struct retry_facts *missing_host(const struct job_status *job)
 {
     const struct retry_facts *halting = halting_host(job);

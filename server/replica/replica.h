@@ -94,7 +94,8 @@ struct replica_options {
     void (*fatal)(void *arg, enum replica_exit code, const char *sentence);
     /* Called when the role, term, leader, readiness or disk reserve has changed. May be NULL. */
     void (*changed)(void *arg);
-    /* Called after each applied entry, for the simulator's checks. It must not change the table. May be NULL. */
+    /* Called for the simulator's checks, after an entry of commands was applied or a snapshot was restored. `index` is
+     * that of the entry or the snapshot. It must not change the table. May be NULL. */
     void (*applied)(void *arg, uint64_t index, const struct lock_table *table);
     /* `event` is called during apply, on every node, for each event of the table. It must not change the table, and its
      * argument is valid until it returns. When a snapshot replaces the table, the events in between are lost, and

@@ -48,7 +48,8 @@ enum sync_kind {
     SYNC_INFO,      /* like SYNC_WARNING, but at the level info */
 };
 
-/* A message from the sync thread to the loop. Strings that don't apply to its kind are "". */
+/* A message from the sync thread to the loop. The char arrays that don't apply to its kind are "". `message` is NULL
+ * except for SYNC_WARNING and SYNC_INFO. */
 struct sync_notice {
     enum sync_kind kind;
     char schedule[BATON_NAME_MAX + 1];

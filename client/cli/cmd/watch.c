@@ -136,7 +136,8 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
         command_complain("connection lost, reconnecting: %s", status == BATON_OK ? "the node closed it" : result.text);
         watch->has_lost = true;
     }
-    /* Wait for as long as the response's Retry-After asks, if it had one. */
+    /* If every endpoint has responded with Retry-After, wait until the first of those delays ends (at most 10
+     * minutes). */
     client_sleep_until(watch->request->client, deadline_now_ns() + result.remaining_ms * NS_PER_MS);
     return true;
 }

@@ -140,7 +140,9 @@ struct firing_rules {
     bool has_checks;      /* the job has `only_if`, `skip_if` or a stage command */
     bool has_stage;       /* the job has a stage number or command; later stages wait until this host runs or skips */
     bool reports_stage;   /* the job has a stage command */
-    bool skips_overlap;   /* the job has `overlap: skip` and no stage, and the firing is not a trigger */
+    /* The job has `overlap: skip` and no stage. Always false for a trigger, which is an extra firing that an operator
+     * opens with `baton trigger`. */
+    bool skips_overlap;
     uint64_t attempts;
     uint64_t retry_delay_ms;
     uint64_t wait_ms;

@@ -133,8 +133,9 @@ static uint64_t limit_until_ms(const struct step *step, enum wait_obstacle obsta
     return step_after_planned(step, limit_ms);
 }
 
-/* Returns until when the host waits for its turn. Returns 0 if waiting for `obstacle` is not a wait for a turn, or if
- * the host has waited long enough. */
+/* Returns until when the host waits for its turn or for its own reboot. Returns 0 if `obstacle` calls for neither wait,
+ * or if the table's limit for it has passed. If the table sets no limit of its own, returns the end of the job's
+ * `wait`, which may be in the past, or 0 if the job has no `wait`. */
 static uint64_t turn_until_ms(const struct step *step, enum wait_obstacle obstacle)
 {
     if (wait_table_find(step->rules, obstacle) != WAIT_TURN && obstacle != WAIT_FOR_REBOOT) {

@@ -28,8 +28,9 @@ void step_ask_after(const struct step *step, uint64_t delay_ms)
     step->firing->ask_ms = step->now->boot_ms + delay_ms;
 }
 
-/* The actual delay is 0.5 to 1.5 times the nominal one, so that hosts don't retry in step. A host whose attempt has
- * failed waits YIELD_FIRST_MS (firing.c) for other hosts to ask, and even the longest backoff is shorter than that. */
+/* Delays the next request by 0.5 to 1.5 times the nominal backoff, so that hosts don't retry together, but not beyond
+ * `until_ms` or the window. Even the longest delay is shorter than YIELD_FIRST_MS (firing.c), the time that a host
+ * normally waits for other hosts to ask after its first failed attempt. */
 void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
 {
     uint64_t delay_ms = (uint64_t)BACKOFF_FIRST_MS << MIN(doublings, BACKOFF_DOUBLINGS);

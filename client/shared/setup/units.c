@@ -116,7 +116,7 @@ bool units_start(struct setup *setup, enum setup_service service)
     }
     if (verb != NULL) {
         command_say("%sed %s", verb, units_name(service));
-        (void)sleep(1); /* systemd reports success before the program has read its files */
+        (void)sleep(1); /* systemd may report success before the program has read its files */
     }
     field_set(actions, units_name(service), NULL);
     return install_save_record(setup) && units_check_active(setup, service);

@@ -331,8 +331,10 @@ static bool is_outlived(const struct lock_table *table, uint64_t hash)
     return has_successor;
 }
 
-/* If the withdrawal leaves only inactive declarers with the stored definition, and an active agent has another, their
- * entries are removed too. That orphans the timetable, so that the agent can replace it. */
+/* Removes `holder` from the timetable's declarers. If `holder` had declared the stored definition and the timetable is
+ * not enforced, this may also remove all other declarers of that definition. It does so if none of them is active, and
+ * an active agent has declared a different definition. The timetable is then orphaned, so that the agent can replace
+ * it. */
 bool declarers_withdraw(struct lock_table *table, struct slice holder)
 {
     struct schedule_draft *draft = &table->draft;

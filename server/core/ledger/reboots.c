@@ -81,7 +81,9 @@ static enum scope scope_of(const struct lock_table *table, const struct firing_i
     case FIRING_REASON_DECLINED:
     case FIRING_REASON_SKIPPED:
     case FIRING_REASON_DRAINED:
-        /* These reasons concern one host only. A job that is not rolling may have another host that is rebooting. */
+        /* These reasons explain only why one host did not start the firing. A participant has no other host, so no
+         * reboot can explain its miss. A job that is not rolling could have run on another of its hosts, so a reboot of
+         * that host can explain the miss. */
         return schedule_has_job(&table->draft.image) ? SCOPE_NONE : SCOPE_OWN_HOSTS;
     case FIRING_REASON_PREVIOUS_RUNNING:
     case FIRING_REASON_COOLING_DOWN:

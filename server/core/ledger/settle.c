@@ -34,8 +34,8 @@ struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms)
                                  .reason = FIRING_REASON_NOBODY_ASKED};
 }
 
-/* Whether the record's window has ended. No window ends while the wall clock is not agreed, and all windows count as
- * ended if the schedule has no timetable. */
+/* Whether the record's window has ended. Always true if the schedule has no timetable. Otherwise the wall clock must
+ * have reached the window's end, and must be agreed, which means that a majority of voters has the same time. */
 static bool window_is_over(const struct lock_table *table, const struct firing_image *record)
 {
     return !table->draft.image.has_timetable ||

@@ -387,7 +387,9 @@ struct tick_command {
 struct trigger_command {
     struct slice schedule_id;
     struct slice idempotency_key; /* always present */
-    struct slice actor;           /* `actor` and `reason` are for the event, and may be absent */
+    /* `actor` and `reason` say who sent the trigger and why. They appear in its event and in the server's log, and the
+     * API also copies them to the command's origin, for the recorded action. Either may be absent. */
+    struct slice actor;
     struct slice reason;
     /* The instant of the firing to run again; 0: none. This field and `is_forced` need feature version 5. */
     int64_t rerun_of_s;

@@ -1,14 +1,13 @@
-/* Packs and unpacks a schedule's timetable, constraints and ledger. schedule_pack.c does the rest of the schedule.
+/* Packs and unpacks a schedule's timetable, its `struct rolling_image` (its constraints, and the state that enforces
+ * them) and its *ledger*, which has a record of what became of each firing. schedule_pack.c does the rest of the
+ * schedule.
  *
  * A ledger's *hot* records are the newest ones, up to the last that is open, running or claimed by an unconfirmed
  * grant. They are unpacked with the schedule. The older, *cold* records are unpacked only on demand.
  *
  * A packed ledger consists of the number of hot records, the totals of the cold ones (`struct cold_firings`), and then
  * all records, newest first. No record refers to another, so cold records are copied as bytes. Each record ends with
- * its length, so that the oldest can be found from the end.
- *
- * The *ledger* has a record of what became of each firing of the schedule. The halt and the turn pause are state of
- * a rolling job (`struct rolling_image`). */
+ * its length, so that the oldest can be found from the end. */
 #include "core/model/ledger.h"
 #include "core/model/packing.h"
 

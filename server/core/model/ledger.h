@@ -94,9 +94,12 @@ void ledger_collapse(struct schedule_draft *draft, size_t position);
 void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts, uint32_t rules);
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft);
-/* Drops records until the ledger is no larger than `most`: the oldest closed record first, or the oldest of any state
- * if none is closed. Records with `is_ahead`, which lie far in the future, are usually passed over, since they have
- * their own limit, LIMIT_AHEAD_FIRINGS. Beyond that, the one that was granted first is dropped. */
+/* Drops records until the ledger is within two limits:
+ * - While more than LIMIT_AHEAD_FIRINGS records have `is_ahead` (granted long before their instant), it drops the one
+ *   among them that was granted first.
+ * - While the ledger is larger than `most`, it drops the oldest closed record. A record with `is_ahead` is skipped
+ *   unless it is the oldest in the ledger. If that leaves no closed record to drop, it drops the oldest record of any
+ *   state. */
 void ledger_trim(struct schedule_draft *draft, struct ledger_size most);
 
 #endif

@@ -15,10 +15,13 @@ enum parent_verdict { PARENT_PENDING, PARENT_FROZEN, PARENT_SUCCEEDED, PARENT_SK
 #define PARENT_VERDICTS (PARENT_DRAINED + 1)
 
 struct verdict_query {
-    int64_t instant_s; /* the parent's last planned instant; 0: it has had none, and one of its triggers decides */
-    bool is_excused;   /* the schedule need not run, e.g. as a drained or former participant (PARENT_DRAINED) */
-    uint64_t trigger;  /* the number of the child's trigger; 0: the child's firing is a planned one */
-    bool is_rerun;     /* the child's trigger is a rerun */
+    /* The planned instant of the parent's firing that is to be judged. For a child's acquire, that is the parent's last
+     * instant at or before the child's firing (`struct parent_facts`). 0: there is none, and one of the parent's
+     * triggers decides. */
+    int64_t instant_s;
+    bool is_excused;  /* the schedule need not run, e.g. as a drained or former participant (PARENT_DRAINED) */
+    uint64_t trigger; /* the number of the child's trigger; 0: the child's firing is a planned one */
+    bool is_rerun;    /* the child's trigger is a rerun */
     /* Applies if `instant_s` is 0: the parent's last trigger before the child's trigger decides, if there is one.
      * Otherwise the parent's newest trigger decides. */
     bool prefers_earlier_trigger;

@@ -62,8 +62,9 @@ void nodes_clear(struct lock_table *table)
     }
 }
 
-/* Finds the host on which the node runs. A host with the node's own name takes precedence over a match by boot id. Such
- * a host is known by its agents or, if it runs only scripts and has no agent, by taking part in a rolling job. */
+/* Finds the host on which the node runs. If a host with the node's name exists, that host is returned. A host exists if
+ * it has an agent or takes part in a rolling job, which a host that runs only scripts can do without an agent.
+ * Otherwise the result is the host that was matched to the node by boot id, unless that host has a node's name. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
 {
     if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||

@@ -1,5 +1,5 @@
 /* Stores the *plans*: pauses of jobs that are to begin at a later time. When a plan begins, it creates a *freeze*,
- * which blocks new grants in its scope of schedule ids. *Cluster time* is the leader's monotonic clock, and the
+ * which blocks new grants in its scope of schedule ids. *Cluster time* is the clock by which locks expire, and the
  * *agreed* wall clock is that of a majority of voters. */
 #include "core/store/planned_pauses.h"
 

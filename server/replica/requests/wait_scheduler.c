@@ -86,8 +86,9 @@ static bool call_if_decided(struct replica *replica, struct waiter *waiter, cons
     return true;
 }
 
-/* True if the group has a slot that is neither held nor meant for a waiter that was already called. `ending` is the
- * number of the group's grants that expire in the next entry, whose slots count as free. */
+/* True if there is no group, or if it has a slot that is neither held nor meant for a waiter that was already called.
+ * `ending` held slots count as free: the caller passes 0, or the number of locks of the waiter's own schedule that
+ * expire in the next entry. */
 static bool group_has_room(const struct replica *replica, const struct wait_group *group, uint64_t ending)
 {
     struct group_view view;

@@ -161,7 +161,8 @@ struct member *replica_leader(struct replica *replica);
 uint64_t replica_leader_id(const struct replica *replica); /* 0: unknown */
 /* True while the leader must stop proposing, so that its own disk catches up and a due snapshot can be taken. */
 bool replica_holds_proposals(const struct replica *replica);
-/* Runs `work` on the thread pool, and makes replica_close wait for it. Its `done` must first call replica_work_done. */
+/* Runs `work` on the thread pool, and makes replica_close wait for it. The work's `done` callback must call
+ * replica_work_done exactly once. */
 void replica_work(struct replica *replica, struct work *work);
 void replica_work_done(struct replica *replica);
 
