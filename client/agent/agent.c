@@ -178,8 +178,8 @@ static int begin(struct agent *agent, struct config *config)
     return EXIT_DONE;
 }
 
-/* Closes the background tasks and writes the state files a last time. Each wait is short, so a hung file system does
- * not block the exit. */
+/* Closes the background tasks and writes any unsaved state files. It waits only briefly for the tasks, so that a hung
+ * file system does not block the exit. */
 static void end_tasks(struct agent *agent)
 {
     enum { PATIENCE_MS = 1000 };

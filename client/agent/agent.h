@@ -38,7 +38,7 @@ struct survivor;  /* defined in survivors.c */
 
 struct watch {
     json_t *stamps;   /* the configuration files' stamps at the last poll; a stamp changes whenever its file does */
-    json_t *changing; /* by path of a changed file: the value of `polls` at which the file counts as stable */
+    json_t *changing; /* maps each changed file's path to the value of `polls` at which it counts as stable */
     json_int_t polls;
     uint64_t due_ms;
     struct task *poll, *load;                           /* at most one of the two is running */
@@ -122,7 +122,7 @@ void firing_log_output(struct agent *agent, const struct pending *pending, enum 
                        const char *output);
 /* If the host's clock is over 2 s off, logs that and reports it to the service. `early_ms` > 0 means ahead. */
 void firing_report_clock(struct agent *agent, int64_t early_ms);
-/* Logs a warning about the job's timetable. Further ones are suppressed until a declaration has caused no warning. */
+/* Logs a warning about the job's timetable, but not another until the job has been declared without a warning. */
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text);
 
 /* hook.c: runs a job's `on_failure` command (a hook), and builds the environment of hooks and checks. */
@@ -131,10 +131,10 @@ enum { HOOK_LIMIT_MS = 60000 };
 void hook_add_firing(struct words *environment, const struct pending *pending, const struct config *config,
                      const struct config_job *job);
 void hook_add_job(struct words *environment, const struct preparation *preparation);
-/* Starts the hook for a failed attempt. `*input` is its standard input or -1, and becomes -1 if the hook takes it. */
+/* Starts the hook for a failed attempt. `*input` is a descriptor for its stdin, or -1. If taken, it is set to -1. */
 void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int *input);
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status);
-/* Starts the hooks that are prepared, and kills those that are over their time limit, or all with `kills_all`. */
+/* Starts the hooks that are ready, and kills those that are over their time limit. `kills_all` ends every hook. */
 uint64_t hooks_tend(struct agent *agent, bool kills_all);
 
 /* condition.c: runs a firing's checks before its lock request, and passes each result to `firing_decide`. */
@@ -169,12 +169,12 @@ struct baton_timetable request_timetable(const struct config_job *job);         
 struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: see `result` */
 /* For --check: warns of each job whose `ttl` the service would refuse, or whose lock can't be extended for a reboot. */
 bool request_check_policies(const struct config *config); /* returns false if it printed a warning */
-/* These two pass the request to the link. dispatch.c takes it back from the link once it has finished. */
+/* These two submit a request to the link. dispatch.c collects the result with `link_take`. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
 void request_return_grant(struct agent *agent, struct pending *pending);
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending); /* borrows from the reply */
 void request_log_refusal(struct agent *agent, struct pending *pending);
-/* After a reload: moves a firing without a process to the new job, or restarts it if its request would differ. */
+/* After a reload: points the firing's request at the reloaded job, or makes the firing start over if necessary. */
 void request_compare(const struct agent *agent, struct pending *pending);
 
 /* declaration.c: declares the jobs and timetables of the active configuration to the service. */
@@ -218,7 +218,7 @@ bool agent_take_config(struct agent *agent, struct config *config);
 void agent_reload(struct agent *agent, struct load *load);
 /* Opens, moves or closes the monitoring server to match `listen`. On failure, returns false and fills `why`. */
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size);
-/* Removes the old job of each edited crontab line, once its firings are over or its next one is about to be due. */
+/* Removes each retiring job (see `former` in job_state.h) whose time is up, and then declares the jobs again. */
 void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
 /* Returns the schedule's state, and adds one without a job if there is none. Returns NULL without memory. */
@@ -229,7 +229,7 @@ void agent_forget_job_states(struct agent *agent);
 /* legacy_ids.c: switches a crontab line between its current id and the id that older releases gave it. */
 void legacy_ids_set(struct agent *agent, const char *id, bool is_used);
 void legacy_ids_apply(struct agent *agent, struct load *load); /* `load` is a finished LOAD_SAME_TEXTS */
-/* At startup: returns `config`, or closes it and returns one with the legacy ids that the previous agent used. */
+/* At startup: returns `config`. If the previous agent used legacy ids, closes it and returns a copy with those ids. */
 struct config *legacy_ids_restore(struct agent *agent, struct config *config);
 
 /* resume.c: after a reboot, continues this host's part of a rolling job (its turn), which `baton run` saved to disk

@@ -15,10 +15,10 @@
 #include "lib/result.h"
 #include "run/handover.h"
 
-/* A host that ran a job's last firings delays its next request, to give other hosts a chance. After this many runs in a
- * row without losing a firing to another host, the agent assumes that no other host competes, and drops that extra
- * delay, except for a job that has recently lost a firing. The delay would only leave this host idle, and then start
- * all its jobs late. */
+/* A host that ran a job's last firings adds a delay to its next lock request, to give other hosts a chance. If no other
+ * host competes, that delay only makes the jobs start late. So the agent drops the delay once it has made more than
+ * this many runs, of any jobs, without losing a firing to another host. A job that lost one of its own recent firings
+ * keeps the delay. */
 enum { UNRIVALLED_RUNS = 64 };
 
 /* ---- start ---- */
@@ -73,9 +73,9 @@ static void handle_phase(struct agent *agent, struct pending *pending, const cha
               pending->firing.name, "phase", phase, NULL);
 }
 
-/* Logs and counts an attempt that has ended. If it failed, starts the job's `on_failure` command, unless this is the
- * firing's second or later failure to start. `*output` is a descriptor of a file with the end of the command's output,
- * or -1. `hook_start` may take that descriptor over. */
+/* Logs and counts an attempt that has ended. After a failure, starts the job's `on_failure` command, except when the
+ * job could not be started and this firing has had that failure before. `*output` is the descriptor of a file with the
+ * end of the command's output, or -1. `hook_start` may take that descriptor over. */
 static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int *output)
 {
     pending->child.attempt = *outcome;
@@ -101,9 +101,9 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
     }
     pending->child.last_event =
         json_is_true(json_object_get(event, "hands_back")) ? FIRING_HANDED_BACK : FIRING_FINISHED;
-    /* SKIP_OTHER means that the process was told to stop, or gave no reason. SKIP_WINDOW_OVER means that it came too
-     * late to start the command. Neither is recorded as a refusal, because the agent's own state has a more precise
-     * reason. */
+    /* Record why the command was not started, except for two vague reasons, for which the agent has a more precise one
+     * of its own: SKIP_OTHER (the process was told to stop, or gave no reason) and SKIP_WINDOW_OVER (it was too late to
+     * start the command). */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
         firing_record_refusal(agent, pending, skip);
     }
@@ -194,9 +194,9 @@ void child_forget(struct agent *agent, struct pending *pending)
     pending->child.pid = 0;
 }
 
-/* Handles a `baton run` that exited without its final event, and returns the event for its firing. FIRING_ERROR makes
- * the agent request the lock again. That is always safe, since the service grants an occurrence no more often than its
- * attempts allow. After a revoked run, however, further attempts are left to other hosts. */
+/* Handles a `baton run` that exited without sending its final event. Returns FIRING_ERROR if the agent should request
+ * the lock again, and otherwise FIRING_FINISHED. Another request is safe, since the service grants a firing no more
+ * often than its attempts allow. After a revoked run, however, further attempts are left to other hosts. */
 static enum firing_event handle_crash(struct agent *agent, struct pending *pending, int wait_status)
 {
     const struct outcome *attempt = &pending->child.attempt;
@@ -208,8 +208,8 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
         end_attempt(agent, pending, &crash, &(int){-1});
-        /* Have the sync thread release the dead process's lock, except for a resumed turn. The thread would find that
-         * turn still stored, and have it resumed again, in an endless loop. */
+        /* Have the sync thread release the dead process's lock. Don't if the process was resuming a turn: the thread
+         * would find that turn still on disk and have it resumed again, so a repeated crash would loop forever. */
         if (!pending->child.is_resumed) {
             sync_find_orphans(agent->sync);
         }
@@ -230,8 +230,8 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
         sync_report_success(agent->sync, pending->job_state->schedule, pending->config->holder, child->attempt.token,
                             child->attempt.exit_code);
     }
-    /* The process has left its turn stored on disk for a reboot, so even a kill by the shutdown is no failure. The sync
-     * thread finds the turn, and has it resumed. */
+    /* The process has stored its turn on disk for a reboot. Its exit is therefore no failure, even if the system's
+     * shutdown killed it. The sync thread finds the stored turn, and tells the loop to resume it. */
     if (child->has_stored_turn) {
         sync_find_orphans(agent->sync);
         return FIRING_FINISHED;

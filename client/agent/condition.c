@@ -34,9 +34,9 @@ static void pass(struct agent *agent, struct pending *pending, const struct decl
                          &agent->now);
 }
 
-/* Called if the job's `environment_file` can't be read. Lets the checks pass, because only the holder of the lock can
- * report `could_not_start`, so the host has to request the lock. A stage command can't be put off until after the
- * grant, so it is reported as failed. */
+/* Treats the checks as passed without running them, because the job's `environment_file` can't be read. The host then
+ * requests the lock, since only the lock's holder can report `could_not_start` to the service. A `stage` command can't
+ * be put off until after the grant, so it is reported as failed. */
 static void defer_checks(struct agent *agent, struct pending *pending, const struct preparation *preparation)
 {
     struct decline verdict = {0};
@@ -48,8 +48,8 @@ static void defer_checks(struct agent *agent, struct pending *pending, const str
     pass(agent, pending, &verdict);
 }
 
-/* Starts the checks, using the job as it was when `preparation` began. A reload that changes the checks aborts them
- * separately, with FIRING_EDITED. */
+/* Starts the checks, or declines the firing if they can't be started. They use the job as it was when `preparation`
+ * began. If a reload changes the checks, reload.c aborts them with FIRING_EDITED. */
 static void start_checks(struct agent *agent, struct pending *pending, struct preparation *preparation)
 {
     const struct config_job *job = preparation->job;

@@ -21,8 +21,8 @@
 enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };
 enum { DEFINITION_DIGITS = 4, FAILED_START_MS = 2000 };
 
-/* Called if the declarations can't be sent. Some firings are held back until the service has responded to their job's
- * declaration. No response will come, so this lets them proceed. */
+/* Logs that the declarations can't be sent, and releases the firings that are held back until the service responds to
+ * their job's declaration. They would otherwise wait for a response that never comes. */
 static void give_up(struct agent *agent, const char *why)
 {
     log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, NULL);
@@ -42,10 +42,12 @@ static json_t *source_render(const struct config_job *job)
     return job->line > 0 ? json_sprintf("%s:%d", path, job->line) : json_string(path);
 }
 
-/* Adds two limits, from which the service knows when no host will request a firing any more. Both count from the
- * firing's planned time, and 0 means until the window ends.
- * - `first_request_within_ms` is for a host that is late. It is 0 if the job catches up on missed firings.
- * - `last_request_within_ms` is for a host that was refused. It is 0 if the job waits for its whole window. */
+/* Adds two time limits to `details`, which tell the service when it can stop expecting requests for a firing. Both
+ * count from the firing's planned time, and 0 means until the end of the firing's window.
+ * - `first_request_within_ms` is how late a host may make its first request. It is 0 if the job catches up on missed
+ *   firings.
+ * - `last_request_within_ms` is how long a refused host keeps trying. It is 0 if the job's hosts keep trying for the
+ *   whole window, even while the job is paused. */
 static bool details_add_request_limits(json_t *details, const struct config_job *job)
 {
     const struct firing_rules rules = pending_rules(job);
@@ -80,8 +82,8 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
                   acquire_body_timetable(&timetable, agent->config->holder), "since_s", (json_int_t)job_state->since_s,
                   "details", "expected_every_ms", (json_int_t)job->spec.expected_every_ms, "estimated_duration_ms",
                   (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
-    /* An older service is sent `body` without `details`. A job's constraints therefore go into `body`, so that a
-     * service that cannot enforce them rejects the job. */
+    /* A service that is too old for `details` is sent only `body`. So if the job has constraints, they go into `body`:
+     * a service that cannot enforce them then rejects the job instead of ignoring them. */
     json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
     if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0 ||
         !details_add_request_limits(json_object_get(entry, "details"), job) ||
@@ -272,8 +274,9 @@ void agent_declare_rejection(struct agent *agent, const char *rejection)
     sync_amend_heartbeat(agent->sync, file_rejection_render(agent, rejection));
 }
 
-/* Records which of the heartbeat's fields for a rejected configuration file the service supports. The agent learns this
- * anew after every start. This rarely affects the heartbeat, so the jobs are declared again only if it may change. */
+/* Records how far the service supports the heartbeat's fields that report a rejected configuration file. The agent
+ * learns this anew after every start, and it rarely changes the heartbeat. So the jobs are declared again only if there
+ * is a rejection to report, and `support` may affect that report. */
 void agent_set_rejection_support(struct agent *agent, enum rejection_support support)
 {
     bool involves_refusal = agent->rejection_support == REJECTIONS_REFUSED || support == REJECTIONS_REFUSED;
@@ -284,9 +287,9 @@ void agent_set_rejection_support(struct agent *agent, enum rejection_support sup
     }
 }
 
-/* Reads just the agent's names and endpoints from the invalid configuration, and sends one heartbeat with the error.
- * Does nothing unless the file or the environment names an endpoint. The heartbeat has no list of jobs, so the service
- * keeps the list from the agent's previous run. */
+/* Reports `rejection`, the error that keeps the agent from starting, in a single heartbeat. For that, it reads just the
+ * agent's names and endpoints from the invalid configuration. Does nothing if that fails, or if no endpoint is
+ * configured. The heartbeat has no list of jobs, so the service keeps the list from the agent's previous run. */
 void agent_declare_failed_start(const struct agent *agent, const char *rejection)
 {
     struct config_options options = agent->options;

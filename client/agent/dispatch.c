@@ -10,8 +10,8 @@
 
 #include "agent/agent.h"
 
-/* A grant lapses unless its process confirms it within START_MS. On a busy host, more grants would only make all
- * confirmations late, so requests are held back while STARTS_MOST processes are starting. */
+/* A grant lapses unless its `baton run` confirms it within START_MS. On a busy host, more grants would only make all
+ * confirmations late, so batched requests are held back while STARTS_MOST processes are starting. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
 /* While SLOW_MOST or more processes have been confirming their grants for SLOW_MS, the host counts as overloaded, and
  * starts one process at a time. */
@@ -19,9 +19,9 @@ enum { SLOW_MOST = 8, SLOW_MS = START_MS / 2 };
 
 /* ---- responses ---- */
 
-/* Starts a `baton run` for the grant, or returns the grant if the firing may not use it. If an older firing of the job
- * is still blocked, the grant shows that its obstacle is gone or has changed, so the older firing requests the lock
- * again. */
+/* Starts a `baton run` for the grant, or gives the grant back if the firing may not use it. An older firing of the same
+ * job may still be waiting because it was refused. The grant suggests that the cause is gone, so the older firing is
+ * told to request the lock again. */
 static void handle_grant(struct agent *agent, struct pending *pending)
 {
     struct pending *predecessor = pending_predecessor(pending, &agent->now);
@@ -115,9 +115,9 @@ static void cancel_if_given_up(struct agent *agent, struct pending *pending)
     }
 }
 
-/* Frees a firing that has reached FIRING_DONE. If it did not run here, it is normally counted as a skip, and the skip
- * may be logged. If it was refused, the last refusal is given as the reason, which is more useful than the fact that
- * the window has ended since. */
+/* Frees a firing that has reached FIRING_DONE. A firing that did not run here is normally counted as skipped, and may
+ * be logged. If it was refused, the reason given is the last refusal, which is more useful than "the window has
+ * ended". */
 static void give_up(struct agent *agent, struct pending *pending)
 {
     const struct job_state *job_state = pending->job_state;
@@ -185,8 +185,8 @@ static uint64_t begin_step(struct agent *agent, struct pending *pending)
     return pending->firing.state == FIRING_WAITING ? 0 : UINT64_MAX;
 }
 
-/* If this firing is due but has to wait for an older, blocked one (`pending_predecessor`), makes the older one request
- * the lock again. That request is sent first, so that the service grants the older firing. */
+/* If `pending` is due, but an older firing of the job is blocked and must run first (`pending_predecessor`), tells the
+ * older firing to request the lock again. Its request then goes out first, so that it gets the grant. */
 static void prompt_predecessor(const struct agent *agent, const struct pending *pending)
 {
     struct pending *predecessor = pending_predecessor(pending, &agent->now);
@@ -241,8 +241,8 @@ void dispatch_plan(struct agent *agent)
             firing_log_drop(agent, job_state, miss.occurrence, miss.reason, miss.text);
         }
         if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != NULL) {
-            /* A line with a legacy id (legacy_ids.c) has a new firing. That firing is held back until the sync thread
-             * has checked which id the line must use. */
+            /* The job is a crontab line that may have to run under the id that older releases gave it (legacy_ids.c).
+             * Its new firing is held back until the sync thread has checked which id applies, so ask for that check. */
             sync_reconcile(agent->sync, job_state->schedule);
         }
         job_state_cancel_surplus(job_state);
@@ -266,9 +266,9 @@ static bool is_overloaded(const struct agent *agent)
     return slow >= SLOW_MOST;
 }
 
-/* Lets the link send queued requests, but only so many that at most `most` processes are starting at once. If there is
- * no room, returns the time until the oldest of those processes reaches START_MS and stops counting. Otherwise returns
- * UINT64_MAX. */
+/* Lets the link send queued requests, but no more than would bring the number of starting `baton run` processes to
+ * `most`. If `most` are starting already, returns the time until the oldest has had START_MS and stops counting as
+ * starting. Otherwise returns UINT64_MAX. */
 static uint64_t flush(struct agent *agent, size_t most)
 {
     size_t starts = 0;

@@ -35,9 +35,9 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
               outcome_skip_names[reason], NULL);
 }
 
-/* Whether the skip is a decline, such as by a check or a `limit`. Such a skip is logged below warning level, since
- * another host may run the firing. If none does, the service's record of the firing reports that. A check that is
- * itself broken gets a separate warning from `firing_record_decline`. */
+/* Whether `reason` is one of those that a decline produces. A few refusals by the service share these reasons. These
+ * skips are logged below warning level, since another host may run the firing, and if none does, the service records
+ * that. A check that is itself broken gets a separate warning from `firing_record_decline`. */
 static bool is_decline(enum outcome_skip reason)
 {
     return reason == SKIP_SKIPPED || reason == SKIP_DECLINED || reason == SKIP_HOSTS_BUSY;

@@ -58,7 +58,8 @@ static void add_facts(struct words *environment, const struct outcome *outcome)
     add_number(environment, "BATON_EXIT_CODE", outcome->exit_code);
 }
 
-/* Adds the variables that the job's command gets, from the highest precedence to the lowest. */
+/* Adds the environment variables that the job's own command would get. A name keeps its first value, so the sources are
+ * read from the highest precedence to the lowest. */
 void hook_add_job(struct words *environment, const struct preparation *preparation)
 {
     const struct config_job *job = preparation->job;
@@ -225,8 +226,8 @@ void hooks_reap(struct agent *agent, pid_t pid, int wait_status)
     }
 }
 
-/* Starts the hook once it is prepared, and kills it if `is_over`. Returns false if the hook will never get a process,
- * so that the caller must free it. */
+/* Starts the hook's process once its preparation has finished, and kills the process if `is_over`. Returns false if the
+ * hook could not be started, or was not prepared in time. The caller must then free the hook. */
 static bool tend(struct agent *agent, struct hook *hook, bool is_over)
 {
     const struct preparation *preparation = task_result(hook->preparation);

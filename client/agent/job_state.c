@@ -62,8 +62,9 @@ static int64_t on_time_ms(const struct config_job *job)
     return job->spec.window_ms != 0 ? MIN(ms, FIRING_ON_TIME_MS + (int64_t)job->spec.window_ms) : ms;
 }
 
-/* A job with a new id may already have run its latest past firing under another id (see `since_s`). A crontab line
- * never runs such a firing. A YAML job does, but only if the cluster already knew the new id at the planned time. */
+/* Makes the job's first plan, which may include its latest past firing. If the job has a new id, that firing may
+ * already have run under the old id (see `since_s`). A crontab line then skips the firing. A YAML job runs it only if
+ * the cluster already knew the new id at the planned time. */
 void job_state_begin(struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
@@ -104,8 +105,8 @@ static void set_back(struct job_state *job_state, const struct moment *now)
     }
 }
 
-/* If the clock was set back by more than JOB_STATE_STEP_MS, it is assumed to have been wrong before, so the plan starts
- * over. */
+/* Adjusts the plan after the wall clock was stepped by `by_ms`. After a backward step of more than JOB_STATE_STEP_MS,
+ * the clock is assumed to have been wrong before, so the plan starts over from the new time. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now)
 {
     bool was_late = job_state->next_s * SECOND_MS + on_time_ms(job_state->job) < plan_ms(job_state, now) - by_ms;
@@ -118,8 +119,9 @@ void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struc
     }
 }
 
-/* If the host's clock turns out to be further ahead than was known, the plan moves back, and firings that the wrong
- * clock has already made due come due again. That is safe, because the service knows which of them have run. */
+/* Corrects the plan for a host clock that is `early_ms` ahead of the cluster's. If that is further ahead than was
+ * known, the plan moves back, so firings that came due too early come due again. Repeating them is safe, because the
+ * service knows which of them have run. */
 bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
@@ -269,9 +271,9 @@ static bool drop(struct job_state *job_state, int64_t planned_s, enum outcome_sk
     return true;
 }
 
-/* Chooses the first firing to take up. Several may be due at once after the process was suspended or the clock was
- * stepped. For a job with a `window`, returns the oldest one that is on time and still fits into its window. Otherwise
- * returns the latest one. */
+/* Returns the planned time of the firing to take up next. Several firings may be due at once after the process was
+ * suspended or the clock was stepped. Normally the latest is chosen. A job with a `window` instead gets the oldest
+ * firing that is on time and still fits into its window, if there is one. */
 static int64_t first_worth_asking(const struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
@@ -288,10 +290,11 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
 }
 
 /* Whether an agent that has just started must read the ledger (the service's record of firings) before it requests this
- * firing. Either of two reasons is enough:
+ * firing. There are two cases:
  * - The job's windows overlap, so an older firing may still be open, and has to go first.
- * - The firing is in the past, and may already have been waiting for a constraint or a `limit`. Only the ledger shows
- *   that, and such a firing keeps waiting through a drain. */
+ * - The firing is late, and may have been waiting for a constraint or a `limit` before the agent started. If so, it has
+ *   to keep waiting even if the host is drained, and only the ledger can show that. This case doesn't apply to a job
+ *   that is rolling or waits for its whole `window`. */
 static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
 {
     const struct firing_rules *rules = &pending->firing.rules;
@@ -300,8 +303,9 @@ static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
     return may_have_backlog || (may_have_waited && !rules->has_window && !rules->is_participant);
 }
 
-/* Advances the plan by one firing, which it takes up or drops, or past all firings that are too old. Returns true if it
- * has filled `miss`. */
+/* Advances the plan past the next due firing, and normally takes that firing up. If the firing is too old, drops it
+ * instead, together with any later ones that are too old as well. Returns true if it has described a dropped firing in
+ * `miss`. */
 static bool take_up_next(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss)
 {
     int64_t planned_s = job_state->next_s;
@@ -351,7 +355,8 @@ static bool is_waiting(const struct pending *pending)
     return !pending_is_running(pending) && pending->cancelled_by == NULL;
 }
 
-/* Each pending firing may hold a connection, so a job that hangs must not accumulate them without limit. */
+/* Cancels the firings of a removed or invalid job. For any other job, cancels the oldest waiting firings beyond
+ * JOB_STATE_PENDING_MAX: each may hold a connection, so they must not pile up behind a run that hangs. */
 void job_state_cancel_surplus(struct job_state *job_state)
 {
     int surplus = job_state_count(job_state, is_waiting) - JOB_STATE_PENDING_MAX;
@@ -367,7 +372,8 @@ void job_state_cancel_surplus(struct job_state *job_state)
     }
 }
 
-/* The old id of an edited crontab line must be withdrawn shortly before its next firing at the latest. Otherwise the
+/* Returns how much longer the old id of an edited crontab line may stay active: 0 once it has no firings left to
+ * finish, and otherwise until shortly before its next firing. The id's timetable must be withdrawn by then, or the
  * service would record that firing as missed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
 {
@@ -415,7 +421,8 @@ static bool still_waits(const struct config_job *job, enum wait_obstacle obstacl
 static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress, int64_t late_ms)
 {
     switch (progress) {
-    /* No other host can make up for a rolling job's turn, and an `@at` job has no later firing. */
+    /* No host has requested the firing. A late start is worthwhile for a rolling job, since no other host can take this
+     * host's turn, and for an `@at` job, which has no later firing. */
     case JOB_STATE_UNASKED:
         return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
@@ -428,7 +435,8 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
         return still_waits(job, WAIT_FOR_EARLIER_RUN, late_ms);
     case JOB_STATE_REBOOTING:
         return still_waits(job, WAIT_FOR_REBOOT, late_ms) || timetable_is_at(&job->timetable);
-    /* The firing may already have been waiting for a constraint or a `limit` before that refusal. */
+    /* A refused firing is treated like a waiting one, because it may have been waiting for a constraint or a `limit`
+     * before the refusal. */
     case JOB_STATE_REFUSED:
     case JOB_STATE_WAITING:
         return still_waits(job, job->limit != NULL ? WAIT_FOR_LIMIT : WAIT_FOR_SLOT, late_ms);
@@ -437,7 +445,8 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
     }
 }
 
-/* `misfire: run` makes up for the time that the host was off, but must not undo a pause. */
+/* Cancels the catch-up of the firing at `planned_s`, which came due while the job was paused. `misfire: run` makes up
+ * for the time that the host was off, but must not run a firing that a pause has skipped. */
 static void cancel_catch_up(struct job_state *job_state, int64_t planned_s)
 {
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
@@ -459,8 +468,8 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }
-    /* If the firing was planned by an earlier cron expression, its successor is unknown, and so is the end of its
-     * default window. Keep that window open for at least FIRING_ON_TIME_MS from the present. */
+    /* A window ends by default at the next firing. If this firing stems from an earlier cron expression, its real
+     * successor is unknown, so keep its window open for at least FIRING_ON_TIME_MS from the present. */
     bool is_planned = timetable_fires_at(&job->timetable, planned_s);
     struct pending pending = pending_planned(
         job_state, planned_s, is_planned ? 0 : (plan_ms(job_state, now) + FIRING_ON_TIME_MS) / SECOND_MS);

@@ -31,7 +31,8 @@ struct job_state {
      * new id, and the old id retires: it only finishes the firings that were already due. reload.c retains this
      * configuration. */
     struct config *former;
-    /* The job was removed while it had pending firings, whose requests may declare its timetable again. */
+    /* The job was removed while it had pending firings. Their lock requests may recreate its timetable in the service,
+     * so the timetable is withdrawn again once they have ended. */
     bool outlives_timetable;
 
     /* The *plan*: `next_s` is the first firing after `after_s`. The two offsets are the time zone's UTC offsets at
@@ -42,8 +43,8 @@ struct job_state {
     int64_t after_s;
     int64_t next_offset_s;
     int64_t after_offset_s;
-    /* A firing's lateness counts from this wall-clock time at the earliest. It is set when a step of the clock or new
-     * zone rules make a firing due at once. */
+    /* A wall-clock time before which no lateness is counted. It is set when a step of the clock or new time zone rules
+     * make a firing due at once, so that the firing is not dropped as too late. */
     int64_t excused_ms;
     int64_t dealt_from_s; /* the first of the latest unbroken series of firings that the plan has handled */
     int64_t dealt_to_s;   /* the last of that series; 0: none yet */
@@ -59,8 +60,8 @@ struct job_state {
      * has given up waiting. */
     bool is_declared;
     bool was_ever_declared;
-    /* Until this time on CLOCK_BOOTTIME, a refusal that names an unknown group or parent does not make the agent
-     * declare the timetable again (request.c). */
+    /* If a refusal names a group or parent that the job doesn't have on this host, the agent declares the job again
+     * (request.c). It does not do so another time before this instant, on CLOCK_BOOTTIME. */
     uint64_t trusted_until_ms;
 
     struct pending *pendings; /* owned; a list in order of planned time */
@@ -90,9 +91,9 @@ struct job_state {
  * shorter). With `misfire: run`, it is due for as long as its window is open. For a crontab line, a firing up to
  * `since_s` is not due. */
 void job_state_begin(struct job_state *job_state, const struct moment *now);
-/* Call after `job_state_begin` if the job had another schedule id on this host, because `hosts` or the holder has
- * changed. Of the past firings, the new schedule takes over only those that `previous`, the old id's state, was still
- * waiting to start. `previous` is NULL after a restart. */
+/* Moves a job from its old schedule id to a new one, after its `hosts` key or this host's name has changed. Call it
+ * after `job_state_begin`. Of the past firings, the new id takes over only those that the old id was still waiting to
+ * start. `previous` is the old id's state, or NULL after a restart. */
 void job_state_switch(struct job_state *job_state, struct job_state *previous, const struct moment *now);
 /* Restarts the plan with the first firing after `now`, and keeps the pending firings. Used when the timetable has
  * changed, or the clock was set far back. */
@@ -114,8 +115,8 @@ struct job_state_miss {
     const char *text; /* details, or "" */
 };
 
-/* Creates a pending for each firing that has come due. If it has to drop a firing instead, it counts the skip, fills
- * `miss` and returns true. Call it until it returns false. */
+/* Creates pendings for the firings that have come due. When it drops a firing instead, for example as too late, it
+ * counts the skip, describes the firing in `miss` and returns true. Call it until it returns false. */
 bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss);
 
 /* Cancels all firings of a job that was removed or has an error. For any other job, cancels the oldest waiting firings
@@ -131,10 +132,10 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 
 /* ---- notices from the service ---- */
 
-/* Ends the wait for the response to the timetable's declaration, and releases the firings that were held back for it
- * (`is_catch_up`). Such a firing is removed instead in two cases:
+/* Call when the wait for the response to the job's declaration is over. Releases the firings that were held back for
+ * that response (`is_catch_up`). A held firing is removed instead if it never belonged to this schedule:
  * - It was planned over a minute before `changed_ms`, the timetable's last change.
- * - It was planned no later than `new_until_s`, and before the cluster knew the schedule id. */
+ * - Or it was planned no later than `new_until_s`, and before the cluster knew the schedule id. */
 void job_state_declared(struct job_state *job_state, int64_t changed_ms);
 
 /* The progress of a firing that the ledger (the service's record of firings) shows as open or running. */
@@ -150,11 +151,13 @@ enum job_state_progress {
     JOB_STATE_ATTEMPTED
 };
 
-/* Takes up an open firing from before the agent's start, if an agent that had stayed up would still be requesting its
- * lock. Adds no firing that the plan has already handled, or that belongs to the job's previous schedule. */
+/* Takes up a past firing that the service reports as still open, typically after the agent's start. It does so only if
+ * an agent that had been running all along would still be requesting the lock. Adds no firing that the plan has already
+ * handled, or that belongs to the job's previous schedule id. */
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now);
-/* Takes up a trigger, unless it is pending or in `triggers`. `planned_at_s` becomes the command's BATON_PLANNED_AT. */
+/* Creates a pending for a trigger, unless the trigger has one already or is remembered in `triggers`. `planned_at_s`
+ * becomes the command's BATON_PLANNED_AT. */
 void job_state_trigger(struct job_state *job_state, const char *occurrence, int64_t planned_at_s, bool is_rerun,
                        const struct moment *now);
 

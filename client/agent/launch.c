@@ -143,9 +143,10 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     return pid;
 }
 
-/* Sends the grant and its firing to the process. The service may have less of the window left than this host has
- * computed, if the host's clock is behind or it learned of a trigger late. The window is then shortened to match, which
- * limits the checks after the grant, `retry`, and the wait for a reboot. */
+/* Sends the grant and its firing to the process. The grant may show that less of the firing's window (the time in which
+ * it may start) is left than this host has computed, because the host's clock is behind or it learned of a manual
+ * trigger late. The process then gets the shorter window. The window limits the checks after the grant, the job's
+ * `retry`, and the wait for a reboot. */
 static bool send_grant(int channel, const struct agent *agent, const struct pending *pending, struct handover *handover)
 {
     struct firing firing = pending->firing;

@@ -43,8 +43,8 @@ struct config *legacy_ids_restore(struct agent *agent, struct config *config)
     return again != NULL ? again : config;
 }
 
-/* Cancels the held firings of a job whose id is about to change. Returns the planned time of the newest one that came
- * due after the agent's start, or 0. */
+/* Cancels the held firings of a job whose id is about to change. Returns the planned time of the newest cancelled
+ * firing, or 0 if none came due after the agent's start. */
 static int64_t cancel_held(const struct agent *agent, struct job_state *job_state)
 {
     int64_t planned_s = 0;

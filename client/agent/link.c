@@ -155,9 +155,9 @@ static bool is_in_time(const struct link_request *request)
     return deadline_now_ns() < request->item.repeat_until_ns;
 }
 
-/* Whether an acquire that got status 400 in a batch must be repeated on its own route. An old node rejects fields that
- * it does not know. The single route handles and explains that for each request, so the other requests of the batch
- * don't fail with it. */
+/* Whether an acquire that got status 400 in a batch must be sent again as a request of its own. The cause may be an old
+ * node that rejects a field that it does not know. The code for single requests handles and explains that case, and
+ * sending them singly keeps one acquire from failing the rest of the batch. */
 static bool needs_single_route(const struct acquire_item *item)
 {
     return item->reply.result.http_status == 400 &&
@@ -166,7 +166,8 @@ static bool needs_single_route(const struct acquire_item *item)
             json_object_get(item->body, "start_within_ms") != NULL);
 }
 
-/* Sends the batch as one HTTP request. Requests that this leaves without `has_reply` must then be sent one by one. */
+/* Sends the batch as one HTTP request, and sets `has_reply` in each request that got a usable reply. The caller must
+ * send the other requests one by one. */
 static void send_together(struct link *link, const struct queue *batch)
 {
     struct acquire_item *items[ACQUIRE_BATCH_MAX];
@@ -204,9 +205,10 @@ static const struct acquire_reply *send_batch(struct link *link, const struct qu
     return NULL;
 }
 
-/* Gives the outage as the reply to the rest of the batch and to all queued requests, since each would take a whole
- * timeout to get the same result. If `link_hurry` has cut the call short, there was no real outage: the batch's
- * remaining requests then finish without a reply, and the queue is left alone. */
+/* Called when a request has found the service unavailable. Copies that reply, `outage`, to the batch's unanswered
+ * requests and to all queued requests, since each would take a whole timeout to get the same result. The exception is a
+ * call that `link_hurry` has cut short, which is no real outage: the batch's unanswered requests then finish without a
+ * reply, and the queue is left alone. */
 static void share_outage(struct link *link, struct queue *batch, const struct acquire_reply *outage)
 {
     bool is_real = !atomic_load(&link->client->stopping);
@@ -310,7 +312,7 @@ static void *waiter_run(void *context)
 }
 
 /* Releases an unused grant. `reason=returned` keeps the service from recording a failed start. An older service rejects
- * that reason with 400 and releases nothing, so the request is then repeated without it. */
+ * that parameter with 400 and releases nothing, so the release is then repeated without the parameter. */
 static enum baton_status return_grant(const struct link_request *request)
 {
     struct baton_result result;

@@ -38,17 +38,17 @@ void link_configure(struct link *link, struct baton *client, const struct baton_
  * `link_suspend_waiting` is in effect. */
 void link_ask(struct link *link, struct link_request *request);
 
-/* Releases the unused grant with fencing token `token`, which `request` has received. Takes ownership of `client`,
- * which sends the release; if that is NULL, nothing is sent. Tries at least once, and during an outage retries until
- * `item.repeat_until_ns` or `link_cancel`. */
+/* Releases a grant that `request` has received but that will not be used. `token` is the grant's fencing token. The
+ * release is sent through `client`, which the link takes over; if `client` is NULL, nothing is sent. During an outage,
+ * the link retries until `item.repeat_until_ns` or `link_cancel`. */
 void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token);
 
-/* While suspended, new requests do not wait in the service's queue. They are batched like the others, so the limit of
- * `link_flush` applies to their grants too. */
+/* While `is_suspended` is set, a new request never becomes a waiter, but is batched like the others. The `room` of
+ * `link_flush` then limits these requests too. */
 void link_suspend_waiting(struct link *link, bool is_suspended);
 
-/* Lets the link's thread send the queued requests, in FIFO order. `room` limits how many are sent until the next call.
- * Finished requests that the loop takes after this call count against that limit too. */
+/* Lets the batch thread send the queued requests, in FIFO order. It sends at most `room` of them until the next call. A
+ * request that has finished, but that `link_take` had not returned before this call, uses up room too. */
 void link_flush(struct link *link, size_t room);
 
 /* Asks the link to finish the request early. A request that was already sent may still bring a grant. */

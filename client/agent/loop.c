@@ -67,8 +67,8 @@ static void read_signals(struct agent *agent)
         if (info.ssi_signo == SIGCHLD) {
             reap(agent);
         } else if (info.ssi_signo != SIGHUP && info.ssi_signo != SIGUSR2) {
-            /* `baton agent --stop` signals with sigqueue, and may be repeated. That must not count as a second stop
-             * signal. */
+            /* A second stop signal makes the agent stop its commands at once. A repeated `baton agent --stop` must not
+             * have that effect, so its signal, which is sent with sigqueue, is ignored during a stop. */
             if (!agent->stops || info.ssi_code != SI_QUEUE) {
                 stop_begin(agent, (int)info.ssi_signo);
             }

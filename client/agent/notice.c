@@ -55,8 +55,8 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
-    /* The reason `frozen` may also mean that a parent job (one in this job's `after`) is paused. The service's record
-     * of the firing then has a message that names the parent. */
+    /* The reason `frozen` means that either this job or a parent (a job in its `after` key) is paused. Only for a
+     * parent does the service add a message, so without a message the job itself is paused. */
     if (strcmp(notice->reason, "frozen") == 0 && !notice->has_message) {
         return JOB_STATE_PAUSED;
     }
@@ -83,8 +83,8 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
               notice->holder[0] != 0 ? notice->holder : NULL, "count",
               notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, "hint",
               strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : NULL, NULL);
-    /* Only the service knows when a trigger's window began, so a trigger is cancelled when the service closes it. A
-     * planned firing is not, because the agent works out the end of its window itself. */
+    /* Cancel a trigger that the service has closed, since only the service knows when the time for starting it runs
+     * out. For a firing of the timetable, the agent computes that time itself. */
     struct pending *pending = job_state_find(job_state, notice->occurrence);
     if (pending != NULL && pending->is_trigger) {
         pending_cancel(pending, "the service closed it");

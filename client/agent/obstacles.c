@@ -26,7 +26,8 @@ enum {
     MESSAGE_BYTES_MAX = 256, /* the service's limit on a message */
 };
 
-/* `found` and `failed` are JSON objects that map a schedule id to a message. */
+/* What is known about the jobs' problems on this host. `found` and `failed` are JSON objects that map a schedule id to
+ * a message. */
 struct obstacles {
     json_t *found;    /* the obstacles that the last check found */
     json_t *failed;   /* the jobs whose last start on this host failed */
@@ -157,8 +158,8 @@ static void list_add_id(const char *id, const char *message, json_t *list)
     }
 }
 
-/* Adds `message` about a job to `list`, unless it is NULL. Skips a job that the heartbeat does not list, since the
- * service accepts messages only about listed jobs. */
+/* Adds a message about a job to `list`. Does nothing if `message` is NULL, or if the job did not fit into the
+ * heartbeat's list of jobs, since the service accepts messages only about listed jobs. */
 static void list_add(const struct agent *agent, int job_index, const char *message, json_t *list)
 {
     if (message != NULL && !agent->job_states[job_index]->is_unlisted) {
@@ -230,8 +231,8 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
     bool was_failed = json_object_del(obstacles->failed, schedule) == 0;
     if (attempt->run == RUN_ABANDONED) {
         (void)json_object_set_new(obstacles->failed, schedule, message_of(attempt->text));
-        /* After the first failure, check at once. If the check finds the cause, a later one can notice that it was
-         * fixed. */
+        /* After the job's first failed start, run the check at once. If that check finds the cause, a later check can
+         * notice that the cause is gone, and end the report. */
         obstacles->due_ms = was_failed ? obstacles->due_ms : 0;
     } else if (!was_failed) {
         return;
@@ -239,8 +240,9 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
     sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
-/* Stores the result of a check, and updates the heartbeat. If the previous check had found an obstacle for a job, its
- * failed start is attributed to that obstacle and forgotten, so that the report ends when the obstacle is gone. */
+/* Stores the result of a check, and updates the heartbeat. If the previous check found an obstacle for a job, that
+ * obstacle is taken to explain the job's failed start, and the entry in `failed` is deleted. The job is then reported
+ * only for as long as the checks find an obstacle. */
 static void apply_result(struct agent *agent, const struct inspection *inspection)
 {
     struct obstacles *obstacles = agent->obstacles;

@@ -65,8 +65,8 @@ void outcome_parse(const json_t *event, struct outcome *outcome)
     }
 }
 
-/* Returns the skip reason for a refusal. The service reports the obstacles in the table under a general code, mostly
- * `frozen`, so only `blocked_by` tells them apart. */
+/* Returns the skip reason for a refusal. Normally the refusal's code determines it. The obstacles in the table below
+ * have no code of their own (most use `frozen`), so they are recognized by `blocked_by`. */
 static enum outcome_skip skip_of_refusal(const struct baton_result *result)
 {
     static const struct {

@@ -15,8 +15,8 @@
 
 enum { SECOND_MS = 1000, ASKING_MS = 2000 };
 
-/* A job with both `only_if` and `skip_if` gets an extra CHECK_LIMIT_S, since each of the two may use up its time limit
- * before the request is sent. */
+/* Returns `jitter` plus `wait`. A job with both `only_if` and `skip_if` gets an extra CHECK_LIMIT_S, since each of the
+ * two commands may use up its time limit before the lock request is sent. */
 uint64_t pending_patience_ms(const struct config_job *job)
 {
     const struct spec *spec = &job->spec;
@@ -52,10 +52,11 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     bool has_window = job->spec.window_ms != 0;
     bool had_constraints = firing->rules.has_constraints;
     firing->rules = pending_rules(job);
-    /* If an edit has removed the constraints, the service still enforces them until it gets the new declaration. */
+    /* Keep `has_constraints` set even if an edit has removed the constraints, because the service enforces them until
+     * it gets the new declaration. */
     firing->rules.has_constraints |= had_constraints;
-    /* A trigger waits for a run that is under way to end, because an operator asked for it, and no later firing makes
-     * up for it. */
+    /* If an earlier run is still under way, a trigger waits for that run instead of being skipped. An operator has
+     * asked for the trigger, and no later firing would make up for it. */
     if (pending->is_trigger) {
         firing->rules.wait_ms = FIRING_TRIGGER_WAIT_MS;
         firing->rules.jitter_ms = 0;
@@ -97,8 +98,8 @@ bool pending_is_given_up(const struct pending *pending)
         return false;
     }
     if (pending->was_refused) {
-        /* A request that was rejected as unauthorized or invalid is not recorded by the service, so a rolling job's
-         * round still waits for this host. */
+        /* The service does not record a request that it rejects as unauthorized or invalid. A rolling job's round then
+         * still waits for this host, so the firing does not count as given up. */
         bool is_awaited = pending->firing.rules.is_participant &&
                           (pending->refusal.skip == SKIP_DENIED || pending->refusal.skip == SKIP_INVALID);
         return outcome_is_dropped(&pending->refusal) && !is_awaited && pending->cancelled_by == NULL;
@@ -107,9 +108,9 @@ bool pending_is_given_up(const struct pending *pending)
            (attempt->run == RUN_REVOKED || (attempt->run == RUN_ABANDONED && pending->cancelled_by == NULL));
 }
 
-/* Whether the firing is part of its job's *backlog*: the planned firings that wait within an explicit `window`, and run
- * oldest first. A firing that was refused because of a parent job, a check or a `limit` is not. Those conditions are
- * judged separately for each firing, so it must not hold up the next one. */
+/* Whether the firing is part of its job's *backlog*: the firings of the timetable that wait within an explicit
+ * `window`, and run oldest first. A firing leaves the backlog if its refusal is specific to it (`is_conditional`), as
+ * with a parent job, a check or a `limit`. The next firing may pass that condition, and must not be held up. */
 static bool is_in_backlog(const struct pending *pending)
 {
     return pending->firing.rules.has_window && !pending->is_trigger && pending->cancelled_by == NULL &&
@@ -163,8 +164,9 @@ void pending_drop_key(struct pending *pending)
     pending->request.item.body = NULL;
 }
 
-/* With a purely random delay, a host whose clock is slightly fast would win too often. So, except for a rolling job, a
- * host that ran one of the last three firings draws only from the upper part of the range. */
+/* Returns the delay before this host's first request for the firing. With a purely random delay, a host whose clock is
+ * slightly fast would get the lock too often. So, except for a rolling job, a host that ran one of the last three
+ * firings has a minimum delay, which is longer the more recent that run was. */
 uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
                           unsigned recent_runs)
 {
@@ -174,8 +176,9 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
     if (job->spec.is_rolling) {
-        /* If the hosts of a rolling job take turns, they all draw the same jitter, so that their requests arrive
-         * together. The service waits only a few seconds for the request of a host whose turn is next. */
+        /* If the hosts of a rolling job take turns, they all draw the same jitter, and only a small spread differs.
+         * Their requests must arrive together, because the service waits only a few seconds for the host whose turn is
+         * next. */
         bool takes_turns = job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != NULL;
         return firing_times_draw_ms(takes_turns ? "" : holder, job->spec.id, firing->name,
                                     MAX(jitter_ms, spread_ms) - spread_ms) +
@@ -186,11 +189,13 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     return least_ms + firing_times_draw_ms(holder, job->schedule, firing->name, MAX(jitter_ms, spread_ms) - least_ms);
 }
 
-/* For a job with a `window`, the TTL is at most the rest of the window, which is also its default. The lateness is
- * rounded down to whole seconds, so that a start on time gets the window's full length. There are three exceptions:
+/* Returns the TTL for the firing's lock. For a job with a `window`, that is the rest of the window, or the job's `ttl`
+ * if that is shorter. The time already passed is rounded down to whole seconds, so that a punctual start gets the
+ * window's full length. There are three exceptions:
  * - A rolling job ignores the window, since a dead host would keep its slot for the whole round.
- * - With several attempts, the window is not the default, since it would leave no time for another host to take over.
- * - For a crontab line, the default ends at the next firing, which a dead host's lock would otherwise block. */
+ * - A job with several attempts and no `ttl` ignores it too, since another host needs time to take over.
+ * - For a crontab line without `ttl`, the TTL normally ends at the next firing, which a dead host's lock would
+ *   otherwise block. */
 struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms)
 {
     if (job->spec.window_ms == 0 || job->spec.is_rolling || (job->spec.ttl_ms == 0 && job->spec.attempts > 1)) {

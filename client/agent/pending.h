@@ -20,8 +20,8 @@
 
 enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's default window for a trigger */
 
-/* What the stopping agent has done about a `baton run` process. CHILD_AWAITED: the agent has logged that it waits
- * beyond its usual time limit, so that the process can report a success. */
+/* What the stopping agent has done about a `baton run` process: nothing yet, logged that it waits longer than usual for
+ * the process to report a success, or sent it SIGTERM. */
 enum child_stop { CHILD_LEFT_ALONE, CHILD_AWAITED, CHILD_SIGNALLED };
 
 /* One `baton run` process. */
@@ -48,8 +48,8 @@ struct pending {
     int64_t ends_s;       /* the end of the window if the job sets no `window`; normally the next firing */
     int64_t planned_at_s; /* the value of BATON_PLANNED_AT */
     bool is_trigger;
-    /* The firing is held back until the wait for a response to the job's declaration is over (`job_state_declared`).
-     * That response shows whether the firing belongs to this schedule id. */
+    /* Set while the firing is held back, and may not request its lock. It waits for the service's response to the job's
+     * declaration, which shows whether the firing belongs to this schedule id. `job_state_declared` ends the wait. */
     bool is_catch_up;
     const char *cancelled_by; /* why the firing was cancelled (a static string); NULL if it was not */
     bool is_accounted;        /* its end is not counted as a skip, as after an attempt here or a change of id */
@@ -73,8 +73,8 @@ struct pending {
     struct child child;
 };
 
-/* Returns how long after a firing's planned time the job's own delays (`jitter`, `wait` and checks) may keep a host
- * requesting it, if the job has no window. */
+/* Returns how far the job's own settings (`jitter`, `wait` and its checks) may extend the time in which a host requests
+ * a firing. The job's `window` is not considered. */
 uint64_t pending_patience_ms(const struct config_job *job);
 
 /* Returns the rules that `firing_decide` applies to a planned firing of `job`, as opposed to a trigger. */
@@ -104,17 +104,19 @@ struct pending *pending_predecessor(const struct pending *pending, const struct 
 bool pending_is_running(const struct pending *pending);
 /* Whether the firing is not running here, but has already had a refusal, an outage or an attempt. */
 bool pending_is_standby(const struct pending *pending);
-/* For a firing in FIRING_DONE: whether this host has given it up, although it may still be open for other hosts. A
- * restarted agent must not take up such a firing again (sync/given_up.h). */
+/* For a firing in FIRING_DONE: whether this host has given the firing up for good, for example after a final refusal or
+ * a revoked run. The firing may still be open for other hosts, but this agent must not take it up again after a restart
+ * (sync/given_up.h). */
 bool pending_is_given_up(const struct pending *pending);
 
 /* Discards the idempotency key and the request's body. The next request gets a new key, and is built from the job as it
  * is configured by then. */
 void pending_drop_key(struct pending *pending);
 
-/* Returns the random delay between the firing's planned time and the first request of `holder`. The delay is a hash of
- * the names, so it is the same after a restart, except for the effect of `recent_runs`. There, bit 0 is set if this
- * host ran the previous firing, bit 1 if it ran the one before that, and so on. */
+/* Returns the pseudo-random delay between the firing's planned time and the first lock request of the host `holder`. It
+ * is derived from a hash of the host's, job's and firing's names, so a restart does not change it, except through
+ * `recent_runs`. In `recent_runs`, bit 0 is set if this host ran the previous firing, bit 1 if it ran the one before
+ * that, and so on. */
 uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
                           unsigned recent_runs);
 

@@ -16,8 +16,8 @@ static bool has_prefix(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* Copies the agent's environment, except for the BATON_ variables that are not needed to reach the service. `baton run`
- * would read those as its own options. */
+/* Copies the agent's environment, but of the BATON_ variables only those that are needed to reach the service. `baton
+ * run` would read the other BATON_ variables as its own options. */
 void words_inherit(struct words *words, bool has_token)
 {
     for (char **at = environ; at != NULL && *at != NULL; at++) {

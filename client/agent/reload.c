@@ -95,8 +95,8 @@ static bool has_same_timetable(const struct config_job *a, const struct config_j
     return strcmp(a->spec.cron, b->spec.cron) == 0 && strcmp(a->timetable.zone->name, b->timetable.zone->name) == 0;
 }
 
-/* Returns an object that maps each schedule id of the previous configuration to its `since_s`. At startup the ids come
- * from the state file, and the result is NULL if there is no such file. */
+/* Returns an object that maps each schedule id of the previous configuration to its `since_s` (see the function of that
+ * name). At startup the ids come from the state file, and the result is NULL if that file could not be read. */
 static json_t *previous_ids(const struct agent *agent)
 {
     if (agent->config == NULL) {
@@ -151,9 +151,9 @@ static bool has_same_service(const struct config *a, const struct config *b)
     return text_is_same(a->holder, b->holder) && text_is_same(a->endpoints, b->endpoints);
 }
 
-/* Handles a job that is not in the new configuration. Normally it is removed. But it may be a crontab line that an edit
- * has given a new id, and the new id starts only with the next firing. So the former id *retires*: it plans no more
- * firings, but keeps its job and its timetable for those that were already due. */
+/* Removes a job that is not in the new configuration, or lets it *retire*. Retiring is for a crontab line that may just
+ * have been edited. An edit gives the line a new id, which starts only with the next firing. So the old id keeps its
+ * job and its timetable until it has finished the firings that were already due, but plans no more. */
 static void retire_or_remove(const struct agent *agent, struct job_state *job_state, const struct config *config,
                              bool may_be_edited)
 {
@@ -182,8 +182,9 @@ void agent_end_retirements(struct agent *agent)
     }
 }
 
-/* Called for a new schedule id. If `previous` has the same job under another id (JOB or JOB@HOST), because `hosts` or
- * the holder has changed, the new schedule continues from that one. */
+/* Called for a job with a new schedule id. A change of `hosts` or of the holder gives an existing job a new id (JOB or
+ * JOB@HOST). If `previous`, the previous configuration's ids, shows that this has happened, the new id takes over the
+ * old id's waiting firings. */
 static void follow_switch(const struct agent *agent, struct job_state *job_state, const json_t *previous)
 {
     const struct config_job *job = job_state->job;
@@ -298,8 +299,8 @@ static void tend_archive(struct agent *agent)
     }
 }
 
-/* Adds the stamps (see `config_stamps`) of files that watch.c doesn't know yet. It learns of included files only
- * through a load, and its next poll would otherwise mistake them for a change. */
+/* Gives watch.c the stamps (see `config_stamps`) of the files that it doesn't know yet. Included files are discovered
+ * only by a load, and without a stamp the next poll would take them for changed. */
 static void stamp_new_files(struct watch *watch, const struct config_files *files)
 {
     for (int i = 0; i < files->count; i++) {
@@ -426,8 +427,8 @@ void agent_reload(struct agent *agent, struct load *load)
     char *why = load->why;
     char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
     struct config *config = load_take_config(load);
-    /* If a changed `token_file` or `ca_file` names a missing or empty file, that is probably a typo, and would stop the
-     * jobs that work so far. So the reload is rejected. */
+    /* Reject the reload if it changes `token_file` or `ca_file`, and one of the two files is missing or empty. That is
+     * probably a typo, which would stop jobs that work so far. */
     bool is_typo = config != NULL && config->awaited != NULL &&
                    !(text_is_same(config->token_file, agent->config->token_file) &&
                      text_is_same(config->ca_file, agent->config->ca_file));

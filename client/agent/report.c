@@ -8,8 +8,9 @@
 #include "agent/agent.h"
 #include "base/clock.h"
 
-/* Whether monitoring shows the firing as running. Besides the run itself, that includes the lock request and the start
- * of the command, unless the request waits in the service's queue, or the firing has had a refusal or an attempt. */
+/* Whether monitoring shows the firing as running. That is so while its command runs. It is also so while the lock is
+ * being requested or the command is being started, but not if the request waits in the service's queue, or if the
+ * firing has already had a refusal or an attempt. */
 static bool is_running(const struct pending *pending)
 {
     enum firing_state state = pending != NULL && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;

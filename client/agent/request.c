@@ -73,9 +73,9 @@ struct request_parts {
     struct baton_constraints constraints;
 };
 
-/* Builds the firing's request, which points into `parts`. It has BATON_KEEP_TIMETABLE because the agent declares the
- * timetable separately. If each request replaced the timetable, two hosts with different files would keep overwriting
- * each other's. */
+/* Builds the firing's request, which points into `parts`. BATON_KEEP_TIMETABLE keeps the request from replacing the
+ * service's timetable, which the agent declares separately. Otherwise two hosts with different files would keep
+ * overwriting each other's timetable. */
 static struct baton_request request_of(const struct pending *pending, struct request_parts *parts)
 {
     *parts = (struct request_parts){request_timetable(pending->job), pending->job->spec.constraints};
@@ -234,8 +234,9 @@ static json_t *body_of(const struct agent *agent, const struct pending *pending,
     return body;
 }
 
-/* Sends the firing's acquire, which may wait in the service's queue for `wait_ms`. The firing keeps its idempotency key
- * until its grant is used or returned, or the job is edited, so that a repeat finds a grant whose response was lost. */
+/* Sends the firing's acquire, which may wait in the service's queue for `wait_ms`. A repeated request normally reuses
+ * the firing's idempotency key, so that it finds a grant whose response was lost. A new key is drawn if the job was
+ * edited or the old key was dropped, as it is once a grant has been used or returned. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
 {
     struct acquire_item *item = &pending->request.item;
@@ -260,9 +261,9 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
     pending_tell(pending, FIRING_ERROR, &agent->now);
 }
 
-/* Gives back a grant that the firing will not use. The client is opened from the firing's own configuration, since a
- * reload may have switched to another service. During an outage, the link retries until the grant expires. A 0.3.0
- * service needs that, because its unconfirmed grants don't lapse early, but last for their whole TTL. */
+/* Gives back a grant that the firing will not use. The release uses the configuration that the request was built from,
+ * since a reload may have switched to another service. During an outage, the link retries until the grant expires,
+ * because a 0.3.0 service keeps even an unconfirmed grant for its whole TTL. */
 void request_return_grant(struct agent *agent, struct pending *pending)
 {
     struct acquire_item *item = &pending->request.item;
@@ -308,8 +309,9 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
     }
     struct job_state *job_state = pending->job_state;
     if (agent->now.boot_ms >= job_state->trusted_until_ms && is_foreign_constraint(reply, &parts.constraints)) {
-        /* A clone of this host may have declared that constraint and then disappeared. So declare this host's version
-         * of the job again. The firing repeats its request after a short backoff. */
+        /* The service enforces a constraint that the job doesn't have here. A clone of this host may have declared it
+         * and then disappeared, so declare this host's version of the job again. The firing repeats its request after a
+         * short backoff. */
         job_state->trusted_until_ms = agent->now.boot_ms + TRUST_MS;
         sync_reconcile(agent->sync, job_state->schedule);
         return (struct firing_response){.event = FIRING_ERROR};
@@ -405,8 +407,9 @@ void request_compare(const struct agent *agent, struct pending *pending)
     if (pending->config == NULL || job == NULL) {
         return;
     }
-    /* A process that has not started its command after START_MS is presumably waiting out a retry delay that the
-     * service does not enforce. Abort its start, so that the firing starts over with the reloaded job. */
+    /* A `baton run` that has not started its command after START_MS is presumably sleeping through the job's retry
+     * delay, because the service does not enforce that delay. Abort the start, so that the firing starts over with the
+     * reloaded job. */
     if (pending->child.pid != 0) {
         if (pending->firing.state == FIRING_STARTING && agent->now.boot_ms > pending->child.launched_ms + START_MS) {
             pending_tell(pending, FIRING_EDITED, &agent->now);

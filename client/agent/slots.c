@@ -49,8 +49,9 @@ static int compare_claims(const void *left, const void *right)
     return (order > 0) - (order < 0);
 }
 
-/* Whether the firing has reserved a slot. A firing that had to wait for its slot also reserves it while its checks
- * (commands such as `only_if`) run. Otherwise jobs without checks would always overtake it. */
+/* Whether the firing has reserved a slot, normally by sending a lock request. A firing that had to wait for a slot also
+ * has a reservation while its checks (commands such as `only_if`) run. Otherwise jobs without checks would always take
+ * the slot first. */
 static bool has_reservation(const struct pending *pending)
 {
     const struct firing *firing = &pending->firing;

@@ -62,9 +62,9 @@ static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pe
     return agent->stop_ms + (drains && has_started ? job->spec.drain_ms : 0);
 }
 
-/* Whether the process is still trying to report a success for a firing that has attempts left. If that report is lost,
- * another host runs the job again, so the agent waits for it. `baton run` limits the time for this, and gives up on a
- * signal. */
+/* Whether the process is still trying to report a success, for a firing that may have attempts left. The agent waits
+ * for this report, because without it another host would run the job again. `baton run` limits how long it tries, and
+ * gives up on a signal. */
 static bool is_reporting_success(const struct child *child)
 {
     return child->attempt.has_run && child->attempt.run == RUN_SUCCEEDED && child->attempt.attempts_left != 0 &&
@@ -149,7 +149,8 @@ static void follow_runs(struct agent *agent)
     }
 }
 
-/* Call this only after the monitoring port is closed and the threads have ended, since it forks. */
+/* If runs remain, forks baton-detached to follow them. Because of the fork, call this only after the monitoring port is
+ * closed and the threads have ended. */
 void stop_detach(struct agent *agent)
 {
     if (!has_runs(agent)) {

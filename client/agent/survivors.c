@@ -54,9 +54,9 @@ static const struct job_state *job_of_arguments(const struct agent *agent, const
     return NULL;
 }
 
-/* Records the process `pid` if it is a survivor whose job has a limit. A `baton run` leads a process group, but no
- * session. That tells it from its supervisor processes, which have the same arguments but lead sessions of their
- * own. */
+/* Records the process `pid` if it is a survivor whose job has a limit. A `baton run` has supervisor processes with the
+ * same arguments, which must not be counted too. They lead sessions of their own, whereas `baton run` leads only a
+ * process group. */
 static void inspect_process(void *context, int pid)
 {
     struct agent *agent = context;

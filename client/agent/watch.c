@@ -132,8 +132,9 @@ static bool compare_stamps(struct watch *watch, json_t *stamps)
     return json_object_size(watch->changing) < count;
 }
 
-/* Logs and reports a change in how cron's files differ from the adopted lines. The heartbeat has one field for this
- * report and for a failed reload, and the failed reload takes precedence. */
+/* `stale` describes how cron's files differ from the adopted lines, or is "". If that text has changed, logs it unless
+ * it is empty, and updates the heartbeat. The heartbeat uses the same field for a failed reload, which takes
+ * precedence. */
 static void report_stale_lines(struct agent *agent, const char stale[CONFIG_WHY_BYTES])
 {
     if (strcmp(agent->adopted.stale, stale) == 0) {
@@ -219,7 +220,8 @@ void watch_close(struct watch *watch)
 static uint64_t begin_task(struct agent *agent)
 {
     struct watch *watch = &agent->watch;
-    /* This load goes first, since only this kind moves a crontab line's held firings to its new id (legacy_ids.c). */
+    /* A change of ids goes first. If another kind of load applied the new ids, a crontab line's waiting firings would
+     * not move to its new id (legacy_ids.c). */
     if (watch->has_other_ids && !agent->stops) {
         begin_load(agent, LOAD_SAME_TEXTS, &watch->has_other_ids);
     } else if (watch->has_signal) {
