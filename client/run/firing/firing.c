@@ -17,10 +17,12 @@
 enum {
     /* After a failed attempt, this host yields: it waits so that other hosts can make the next attempt. */
     YIELD_MS = 1000, /* the pause after any failure, for hosts that are queued or about to ask */
-    /* How long to wait for a known host that has not tried the firing. That host's clock may be behind, it may be
-     * backing off, or a dead standby may be ahead of it in the queue. */
+    /* After its first failure, how long this host waits for a known host that has not tried the firing. The other host
+     * can be this late if its clock is behind, if it is backing off, or if a dead standby is ahead of it in the
+     * queue. */
     YIELD_FIRST_MS = 15000,
-    YIELD_AGAIN_MS = 2000, /* the same after later failures: a host that missed its first chance is probably down */
+    /* Replaces YIELD_FIRST_MS after later failures, because a host that missed its first chance is probably down. */
+    YIELD_AGAIN_MS = 2000,
     PEER_CHECK_MS = 500,
     /* If `only_if` and `skip_if` passed longer ago than this, they are run again once the lock has been granted. */
     CHECK_FRESH_MS = 2000,
@@ -86,8 +88,9 @@ static void handle_check(const struct step *step, const struct firing_response *
 
 /* ---- attempts ---- */
 
-/* After this host's attempt has failed, sets the delays during which other hosts go first. Each delay leaves enough of
- * the window for further attempts, in case this host turns out to be the only one. */
+/* Handles a failed attempt of this host. The firing ends if no attempts are left or the host is not a standby. Unless
+ * the job is rolling, this also sets the delays during which other hosts go first. Each delay leaves enough of the
+ * window for further attempts, in case no other host makes one. */
 static void handle_failure(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -146,9 +149,9 @@ static enum firing_state begin_request(struct step *step)
     return step->decision.ms > 0 ? FIRING_QUEUED : FIRING_ASKING;
 }
 
-/* Waits for a slot of the job's `limit`, and moves to CHECKING whenever it is time to record a decline. A job with a
- * stage command then runs its checks, so that each decline reports a fresh stage. Other hosts may be waiting for that
- * report. */
+/* Waits for a slot of the job's `limit`. Whenever it is time to record DECLINE_BUSY, the firing moves to CHECKING.
+ * Normally no check runs there (`lacks_slot`). But a job with a stage command runs its checks unless their result is
+ * still fresh, so that the decline reports a current stage. Other hosts may be waiting for that report. */
 static enum firing_state await_slot(struct step *step)
 {
     bool is_reserved = step->host->slot == SLOT_RESERVED;
@@ -174,8 +177,9 @@ bool firing_is_due(const struct firing *firing, const struct firing_host *host)
     return firing->state == FIRING_WAITING && !is_held(firing, host) && firing->ask_ms <= host->now.boot_ms;
 }
 
-/* Chooses the next step of a WAITING firing. A request that only records a decline needs no slot of the job's `limit`.
- * Neither does the first check, because a firing that the check skips has no reason to wait for a slot. */
+/* Chooses the next step of a WAITING firing. Two steps go ahead even without a free slot of the job's `limit`: a
+ * request that only records a decline, and the checks of a firing that is not yet waiting for a slot. The checks come
+ * first because they may skip the firing, which then need not wait at all. */
 static enum firing_state begin_step(struct step *step)
 {
     const struct firing *firing = step->firing;
@@ -194,8 +198,9 @@ static enum firing_state begin_step(struct step *step)
     return needs_check ? FIRING_CHECKING : begin_request(step);
 }
 
-/* Handles FIRING_NOTHING. A queued request reserves no slot of the job's `limit`. If the limit fills up, the request is
- * therefore withdrawn from the queue, and the job's `wait` starts again. */
+/* Handles FIRING_NOTHING: ends a WAITING firing or begins its next step, and withdraws a step that is cancelled. A
+ * request in the service's queue is also withdrawn if the job's `limit` fills up, because no slot is reserved for that
+ * request. The job's `wait` then starts again. */
 static enum firing_state handle_time(struct step *step)
 {
     struct firing *firing = step->firing;
@@ -217,8 +222,9 @@ static enum firing_state handle_edit(const struct step *step)
     return withdraw(firing->state);
 }
 
-/* Handles FIRING_ASK_AGAIN. A queued request is withdrawn and sent again, because the service leaves it in the queue
- * without a response when its obstacle changes, for example to a retry delay. */
+/* Handles FIRING_ASK_AGAIN by ending the delay before the next request. A queued request is withdrawn and sent again,
+ * because the service does not respond to a queued request when its obstacle merely changes, for example to a retry
+ * delay. */
 static enum firing_state handle_ask_again(const struct step *step)
 {
     struct firing *firing = step->firing;
@@ -230,10 +236,10 @@ static enum firing_state handle_ask_again(const struct step *step)
     return FIRING_WITHDRAWING;
 }
 
-/* Decides whether to use a grant or to return it. If the request was withdrawn because the job was edited, the grant is
- * for the old settings and is returned. Any other reason for a withdrawal is checked again, since it may be gone. After
- * returning a grant, the firing backs off, so that the firing or host that should run instead has time to take the
- * lock. */
+/* Decides whether to use a grant or to give it back. A grant can arrive although its request was withdrawn. If the job
+ * was edited, that grant is for the old settings and is given back. Otherwise the reason for the withdrawal may be
+ * gone, so the grant is judged like any other. After giving a grant back, the firing backs off, so that the firing or
+ * host that should run instead has time to take the lock. */
 static enum firing_state handle_grant(const struct step *step)
 {
     struct firing *firing = step->firing;

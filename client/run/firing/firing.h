@@ -61,8 +61,8 @@ enum {
      * name, which would otherwise be cut to a valid one. */
     FIRING_NAME_BYTES = 160,
     FIRING_ON_TIME_MS = 60000, /* a firing is on time for this long, plus its `jitter` and `wait` */
-    /* How long a host stands by during another host's last attempt. This is twice the lifetime of a provisional
-     * grant. */
+    /* How long a host stands by during another host's last attempt, in case that host never confirms its grant. An
+     * unconfirmed (provisional) grant lapses within half of this time. */
     FIRING_LAST_ATTEMPT_MS = 10000,
     FIRING_RECHECK_MS = 30000,        /* the usual time from a decline until the next check */
     FIRING_WAIT_MOST_MS = 3600000,    /* the longest time for which one request waits in the queue */
@@ -103,7 +103,8 @@ enum firing_event {
     FIRING_STARTED,      /* the agent's `baton run` has started the command, or resumes a stored turn */
     FIRING_ENDED,        /* the command of the agent's `baton run` has ended */
     FIRING_FAILED,       /* this host's attempt has failed; `attempts_left` attempts remain */
-    /* An earlier process on this host failed and let no other host go first; the grant was given back. */
+    /* The grant was given back, because an earlier process on this host has tried the firing and another host has not.
+     * This host must let the other host go first. */
     FIRING_FAILED_EARLIER,
     FIRING_HANDED_BACK,  /* the lock was given back, and this host may ask again */
     FIRING_ERROR,        /* a local error, such as a process that was killed or could not be started */
@@ -220,8 +221,8 @@ struct firing_host {
     struct moment now;
     bool is_cancelled; /* nothing more may start */
     bool is_held;      /* the firing must stay WAITING for now */
-    /* An older firing of the job goes first. This firing then asks only until it is refused, so that the ledger records
-     * why it did not start. */
+    /* An older firing of the job goes first. This firing still asks, so that the ledger records why it did not start.
+     * Once `is_blocked` is set, it stays WAITING. */
     bool is_behind;
     enum firing_slot slot;
 };
@@ -249,8 +250,9 @@ bool firing_is_due(const struct firing *firing, const struct firing_host *host);
  * False if the firing has already had an attempt. */
 bool firing_skips_overlap(const struct firing *firing, const struct baton_result *result);
 
-/* Sets the decline, flags and stage of the firing's next request. `request` then points into `firing`. `constraints`
- * must be those that are sent with `request`. */
+/* Fills in the fields of the next request that depend on the firing's state: the decline and flags in `request`, and
+ * the stage in `constraints`, which must be the constraints that are sent with `request`. Afterwards `request` may
+ * point into `firing`. */
 void firing_amend_request(const struct firing *firing, struct baton_request *request,
                           struct baton_constraints *constraints);
 
@@ -259,9 +261,9 @@ const char *decline_reason_name(enum decline_reason reason);
 
 /* Returns the time left until `last_start_ms`. 0 means that nothing may start any more. */
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms);
-/* Returns how much time the firing's checks may take. That is the rest of the window, unless the firing has been
- * blocked or the host already holds the lock. Then it is WAIT_FOREVER, because a time-out at the end of the window
- * would hide the reason why the firing had to wait. */
+/* Returns how much time the firing's checks may take: normally the rest of the window. Returns WAIT_FOREVER if the host
+ * already holds the lock. It also does so if `is_blocked` is set, because a check that timed out at the end of the
+ * window would hide the reason why the firing had to wait. */
 uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms);
 
 /* For how long after its planned instant a firing is on time. */

@@ -23,8 +23,9 @@ enum refusal_kind refusal_kind_of(const struct baton_result *result);
 /* Whether the kind is REFUSAL_DENIED or REFUSAL_INVALID. */
 bool refusal_is_rejection(const struct baton_result *result);
 
-/* Whether the error may be temporary: an outage, or an API token that is refused or can't be read, as during its
- * rotation. After such an error, callers keep a job's result so that it can be reported later. */
+/* Whether the error may be temporary: an outage, HTTP 401 or 429, or BATON_INVALID, which includes an API token that
+ * can't be read. A token may be refused or unreadable while it is being rotated. After these errors, callers keep a
+ * job's result so that it can be reported later. */
 bool refusal_may_pass(const struct baton_result *result);
 
 /* Whether the cause is a running attempt of the same firing, or the retry delay after one. */
@@ -40,8 +41,8 @@ bool refusal_is_constraint(const struct baton_result *result);
 
 bool refusal_is_parent(const struct baton_result *result);
 
-/* Whether the code is `frozen`, as for a pause, a drain, a halt or a parent. The service lets no request wait in its
- * queue for these. */
+/* Whether the error code is `frozen`, as for a pause, a drain, a halt or a parent. A request can't wait in the
+ * service's queue for such an obstacle to end. */
 bool refusal_is_frozen(const struct baton_result *result);
 
 /* Whether the cause is a pause or a drain, rather than a constraint that also has the code `frozen`. */
@@ -53,8 +54,8 @@ bool refusal_is_own_reboot(const struct baton_result *result);
 /* Whether the service asks the host to run its stage command again and report the result. */
 bool refusal_wants_stage(const struct baton_result *result);
 
-/* Whether the refusal shows that the service has stored the request's stage. During a pause or drain, the service
- * refuses the request before it stores the stage. */
+/* Whether the refusal shows that the service has stored the stage that the request carried. This is false for a pause
+ * or drain, because the service refuses the request before it stores the stage. */
 bool refusal_has_taken_stage(const struct baton_result *result);
 
 #endif

@@ -17,8 +17,8 @@
 #include "run/firing/times.h"
 
 enum {
-    /* How long an agent's standby polls before it queues. Most jobs end sooner, and their standbys then need no
-     * connection of their own. */
+    /* How long an agent's standby polls before it waits in the service's queue. A queued request needs a connection of
+     * its own, and most jobs end within this time, so most standbys never need one. */
     POLLING_MS = 10000,
     POLL_DELAY_MS = 1000,
     POLL_DELAY_LEAST_MS = 100,
@@ -29,9 +29,9 @@ enum {
 
 /* ---- refusals ---- */
 
-/* Schedules the next poll of a standby that waits for another host's attempt. The standby polls several times even in a
- * short window, and at the latest when the other host's lock or the retry delay ends. During a last attempt, the
- * interval grows. */
+/* Schedules the next poll of a standby that waits for another host's attempt. The delay is short enough for several
+ * polls even in a short window, and ends at the latest when the other host's lock expires or the retry delay ends.
+ * While the other host runs the last allowed attempt, the delay grows from poll to poll. */
 static void plan_attempt_poll(const struct step *step, const struct baton_result *result)
 {
     struct firing *firing = step->firing;
@@ -78,8 +78,8 @@ static void plan_next_request(const struct step *step, const struct firing_respo
         plan_attempt_poll(step, response->result);
         return;
     }
-    /* The service can queue a request for this obstacle. If the refused request was already a queued one, the next one
-     * backs off, to avoid a busy loop. */
+    /* Unless the error code is `frozen`, the next request can wait in the service's queue. If the refused request was
+     * already allowed to wait there, the host backs off first, to avoid a busy loop. */
     if (!refusal_is_frozen(response->result)) {
         firing->queues = true;
         if (was_queued) {
@@ -87,7 +87,8 @@ static void plan_next_request(const struct step *step, const struct firing_respo
         }
         return;
     }
-    /* Other hosts or jobs may be waiting for this turn, so the host should notice the obstacle's end soon. */
+    /* If other hosts or jobs may be waiting for this host to run, it polls instead of backing off, so that it notices
+     * soon when the obstacle is gone. */
     if (step->rules->is_participant || standby_awaits_turn(step, response)) {
         plan_turn_poll(step);
         return;
@@ -95,8 +96,9 @@ static void plan_next_request(const struct step *step, const struct firing_respo
     step_back_off(step, firing->backoffs++, firing->standby_until_ms);
 }
 
-/* Gives up the turn of a host with a stage because of a pause or drain. The host sends one last request, which records
- * a skip. Otherwise the later stages would wait for this host once the pause or drain has ended. */
+/* Makes a host with a stage give up its turn, when it stops waiting for a pause or drain to end. The host sends one
+ * last request, which records a skip. Without that record, the later stages would wait for this host after the pause or
+ * drain. */
 static void give_up_turn(const struct step *step)
 {
     struct firing *firing = step->firing;
@@ -125,25 +127,27 @@ static void handle_outage(struct step *step, const struct baton_result *result)
     struct firing *firing = step->firing;
     uint64_t until_ms = standby_outage_until_ms(step, result);
     uint64_t left_ms = step_time_until(step, until_ms);
-    /* While another host has the last attempt, the outage is not reported, and the last refusal remains the reason. */
+    /* If this host only stands by during another host's last attempt, the outage is not reported. The previous refusal
+     * remains the reported reason why the host did not run the firing. */
     step->decision.is_silent = standby_awaits_last_attempt(firing);
     firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
     firing->is_settled = left_ms == 0;
     firing->queues = firing->queues && !step->rules->is_agent;
     step_back_off(step, 0, until_ms);
-    /* The service may have said when to ask again. */
+    /* If the service has sent a retry delay (`remaining_ms`), wait at least that long, but not beyond `until_ms`. */
     firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, left_ms));
 }
 
-/* Whether the host gives up recording its decline, after the request with that decline has met an outage. */
+/* Whether the host gives up recording its decline, after the request that carried the decline has failed in an
+ * outage. */
 static bool drops_decline(const struct step *step)
 {
     const struct firing *firing = step->firing;
     if (firing->decline.reason == DECLINE_NONE) {
         return false;
     }
-    /* A host with a stage keeps sending its skip. No later check would repeat it, and the later stages wait until it is
-     * recorded. */
+    /* A host with a stage keeps sending a skip, if it retries after outages at all. The later stages wait until the
+     * skip is recorded, and the host runs no further check that would produce the skip again. */
     if (firing->decline.reason == DECLINE_SKIP && step->rules->has_stage && step_is_persistent(step)) {
         return false;
     }
@@ -153,8 +157,8 @@ static bool drops_decline(const struct step *step)
 
 /* ---- declines and stages ---- */
 
-/* Returns the time from a decline to the next check. If the firing waits for its turn, that time shrinks in a short
- * window, so that another check still happens. */
+/* Returns the time from a decline to the next check, normally FIRING_RECHECK_MS. If the firing waits for its turn and
+ * little of its window is left, the time is shorter, so that another check still fits into the window. */
 static uint64_t recheck_ms(const struct step *step, const struct firing_response *response)
 {
     if (!standby_awaits_turn(step, response)) {
@@ -212,11 +216,11 @@ static bool replaces_key(const struct step *step, const struct firing_response *
     if (step->rules->stands_by) {
         return true;
     }
-    /* A caller that chose the key wants to know what became of its grant, so it gets the refusal. */
+    /* A caller that chose the key (--key) wants to know what became of the grant, so the refusal is reported to it. */
     if (step->rules->has_own_key) {
         return false;
     }
-    /* A caller without its own key also gets the refusal, unless the grant merely expired or the host is persistent
+    /* Otherwise the host asks again if the grant merely expired, or if the host retries lost grants in general
      * (`step_is_persistent`). */
     bool has_expired = result_has_string(json_object_get(response->problem, "run"), "outcome", "expired");
     return has_expired || step_is_persistent(step);
@@ -234,10 +238,11 @@ void response_handle(struct step *step, const struct firing_response *response)
     firing->heard_ms = step->now->boot_ms;
     standby_note_progress(step, response);
     if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
-        /* The trigger is a rerun, so the host asks again with the flag that accepts one. */
+        /* The firing is a rerun that an operator has triggered, so the host asks again with the flag that accepts
+         * reruns. */
         firing->is_rerun = step->decision.is_silent = true;
     } else if (response_reports_stage_failure(firing) && strcmp(result->code, "invalid_field") == 0) {
-        /* Nodes up to 0.6.0 do not know `stage_failed`. */
+        /* Nodes up to version 0.6.0 reject the decline `stage_failed`, so the host asks again with `declined`. */
         firing->declines_plainly = step->decision.is_silent = true;
     } else if (firing->decline.reason != DECLINE_NONE) {
         handle_decline_response(step, response);

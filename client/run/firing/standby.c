@@ -20,7 +20,8 @@ enum { EXPIRY_LAG_MS = 1500 }; /* how long after its deadline the service may ta
 
 /* ---- classification of obstacles ---- */
 
-/* Only an agent distinguishes a drain from a pause. `baton run` treats both as a pause. */
+/* Whether an agent's request was refused because its host is drained. Always false in `baton run`, which treats a drain
+ * as a pause. */
 static bool is_agent_drained(const struct step *step, const struct firing_response *response)
 {
     return step->rules->is_agent && json_is_true(json_object_get(response->problem, "drained"));
@@ -31,9 +32,9 @@ static bool is_agent_retry(const struct step *step)
     return step->rules->is_agent && step->rules->attempts > 1 && step->firing->is_attempted;
 }
 
-/* Whether the pause or drain began after the firing came due. A service of version 0.5.0 does not report when a pause
- * or drain began. But if this host was already waiting until the end of the window, it must have joined the round
- * before the pause or drain. */
+/* Whether the pause or drain began after the firing came due, which normally follows from the refusal's `created_at`. A
+ * service of version 0.5.0 does not send that field. So the result is also true if this host was already waiting until
+ * the end of the window, because it must then have joined the round before the pause or drain. */
 static bool interrupts_round(const struct step *step, const struct firing_response *response)
 {
     int64_t began_s = 0;
@@ -57,7 +58,8 @@ static enum wait_obstacle obstacle_of_drain(const struct step *step, const struc
  * pause. */
 static enum wait_obstacle obstacle_of_frozen(const struct step *step, const struct firing_response *response)
 {
-    /* Only an agent waits for its host's reboot. A `baton run` would not survive it, and treats it as a halt. */
+    /* Only an agent waits for its host's reboot. A `baton run` would not survive the reboot, and handles this refusal
+     * like one for a halt. */
     if (step->rules->is_agent && refusal_is_own_reboot(response->result)) {
         return WAIT_FOR_REBOOT;
     }
@@ -106,8 +108,8 @@ static enum wait_obstacle obstacle_of(const struct step *step, const struct firi
     return firing_skips_overlap(step->firing, result) ? WAIT_FOR_OVERLAP : WAIT_FOR_EARLIER_RUN;
 }
 
-/* A refusal for a drain does not change the firing's record in the service, so it leaves `awaits_turn` unchanged
- * too. */
+/* A drain leaves an agent's `awaits_turn` unchanged, because the service does not change its record of the firing when
+ * it refuses a drained host. */
 void standby_note_progress(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -122,8 +124,9 @@ void standby_note_progress(const struct step *step, const struct firing_response
 
 /* ---- the end of a wait after a refusal ---- */
 
-/* Returns when the wait for `obstacle` ends, if its limit counts from the planned instant. Otherwise, or if that time
- * has passed, returns 0. */
+/* Converts the table's limit for `obstacle` into the time at which the wait ends. Returns WAIT_FOREVER for a wait until
+ * the end of the window. Returns 0 if the time has passed, or if the table has no limit that counts from the planned
+ * instant. */
 static uint64_t limit_until_ms(const struct step *step, enum wait_obstacle obstacle)
 {
     uint64_t limit_ms = wait_table_limit_ms(step->rules, obstacle);
@@ -145,8 +148,8 @@ static uint64_t turn_until_ms(const struct step *step, enum wait_obstacle obstac
     return has_own_limit ? limit_until_ms(step, obstacle) : step->firing->wait_until_ms;
 }
 
-/* Returns until when the host stands by during another host's last attempt. The wait starts again for each new
- * grant. */
+/* Returns until when the host stands by during another host's last attempt: FIRING_LAST_ATTEMPT_MS after the first
+ * refusal that named the current grant. Stores that time and the grant's token in the firing. */
 static uint64_t last_attempt_until_ms(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -172,8 +175,9 @@ static uint64_t obstacle_until_ms(const struct step *step, const struct firing_r
     }
 }
 
-/* If another firing holds the lock or slot, it may soon be free, so two more rows of the table apply. Returns until
- * when the host waits according to these rows, or 0. */
+/* Returns until when the host waits because a different firing holds the lock or slot, or 0 if there is no such wait.
+ * That firing's holder may be dead, or may never confirm its grant. The table has a row for each of these cases, in
+ * addition to the row for the refusal's obstacle. */
 static uint64_t holder_until_ms(const struct step *step, const struct firing_response *response)
 {
     const json_t *holder = json_array_get(json_object_get(response->problem, "holders"), 0);
@@ -232,8 +236,8 @@ bool standby_awaits_last_attempt(const struct firing *firing)
 static uint64_t service_until_ms(const struct step *step, const struct baton_result *result)
 {
     const struct firing *firing = step->firing;
-    /* A service that is too old for the request may not be upgraded for a long time, so only a standby waits for
-     * that. */
+    /* Decide whether the host keeps retrying. If the service is too old for the request, only a standby does, because
+     * the upgrade may take a long time. */
     bool persists = acquire_awaits_upgrade(NULL, result) ? step->rules->stands_by : step_is_persistent(step);
     if (!persists) {
         /* A plain lock does not ask again, because its request has already used up its `wait`. */
@@ -250,7 +254,8 @@ static uint64_t service_until_ms(const struct step *step, const struct baton_res
     return limit_until_ms(step, WAIT_FOR_SERVICE);
 }
 
-/* For a job with constraints, an outage does not shorten the wait that an earlier refusal has started. */
+/* Returns until when the host retries during an outage. A job with constraints (it is rolling, or has a group or
+ * parents) retries at least until the end of the wait that an earlier refusal has started. */
 uint64_t standby_outage_until_ms(const struct step *step, const struct baton_result *result)
 {
     uint64_t until_ms = service_until_ms(step, result);
@@ -282,11 +287,13 @@ bool standby_outlasts_decline(const struct step *step, const struct firing_respo
     if (!step->rules->is_agent && refusal_is_rejection(result)) {
         return false;
     }
-    /* With `overlap: skip`, the firing is skipped once the job's `wait` is over, whatever the checks say. */
+    /* With `overlap: skip`, the host stops if an earlier run still holds the lock and the wait for it is over, whatever
+     * the reason for the decline. */
     if (firing_skips_overlap(step->firing, result) && standby_until_ms(step, response) <= step->now->boot_ms) {
         return false;
     }
-    /* The condition may become true while the firing has to wait anyway, for example for a parent. */
+    /* If a check such as `only_if` has declined, but the firing has to wait anyway (for a parent, for example), the
+     * host keeps trying, because the check may pass by then. */
     if (step->firing->decline.reason == DECLINE_CONDITION && standby_awaits_turn(step, response)) {
         return true;
     }

@@ -27,13 +27,16 @@ uint64_t step_after_planned(const struct step *step, uint64_t ms);
 
 void step_ask_after(const struct step *step, uint64_t delay_ms);
 
-/* Postpones the next request by a random delay that grows with `doublings`, and ends by `until_ms`. */
+/* Postpones the next request by a random delay that grows with `doublings`. The delay ends at `until_ms` at the
+ * latest. */
 void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms);
 
-/* Resets the wait that the last refusal has started, and marks the checks as due again. */
+/* Forgets the wait that the last refusal has started, so that the next request does not wait in the service's queue.
+ * The checks must then run again before the next attempt. */
 void step_reset_standby(const struct step *step);
 
-/* Counts a grant that ended before a job could start under it. Returns whether the host requests another one. */
+/* Counts a grant that ended before the job could start, and returns whether the host requests the lock again. After
+ * several such grants in a row, a persistent host (see below) backs off, and any other host gives up. */
 bool step_retry_grant(struct step *step);
 
 /* Whether the job is a plain lock, with no timetable and no standby. Its request waits in the service's queue for up to

@@ -36,41 +36,45 @@ static const struct row table[WAIT_OBSTACLES] = {
     /* No other host can run a participant's turn, so the participant waits for its own run of the previous round to
      * end. */
     [WAIT_FOR_EARLIER_RUN]       = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
-    /* The holder may be dead, and the lock that it left must not make this firing miss too. */
+    /* The host that holds the lock for an earlier firing may be dead. Waiting for that lock to expire keeps this firing
+     * from being missed too. */
     [WAIT_FOR_EARLIER_FIRING]    = {WAIT_ON_TIME,     WAIT_WINDOW,  WAIT_ON_TIME, WAIT_TURN},
-    /* The grant's response may have been lost, in which case nothing runs under the grant. This wait is a minimum, and
-     * also applies with `overlap: skip`. */
+    /* The holder may never have received its grant, and then runs nothing. So the host waits at least until that grant
+     * lapses, even with `overlap: skip`. */
     [WAIT_FOR_UNCONFIRMED_GRANT] = {WAIT_LAPSE,       WAIT_LAPSE,   WAIT_LAPSE,   WAIT_LAPSE},
-    /* The job asks to drop such a firing, and the service has recorded it as skipped. */
+    /* With `overlap: skip`, a firing is dropped while an earlier run holds the lock. The service has recorded the
+     * skip. */
     [WAIT_FOR_OVERLAP]           = {WAIT_NO,          WAIT_NO,      WAIT_NO,      WAIT_NO},
-    /* The purpose of a policy's minimum hold time is to make starts less frequent. */
+    /* A policy's minimum hold time is meant to make starts less frequent, so by default the host does not wait for
+     * it. */
     [WAIT_FOR_MIN_HOLD]          = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_NO},
     /* A host with a stage must not give up its turn, because the later stages wait for it. */
     [WAIT_FOR_MIN_HOLD_IN_STAGE] = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
 
-    /* A job with constraints is meant to wait for its turn. A plain job meets these obstacles only through a policy or
-     * another host's configuration. */
+    /* A job with constraints is meant to wait for its turn. Other jobs wait only if they have a window: they meet the
+     * next two obstacles only through a policy or another host's configuration. */
     [WAIT_FOR_SLOT]              = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
     [WAIT_FOR_PARENT]            = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
     [WAIT_FOR_LIMIT]             = {WAIT_WINDOW,      WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
 
-    /* A pause is meant to skip firings. A participant still asks for as long as its own `jitter`, `wait` and checks
-     * could have delayed its start. */
+    /* A pause is meant to skip firings, so by default the host gives up. A participant still asks for as long as its
+     * own `jitter`, `wait` and checks could have delayed its start. */
     [WAIT_FOR_PAUSE]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_DELAYS},
     /* A round that has begun should not end with only some of its hosts done. */
     [WAIT_FOR_PAUSE_IN_ROUND]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
-    /* A short drain must not cost a participant its turn. After a long drain, a late start would surprise the
-     * operator. */
+    /* A participant without a window waits for an hour. That way a short drain does not cost it its turn, and a long
+     * drain is not followed by a late start that would surprise the operator. */
     [WAIT_FOR_DRAIN]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_HOUR},
-    /* A refusal for a drain leaves the firing's record unchanged, so the service still expects this host to ask. */
+    /* The firing was already waiting for its turn when the drain began. The service's record of the firing still says
+     * so, and the service therefore expects this host to keep asking. */
     [WAIT_FOR_DRAIN_IN_TURN]     = {WAIT_TURN,        WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
     /* The service expects the hosts of a job with constraints to keep asking for each retry. */
     [WAIT_FOR_DRAIN_IN_RETRY]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_HOUR},
     /* A planned reboot must not make the host's other jobs miss a firing. */
     [WAIT_FOR_REBOOT]            = {WAIT_HOUR_DELAYS, WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
 
-    /* The condition may become true later. Without a window, the host leaves the firing to the other hosts, unless the
-     * job is rolling and no other host could run it. */
+    /* `only_if` may pass later, so the host keeps checking if the job has a window, or is rolling so that no other host
+     * could run this turn. Otherwise the host leaves the firing to the other hosts. */
     [WAIT_FOR_ONLY_IF]           = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_WINDOW},
     /* As with a drain, the service expects the hosts of a job with constraints to keep asking for each retry. */
     [WAIT_FOR_ONLY_IF_IN_RETRY]  = {WAIT_NO,          WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
@@ -96,8 +100,8 @@ static enum wait_limit row_find_longest(const struct row *row, const struct firi
 }
 
 /* Whether the table's `limit` also applies to a `baton run` that is not a standby. Cron starts `baton run` on every
- * host, and those that are refused should exit. So it stands by only on request, and otherwise waits only where no
- * other host could take its place. */
+ * host, and the processes that are refused should normally exit at once. The exceptions are a wait for a turn, a wait
+ * for `only_if`, and an outage if the host is a participant with a window. */
 static bool waits_without_standby(const struct firing_rules *rules, enum wait_obstacle obstacle, enum wait_limit limit)
 {
     if (obstacle == WAIT_FOR_SERVICE) {
@@ -114,15 +118,16 @@ enum wait_limit wait_table_find(const struct firing_rules *rules, enum wait_obst
 
 static uint64_t turn_limit_ms(const struct firing_rules *rules, enum wait_obstacle obstacle)
 {
-    /* If --wait is the only limit that `baton run` was given, it waits for just that long. */
+    /* A `baton run` with --wait that has no window and is not a standby waits only as long as --wait says. The result 0
+     * stands for that. */
     if (rules->wait_ms > 0 && !rules->has_window && !rules->stands_by) {
         return 0;
     }
     if (rules->has_timetable) {
         return WAIT_FOREVER;
     }
-    /* Without a timetable there is no window. A participant still waits for a slot, or most hosts would never run the
-     * job. */
+    /* Without a timetable there is no window to wait in. A participant without a `wait` still waits up to an hour for a
+     * slot, because otherwise most hosts would never run the job. */
     bool awaits_slot = rules->is_participant && rules->wait_ms == 0 && obstacle == WAIT_FOR_SLOT;
     return awaits_slot ? HOUR_MS : 0;
 }

@@ -59,8 +59,9 @@ enum wait_limit {
     WAIT_HOUR,        /* until an hour after the planned instant */
     WAIT_HOUR_DELAYS, /* as WAIT_HOUR, plus `jitter` and `wait` */
     WAIT_WINDOW,      /* until the window ends; without an explicit one, until the next firing */
-    /* Like WAIT_WINDOW, but also in a `baton run` that does not stand by. `turn_limit_ms` shortens this wait for a job
-     * without a timetable, and if --wait is the only limit given. */
+    /* Like WAIT_WINDOW, but it also applies to a `baton run` that does not stand by. The wait is shorter
+     * (`turn_limit_ms`) in two cases: the job has no timetable, or `baton run` has --wait but has no window and does
+     * not stand by. */
     WAIT_TURN,
 };
 
@@ -69,7 +70,8 @@ enum wait_limit {
 enum wait_limit wait_table_find(const struct firing_rules *rules, enum wait_obstacle obstacle);
 
 /* Returns the limit of `wait_table_find` as a duration from the planned instant. WAIT_FOREVER means until the window
- * ends. 0 means that the host waits only for the job's `wait`, or that the limit counts from a refusal. */
+ * ends. 0 means that there is no such duration: either the host waits at most for the job's `wait`, or the limit counts
+ * from a refusal (WAIT_BRIEFLY, WAIT_LAPSE). */
 uint64_t wait_table_limit_ms(const struct firing_rules *rules, enum wait_obstacle obstacle);
 
 #endif
