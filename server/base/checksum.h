@@ -15,7 +15,8 @@ struct digest128 {
 uint64_t checksum_64(const void *bytes, size_t len);
 /* The checksum of two pieces, as if they were concatenated. */
 uint64_t checksum_64_joined(const void *first, size_t first_len, const void *second, size_t second_len);
-/* For hash tables whose keys clients choose: without the seed, a client cannot construct collisions. */
+/* A checksum that depends on `seed`, for hash tables whose keys clients choose. A client that doesn't know the seed
+ * cannot construct collisions. */
 uint64_t checksum_64_seeded(const void *bytes, size_t len, uint64_t seed);
 struct digest128 checksum_128(const void *bytes, size_t len);
 bool digest128_equal(const struct digest128 *a, const struct digest128 *b);

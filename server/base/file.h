@@ -7,8 +7,8 @@
 #include "base/error.h"
 #include "base/slice.h"
 
-/* Appends the content of a regular file of at most `limit` bytes to `text`. `mode` (may be NULL) gets its permissions.
- * Every failure is ERROR_INVALID, with a message that names the file. */
+/* Appends the content of a regular file to `text`, and fails if `text` then has more than `limit` bytes. `mode` (may be
+ * NULL) gets the file's `st_mode`. Every failure is ERROR_INVALID, with a message that names the file. */
 enum error file_read(const char *path, size_t limit, struct buffer *text, unsigned *mode, struct error_text *error)
     MUST_CHECK;
 

@@ -20,7 +20,8 @@ struct hashed {
 void hashed_close(struct hashed *hashed); /* frees the buckets, but not the items */
 void hashed_put(struct hashed *hashed, struct hashed_link *link, uint64_t hash);
 void hashed_remove(struct hashed *hashed, struct hashed_link *link); /* `link` must be in the table */
-/* Iterate over the items with this hash, newest first. The caller compares their keys. NULL: there are no more. */
+/* These two functions iterate over the items with the given hash, newest first, and return NULL at the end. Different
+ * keys can have the same hash, so the caller must compare the keys. */
 struct hashed_link *hashed_first(const struct hashed *hashed, uint64_t hash);
 struct hashed_link *hashed_next(const struct hashed_link *link);
 

@@ -86,14 +86,15 @@
 /* Suspended TLS handshakes that are resumed in one iteration of the event loop. Past it: the rest is resumed in later
  * iterations. */
 #define LIMIT_HTTP_HANDSHAKES      16u
-/* HTTPS clients that have not sent a request yet, in libmicrohttpd compatibility mode. Past it: the next client is
- * accepted when one of them sends a request or closes, or replaces one that has been silent for a second. */
+/* HTTPS clients that have not sent a request yet, in libmicrohttpd compatibility mode. Past it: a new client is
+ * accepted only when one of these clients sends a request, closes, or is evicted after a second of silence. */
 #define LIMIT_HTTP_SILENT          256u
 /* Runs of libmicrohttpd in one iteration of the event loop. Past it: its remaining work is done in the next
  * iteration. */
 #define LIMIT_HTTP_ROUNDS          4u
-/* Newly read requests that are executed in one iteration of the event loop. As many deferred requests are executed in
- * addition. Past it: requests are deferred to later iterations, in order of arrival. */
+/* Newly read requests that are executed in one iteration of the event loop. Past it: further requests are deferred to
+ * later iterations, in order of arrival. An iteration executes up to the same number of deferred requests in addition
+ * to the new ones. */
 #define LIMIT_HTTP_REQUESTS        512u
 /* Requests that wait for their responses without being suspended in libmicrohttpd. Past it: further ones are suspended,
  * which costs four system calls each. */
@@ -107,7 +108,7 @@
 #define LIMIT_HTTP_MOVES           32u
 /* Idle connections without TLS that stay in libmicrohttpd between requests, where each keeps a buffer. Past it: further
  * ones stay open, but are detached from the library. That frees the buffer, and costs their next request a few more
- * system calls. */
+ * system calls. The same limit applies to waiting requests that have yet to be detached (http/detached.c). */
 #define LIMIT_HTTP_KEPT            256u
 /* Requests in progress on one node: one for each connection, plus the node's own releases (LIMIT_GIVE_BACKS). Past it:
  * 503 `overloaded`. */
@@ -124,7 +125,8 @@
 /* The longest TTL in milliseconds, both for a policy's maximum and for a schedule without a policy. Past it: 422
  * `ttl_too_long`, or 400 `invalid_field` in a policy. */
 #define LIMIT_TTL_MS                   (7ull * 24u * 3600u * 1000u)
-/* Milliseconds of the safety margin of a schedule without a policy. Past it: nothing, it is a default. */
+/* Milliseconds of the safety margin, unless a policy sets another. A TTL must normally cover the job's estimated
+ * duration plus this margin. Past it: nothing, it is a default. */
 #define LIMIT_DEFAULT_MARGIN_MS        30000u
 /* Slots of a schedule. Past it: 400 `invalid_field` in a policy, 409 `lock_held` for a grant. */
 #define LIMIT_SLOTS                    256u
@@ -145,8 +147,8 @@
  * ended runs. Past it: the run that ended first is forgotten. */
 #define LIMIT_RUNS_PER_SCHEDULE        16u
 /* Occurrences of each kind that a schedule remembers: past instants, future instants and other names. Running
- * occurrences are never forgotten, and may exceed the limit. Past it: the earliest past instant is forgotten and
- * becomes the floor, up to which no instant can run. Of the other two kinds, the oldest record is forgotten. */
+ * occurrences are never forgotten, and may exceed the limit. Past it: the earliest past instant is forgotten, and from
+ * then on no instant up to that time can run. Of the other two kinds, the oldest record is forgotten. */
 #define LIMIT_OCCURRENCES_PER_SCHEDULE 64u
 /* Milliseconds for which a schedule that has no policy, timetable, lock or halt is remembered, 40 days. Past it: the
  * schedule is forgotten. */
@@ -156,15 +158,16 @@
 #define LIMIT_RENEWALS      1000u
 /* Acquires in one batch. Past it: 400 `invalid_field`. */
 #define LIMIT_ACQUISITIONS  1000u
-/* Cost of the items of one batch that are submitted together, in bytes of the schedules that they touch
- * (service/portion.h). Past it: the remaining items are submitted when these have been decided. */
+/* Cost of one portion of a batch. A batch's items are submitted in portions, and an item costs about the bytes of the
+ * schedule that it touches (service/portion.h). Past it: the remaining items wait until this portion has been
+ * decided. */
 #define LIMIT_PORTION_COST  (32u * 1024u * 1024u)
 /* Groups, whose slots several schedules share. Past it: 507 `capacity` for a new one. */
 #define LIMIT_GROUPS        10000u
 /* Slots of a group. Past it: 400 `invalid_field`. */
 #define LIMIT_GROUP_SLOTS   10000u
-/* Holders that are listed when a full group refuses an acquire. Past it: the oldest are listed, and `held` counts
- * all. */
+/* Holders that are listed when a full group refuses an acquire. Past it: the oldest are listed, and the response's
+ * field `held` has the total number. */
 #define LIMIT_GROUP_HOLDERS 64u
 /* Freezes. A freeze, or pause, blocks new grants for the schedules in its scope. Past it: 507 `capacity` for a new
  * one. */
@@ -195,24 +198,24 @@
 /* Bytes of a page of jobs. Past it: the page ends early, and gives `next`. */
 #define LIMIT_JOB_PAGE_BYTES   (2u * 1024u * 1024u)
 /* Warnings about missed and failed firings, halts and mismatches that a node logs in a minute, per prefix of the
- * schedule id. Past it: one line counts the rest. */
+ * schedule id. Past it: further warnings are suppressed, and one log line gives their number. */
 #define LIMIT_FIRING_WARNINGS  100u
-/* Prefixes that each get their own LIMIT_FIRING_WARNINGS in one minute. Past it: all further prefixes share one such
- * allowance. */
+/* Prefixes of schedule ids whose warnings are counted separately against LIMIT_FIRING_WARNINGS in one minute. Past it:
+ * the warnings of all further prefixes are counted together. */
 #define LIMIT_WARNING_PREFIXES 100u
 /* Declarers that a timetable lists by name. A declarer is a host that has sent the timetable. Past it: a new declarer
- * replaces the one that was seen longest ago, if that was at least a day ago or the new one has changed the definition.
- * Otherwise the new one is not listed. If only one listed declarer has the stored definition, a new declarer with
- * another definition never replaces that one. */
+ * replaces the declarer that was seen longest ago, provided that this was at least a day ago or the newcomer has
+ * changed the timetable's definition. Otherwise the newcomer is not listed. The last listed declarer that agrees with
+ * the stored definition is never replaced by a newcomer that disagrees. */
 #define LIMIT_DECLARERS        16u
 /* Declarers that don't fit into a timetable's list (LIMIT_DECLARERS) and are not agents. The timetable keeps a hash of
- * each one's name, so that it is not deleted while they use it. Past it: further ones share one hash and can't
- * withdraw, so the timetable stays until they are stale. */
+ * each declarer's name, so that the timetable is not deleted while they use it. Past it: further declarers share one
+ * entry that none of them can withdraw, so the timetable stays until that entry is stale. */
 #define LIMIT_UNLISTED         256u
 /* Records of firings in a schedule's ledger. Past it: the oldest closed one is dropped. */
 #define LIMIT_FIRINGS          256u
-/* Records that a ledger may grow to when the state has reached half its limit. Past it: the oldest closed one is
- * dropped. */
+/* Records that a ledger may grow to once the replicated state has reached half of LIMIT_STATE_BYTES. A ledger that is
+ * already longer keeps its length. Past it: the oldest closed record is dropped. */
 #define LIMIT_FIRINGS_ASSURED  16u
 /* Records in a ledger, in addition to LIMIT_FIRINGS, of firings that were granted more than LIMIT_AHEAD_MS early. Past
  * it: the one granted first is dropped. */
@@ -232,8 +235,9 @@
 /* Firings that one tick opens. A tick is the leader's command that opens and closes firings. Past it: the rest goes
  * into the next tick, or is recorded as one gap of missed firings. */
 #define LIMIT_TICK_INSTANTS    16u
-/* Acquires that wait as standbys for one firing. Past it: a further acquire is tried once without waiting, and its
- * refusal has `"standby": false`, unless old standbys can be dismissed to make room (`standby_admit`). */
+/* Acquires that wait as standbys for one firing. Past it: if a standby has waited long, standbys are dismissed to make
+ * room (`standby_admit`). If there is still no room, the new acquire is tried once without waiting, and its refusal has
+ * `"standby": false`. */
 #define LIMIT_STANDBYS         8u
 /* Milliseconds in which the holder of a provisional grant must confirm it with a renewal; less if the TTL is shorter.
  * Past it: the grant ends as `abandoned`. */
@@ -286,9 +290,9 @@
 #define LIMIT_JOB_HOSTS           10000u
 /* The highest stage of a participant. Hosts with a lower stage go first. Past it: 400 `invalid_field`. */
 #define LIMIT_STAGE               1000000u
-/* Milliseconds for which a waiting participant of a rolling job yields to another one whose last start is older, but
- * which has not requested the lock yet; at most half of the request's wait. This is longer than an agent's longest
- * delay between polls. Past it: the waiting participant takes the turn. */
+/* Milliseconds for which a free slot of a rolling job is kept for the participant whose last start is older, if that
+ * participant has not requested the lock yet; at most half of the waiting request's wait. This is longer than an
+ * agent's longest delay between polls. Past it: the participant that is already waiting takes the turn. */
 #define LIMIT_TURN_HOLD_MS        5000u
 /* Parents of a job, the jobs in its `after` key. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u
@@ -305,7 +309,8 @@
 /* Steps to merge the job lists of one host's agents. Past it: no more ids are shown, and each job that has not been
  * merged yet is counted once for every distinct list that contains it. */
 #define LIMIT_MERGE_STEPS         200000u
-/* State changes of agents that the leader logs in a minute, per new state. Past it: one line counts the rest. */
+/* State changes of agents that the leader logs in a minute, per new state. Past it: further changes are not logged, and
+ * one log line gives their number. */
 #define LIMIT_AGENT_LOG_LINES     100u
 
 /* ---- API tokens ---- */
@@ -345,8 +350,8 @@
 /* Readers of events at one node. Past it: 503 `overloaded`. */
 #define LIMIT_EVENT_READERS       1000u
 /* Bytes of events that a reader gets at once; the last event may exceed this. Past it: the rest follows in later
- * iterations of the event loop. Refusals and admin requests are not stored for later, so they are dropped once they
- * fill half of a portion. */
+ * portions. Events about refused acquires and admin requests can't wait for a later portion, so further ones are
+ * dropped once they fill half of this size. */
 #define LIMIT_EVENT_PORTION_BYTES (64u * 1024u)
 /* Up-to-date readers that are sent new events in one call of fanout_turn, which can run twice between two polls for
  * I/O. Past it: the others follow in later calls. */
@@ -363,16 +368,16 @@
 #define LIMIT_ENTRY_BYTES         (512u * 1024u)
 /* Entries that are proposed and not applied. Past it: operations wait in their queue. */
 #define LIMIT_ENTRIES_IN_FLIGHT   2u
-/* Schedules whose locks expire, or that are forgotten, when one entry is applied. Those that are due in the same
- * millisecond stay together, and may exceed this. Past it: no-op entries first advance the time in steps, and
- * operations wait in their queue. */
+/* Schedules whose locks expire, or that are forgotten, when one entry is applied. Schedules that are due in the same
+ * millisecond stay together, and may exceed this. Past it: the leader first proposes empty entries that each advance
+ * the time only part of the way, and operations wait in their queue meanwhile. */
 #define LIMIT_ENTRY_ENDS          500u
 /* Undecided operations on one node. This includes forwarded ones on the leader, but not those that may wait for a lock.
  * The same limit applies to pending reads, and to the items of pending batches of acquires. Past it: 503
  * `overloaded`. */
 #define LIMIT_OPERATIONS_QUEUED   16384u
-/* Read-index requests that are pending at the leader; each covers all reads that wait at one member. Past it: the
- * leader rejects the request, and the member's reads wait until it has repeated it. */
+/* Read-index requests that are pending at the leader. A member sends one such request for all of its waiting reads.
+ * Past it: the leader rejects the request, and the reads wait until the member has sent it again. */
 #define LIMIT_READ_REQUESTS       1024u
 /* Schedules for which one read-index request asks the leader to count the waiters. Past it: the rest goes into the next
  * request. */
@@ -407,8 +412,9 @@
 /* Entries from before a snapshot that the log keeps for slow followers, on disk and in memory. Past it: older entries
  * are dropped, and their segments recycled. */
 #define LIMIT_SNAPSHOT_TRAILING           2048u
-/* Bytes of the log records that hold those trailing entries; only half a segment if the disk's reserve of free space is
- * gone. One entry always stays. Past it: older entries are dropped, and their segments recycled. */
+/* Bytes of the log records that hold the entries of LIMIT_SNAPSHOT_TRAILING. The limit is only half a segment if the
+ * disk's reserve of free space is gone. One entry always stays. Past it: older entries are dropped, and their segments
+ * recycled. */
 #define LIMIT_SNAPSHOT_TRAILING_BYTES     (16u * 1024u * 1024u)
 /* Milliseconds for which a leader stops proposing, so that its own disk can catch up with its followers' before a
  * snapshot that is due. Past it: the leader continues without the snapshot, and tries again each minute. */
@@ -472,8 +478,8 @@
 /* Bytes that a connection's send buffer may hold beyond what the kernel has accepted. Past it: the rest stays in the
  * queues, where urgent frames can overtake others. */
 #define LIMIT_PEER_SEND_AHEAD_BYTES       (256u * 1024u)
-/* Milliseconds for which the leader delays entries to a follower that the quorum doesn't need. Past it: they are
- * sent. */
+/* Milliseconds for which a busy leader delays entries to a follower that the quorum doesn't need, so that the follower
+ * can store several entries with one disk write. Past it: the entries are sent. */
 #define LIMIT_PEER_DEFER_MS               4u
 /* Peer connections that have not completed the handshake. Past it: the oldest is closed. */
 #define LIMIT_PEER_HALF_OPEN              64u
@@ -502,9 +508,11 @@
 /* Idle milliseconds after the last record of the log. Past it: a marker record is written, which shows that the last
  * record was complete. */
 #define LIMIT_MARKER_MS        1000u
-/* Free bytes that the disk should have. Past it: `/health` is degraded by `disk_low`. */
+/* Free bytes that the disk should have at least. Past it: with less free space, `/health` reports the node as degraded,
+ * with the reason `disk_low`. */
 #define LIMIT_DISK_LOW_BYTES   (64u * 1024u * 1024u)
-/* Percent of the disk that should be free. Past it: `/health` is degraded by `disk_low`. */
+/* Percent of the disk that should be free at least. Past it: with less free space, `/health` reports the node as
+ * degraded, with the reason `disk_low`. */
 #define LIMIT_DISK_LOW_PERCENT 10u
 /* Bytes of the identity file. Past it: it is refused as damaged, exit 65. */
 #define LIMIT_IDENTITY_BYTES   (1024u * 1024u)

@@ -31,9 +31,9 @@ static void put_two_digits(char *text, uint32_t value)
     text[1] = (char)('0' + value % 10);
 }
 
-/* Writes the digits of YYYY-MM-DD into `text`. This avoids gmtime_r, which takes a lock and about a thousand
- * instructions, because a response has two timestamps for each lock that it lists. The calculation starts each year in
- * March, so that a leap day is the last day of its year, and counts from the year −400, so that no number is
+/* Writes the digits of YYYY-MM-DD into `text`. gmtime_r is too slow for this: it takes a lock and about a thousand
+ * instructions, and an HTTP response has two timestamps for each lock that it lists. The calculation starts each year
+ * in March, so that a leap day is the last day of its year, and counts from the year −400, so that no number is
  * negative. */
 static void put_date(char *text, uint32_t days_since_year_0)
 {

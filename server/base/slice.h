@@ -11,8 +11,8 @@
 
 #include "base/check.h"
 
-/* Bytes owned elsewhere; not terminated. `base` is NULL exactly when the value is absent; a present empty value has
- * len 0 and a base. */
+/* A range of bytes that are owned elsewhere, and need not end with a NUL byte. A NULL `base` means that the value is
+ * *absent*. An empty value is different: it has `len` 0 and a `base` that is not NULL. */
 struct slice {
     const uint8_t *base;
     size_t len;
@@ -57,8 +57,8 @@ void buffer_init(struct buffer *buffer);
 void buffer_close(struct buffer *buffer);                /* frees, and leaves it initialised */
 void buffer_clear(struct buffer *buffer);                /* keeps the memory */
 void buffer_reserve(struct buffer *buffer, size_t more); /* makes room to append `more` bytes */
-/* Appends `len` bytes, their content undefined, and returns where they begin (never NULL; valid until the next
- * growth). */
+/* Appends `len` uninitialized bytes, and returns a pointer to the first of them. The pointer is never NULL, and is
+ * valid until the buffer next grows. */
 static inline uint8_t *buffer_extend(struct buffer *buffer, size_t len)
 {
     if (buffer->base == NULL || len > buffer->capacity - buffer->len) {
@@ -81,9 +81,9 @@ static inline void buffer_append_slice(struct buffer *buffer, struct slice slice
 void buffer_printf(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 struct slice buffer_slice(const struct buffer *buffer);
 
-/* Memory for many small objects that are freed together. `limit` bounds the total of the requested sizes: beyond it
- * arena_alloc returns NULL, so that untrusted input cannot exhaust memory. With 0 there is no limit, and running out of
- * memory aborts. */
+/* Memory for many small objects that are freed together. `limit` bounds the total of the requested sizes, and 0 means
+ * no limit. Beyond the limit, arena_alloc returns NULL, so that untrusted input cannot exhaust memory. If malloc fails,
+ * the process aborts. */
 struct arena_block;
 struct arena {
     struct arena_block *blocks; /* newest first */
