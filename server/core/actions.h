@@ -12,7 +12,8 @@ struct action_query {
     /* The reader's access rights. Actions on hosts and on members of the cluster are shown only if the permit covers
      * all schedules, and other actions only if it overlaps their subject. */
     const struct permit *permit;
-    /* Selects the actions on this job, on its hosts' schedules, and on scopes that cover it. Absent: all actions. */
+    /* Selects the actions on this job, on its schedules JOB@HOST, and on patterns such as `db-*` that match it. Absent:
+     * all actions. */
     struct slice job;
     uint64_t after; /* the number of the last action that was read; 0: none */
 };

@@ -29,8 +29,8 @@ static bool command_adds_schedule(const struct command *command)
            command->kind == COMMAND_PUT_TIMETABLE || command->kind == COMMAND_PUT_NOTIFIER;
 }
 
-/* True for the commands that may use the reserved bytes of the state. Each of them has a limit of its own, so a state
- * that is full except for its reserve must not be named as the reason for their refusal. */
+/* True for the commands that may use the reserve, the last LIMIT_STATE_RESERVE_BYTES of the state. They still work when
+ * the rest of the state is full. So if one is refused, the reason is a limit of its own, and not "state". */
 static bool command_uses_reserve(const struct command *command)
 {
     return command->kind == COMMAND_PUT_GROUP || command->kind == COMMAND_PUT_FREEZE ||
@@ -47,8 +47,8 @@ const char *capacity_find_reached(const struct lock_table *table, const struct c
     if (command->kind == COMMAND_PUT_FREEZE && table->freezes.by_scope.count >= LIMIT_FREEZES) {
         return "pauses";
     }
-    /* This may run on a follower, whose table can be a few entries behind the leader's and so not show the limit as
-     * reached exactly. Of the limits that apply to the command and count as full, the fullest is therefore named. */
+    /* Name the fullest of the limits that apply to the command and are at least nearly full. An exact test would not
+     * do, because this may run on a follower, whose table can be a few entries behind the leader's. */
     const struct {
         const char *name;
         bool is_needed;

@@ -11,9 +11,9 @@
 enum capacity { CAPACITY_NAMES, CAPACITY_TIMETABLES, CAPACITY_STATE };
 #define CAPACITIES (CAPACITY_STATE + 1)
 
-/* A limit counts as full from this usage on, in thousandths. With a threshold of 1000, a full cluster would seem to
- * recover whenever one name expires. And the bytes of state would never count as full, because a request that doesn't
- * fit is refused before they reach the limit. */
+/* A limit counts as full from this usage on, in thousandths. It is below 1000 for two reasons. A full cluster should
+ * not seem to recover whenever one name expires. And the state's bytes hardly ever reach their limit exactly, because a
+ * request that doesn't fit is refused. */
 #define CAPACITY_FULL_PERMILLE 999u
 
 /* Returns the usage in thousandths of the limit that applies to jobs without a policy. Jobs with a policy may use a

@@ -1,5 +1,6 @@
-/* Takes, reads and releases the table's copy-on-write snapshot, which table.h describes. The functions that read it may
- * run on another thread, and touch only the snapshot's struct, the chunks that it lists, and the blocks in them. */
+/* Takes, reads and releases the table's copy-on-write snapshot, which table.h describes. The functions that read the
+ * snapshot may run on another thread. They therefore touch only the snapshot's struct, the chunks that it lists, and
+ * the packed schedules in those chunks. */
 #include <string.h>
 
 #include "core/model/ledger.h"

@@ -81,8 +81,8 @@ size_t lock_table_job_agents(const struct lock_table *table, struct slice schedu
     return n;
 }
 
-/* Intersects two sorted sets: the job list, and the index of triggered timetables. Each skips ahead to the other's next
- * id, so the cost depends on the smaller set. */
+/* Finds the first job after `after_id` that is both in `list` and in the index of triggered timetables. Both are
+ * sorted, and the search in each skips ahead to the other's next id, so the cost depends on the smaller set. */
 bool lock_table_next_triggered_job(struct lock_table *table, const struct job_list *list, struct slice after_id,
                                    struct timetable_view *view)
 {

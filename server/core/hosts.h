@@ -36,17 +36,18 @@ bool lock_table_host(const struct lock_table *table, struct slice name, struct h
 /* Visits the hosts after `after` (absent: all) in name order, until `visit` returns false. O(log n) for each. */
 void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
                             bool (*visit)(void *arg, const struct host_view *host), void *arg);
-/* Returns the host on which a batond node runs. That is the host with the node's name, if there is one. Otherwise it is
- * the only host with the node's boot id, unless that host has another node's name. The result is absent if there is no
- * such host, and may be the slice `node` itself. */
+/* Returns the host on which the batond node `node` runs, or an absent slice if that is unknown. A host with the same
+ * name as the node is preferred, and the result is then the slice `node` itself. Otherwise the result is the host that
+ * reports the same boot id as the node, provided that there is exactly one, and that it isn't named like another
+ * node. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node);
 /* True if a job is rebooting the node's host. */
 bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node);
 /* Returns the name at `position` among the nodes that have reported a boot id; absent if `position` is past the end. */
 struct slice lock_table_node_at(const struct lock_table *table, size_t position);
 bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command);
-/* Returns a host that is waiting to reboot because the cluster's majority would need a node that is missing. The result
- * is absent if there is no such host. */
+/* Returns a host whose reboot is waiting because a node is missing, without which the cluster would lose its majority
+ * during the reboot. The result is absent if there is no such host. */
 struct slice lock_table_host_awaiting_majority(const struct lock_table *table);
 /* Fills `agents` with up to `max` of the agents that list the job, in no particular order, and returns their number. */
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,

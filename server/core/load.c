@@ -23,8 +23,9 @@
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
-/* The most runs that a schedule can have. It keeps LIMIT_RUNS_PER_SCHEDULE runs, which include one live run, and up to
- * LIMIT_SLOTS - 1 further live runs beyond that limit. A revocation can end all live runs without dropping any. */
+/* The most runs that a schedule can have. It keeps LIMIT_RUNS_PER_SCHEDULE runs, one of which may be live, plus up to
+ * LIMIT_SLOTS - 1 further live runs. The bound also applies to a schedule without live runs, because a revocation can
+ * end them all without dropping any. */
 #define SOUND_RUNS (LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS - 1)
 
 static bool is_within(struct slice slice, size_t limit)
@@ -111,8 +112,9 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
            phase_is_sound(image, grant, numbers) && reboot_is_sound(grant, numbers);
 }
 
-/* Checks the outcome that a holder reported after its run had ended. If the run was revoked and still had its slot, any
- * reportable outcome is valid. If the lock was already gone, then before feature version 4 only a success is. */
+/* Checks the *late outcome*, which a holder reported after the table had already ended its run. A revoked run that
+ * still had its slot may have any outcome that a holder can report. The same holds for a run whose lock was already
+ * gone, except that before feature version 4 only a success was recorded for it. */
 static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, const struct table_image *numbers)
 {
     int late = run->late_outcome;
@@ -237,8 +239,9 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
         (occurrence->is_stopped && numbers->rules_version < RULES_VERSION_ROLLING)) {
         return false;
     }
-    /* An occurrence that is stored as a plain string may date from any earlier feature version, so it is parsed as
-     * under the first, which recognizes the fewest forms of instants. */
+    /* An occurrence that is not marked as an instant may have been stored by an older feature version, which did not
+     * recognize its form. So its name is parsed by the rules of the first version, which recognizes the fewest
+     * forms. */
     struct occurrence_key key =
         occurrence_key_of(occurrence->name, occurrence->is_instant ? numbers->rules_version : RULES_VERSION_FIRST);
     if (key.is_instant != occurrence->is_instant || occurrence->instant_s != key.instant.seconds ||
@@ -307,8 +310,8 @@ static bool holder_is_twice(const struct schedule_image *image, size_t position)
     return false;
 }
 
-/* The number of grants may exceed the policy's `slots`, because the policy may have been lowered or deleted since they
- * were granted. */
+/* Checks the schedule's grants. Their number may exceed the policy's `slots`, because the policy may have been lowered
+ * or deleted since they were granted. */
 static bool grants_are_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     if (image->n_grants > LIMIT_SLOTS) {
@@ -343,10 +346,10 @@ static bool success_is_sound(const struct schedule_image *image, const struct ta
     return image->last_success_ms <= numbers->now_ms && table_wall_is_sound(image->last_success_wall_ms);
 }
 
-/* Checks a schedule without runs. It was never locked, since a schedule always keeps its last runs. So it must exist
- * for its policy, timetable, ledger, notifier or constraints, and can have no grant or halt. It can have occurrences or
- * a last success only from feature version 5 on, where a stop marks occurrences, and a participant's success is also
- * recorded in the schedule that has the job's policy. */
+/* Checks a schedule without runs. A schedule always keeps its last runs, so this one was never locked, and can have no
+ * grant or halt. It needs another reason to exist: a policy, timetable, ledger, notifier or constraints. From feature
+ * version 5 on it may have occurrences, because stopping a job marks them, and a last success, because the success of a
+ * schedule JOB@HOST is also recorded in the schedule with the job's policy. */
 static bool is_untouched(const struct schedule_image *image, const struct table_image *numbers)
 {
     bool has_memory = image->n_occurrences > 0 || image->has_success || image->has_floor || image->next_order != 1;
@@ -356,8 +359,9 @@ static bool is_untouched(const struct schedule_image *image, const struct table_
            (!has_memory || numbers->rules_version >= RULES_VERSION_ROLLING);
 }
 
-/* Checks `forget_ms`. It is 0 while the schedule has a lock, a policy, a timetable or a halt. Otherwise it is
- * LIMIT_FORGET_MS (40 days) after the last of these went away, which cannot have been before the last run ended. */
+/* Checks `forget_ms`, the time at which an idle schedule is deleted. It is 0 while the schedule has a lock, a policy, a
+ * timetable or a halt. Otherwise it is LIMIT_FORGET_MS (40 days) after the last of these went away, and so at least
+ * that long after the last run ended. */
 static bool forgetting_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     if (image->n_grants > 0 || image->has_policy || image->has_timetable || image->rolling.halt.token != 0) {
@@ -376,8 +380,8 @@ static bool floor_is_sound(const struct schedule_image *image)
     if (!image->has_floor) {
         return image->floor_s == 0 && image->floor_ns == 0;
     }
-    /* The floor must be an instant that an occurrence can name: in the years 0 to 9999, with a UTC offset of up to a
-     * day. */
+    /* The floor is the newest instant whose occurrence was forgotten. So it must be an instant that an occurrence can
+     * name: in the years 0 to 9999, with a UTC offset of up to a day. */
     return image->floor_s >= -62167219200 - 86400 && image->floor_s < 253402300800 + 86400 &&
            image->floor_ns < 1000000000u;
 }
@@ -445,8 +449,8 @@ enum error lock_table_load_schedule(struct lock_table *table, const struct sched
         return ERROR_CORRUPT;
     }
     struct table_growth growth = {.bytes = schedule_image_count_bytes(image), .is_new = true, .has_policy = true};
-    /* Only a schedule with a policy may be added to the table's reserved capacity, but it stays there if the policy is
-     * deleted. So the loader allows the reserve for every schedule. */
+    /* Part of the table's capacity is reserved for schedules with a policy. But a schedule that was added to the
+     * reserve stays if its policy is deleted, so the loader lets every schedule use the reserve. */
     if (!table_has_room(table, growth)) {
         return ERROR_CORRUPT;
     }

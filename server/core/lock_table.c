@@ -104,8 +104,8 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
     struct run_image *run = draft_find_run(draft, token);
     CHECK(grant != NULL && run != NULL);
     bool lapses = !grant->is_revoking && run->is_unconfirmed;
-    /* A grant with "release": false is meant to expire. That no longer holds if its job has since become a rolling job,
-     * where an expiry may mean that the host is dead. */
+    /* A grant with "release": false is meant to expire, so its expiry is no failure. The exception is a job that has
+     * become a rolling job since the grant, because there an expiry may mean that the host is dead. */
     bool is_planned = !grant->is_revoking && run->lets_expire && !job_draft_is_rolling(table);
     if (lapses) {
         table_end_run(table, draft, run, RUN_ABANDONED);
@@ -125,8 +125,8 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
     draft_trim(draft, token, &table->numbers);
 }
 
-/* Expires the due grants of one schedule, until a grant of another schedule is next in order. Unpacking and packing the
- * schedule for each grant would take quadratic time with many slots. */
+/* Expires the due grants of one schedule, and stops when another schedule's grant has to expire first. They are handled
+ * together because unpacking and packing the schedule for each grant would take quadratic time with many slots. */
 static void end_due(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule_draft *draft = &table->draft;

@@ -65,9 +65,9 @@ uint64_t lock_table_next_lock_deadline(const struct lock_table *table);
 /* Whether an entry with this agreed time would begin or drop a planned pause, or end a freeze or a drain. */
 bool lock_table_is_due_by_wall(const struct lock_table *table, int64_t wall_ms);
 
-/* Splits a mass expiry over several entries. Returns the latest state time up to `until_ms` by which at most `most`
- * schedules lose a lock or are forgotten. The first millisecond in which anything is due is always included, even if
- * more than `most` are due in it. */
+/* Helps the leader to split a mass expiry over several entries. Returns the latest state time, up to `until_ms`, that
+ * an entry can advance to so that at most `most` schedules lose a lock or are forgotten. To ensure progress, the
+ * earliest deadline up to `until_ms` is always included, even if more than `most` schedules share it. */
 uint64_t lock_table_portion_ms(const struct lock_table *table, uint64_t until_ms, size_t most);
 
 struct lock_table_counts {
@@ -104,9 +104,9 @@ struct schedule_view {
 };
 void lock_table_view(struct lock_table *table, struct slice schedule_id, struct schedule_view *view);
 
-/* How long a job takes, computed from its kept runs that succeeded, failed, expired or were released as `ended`.
- * Abandoned runs never started, revoked ones were cut short, and a planned expiry says nothing about the job, so these
- * don't count. Percentiles use the nearest-rank method. */
+/* How long a job takes, computed from its kept runs that succeeded, failed, expired or were released as `ended`. Other
+ * runs don't count: abandoned runs never started, revoked ones were cut short, and a lock that was meant to expire
+ * (release=no) does not show how long its job ran. Percentiles use the nearest-rank method. */
 struct schedule_statistics {
     size_t n_runs; /* runs that count; if 0, the durations are meaningless */
     uint64_t p50_ms;
@@ -118,8 +118,8 @@ struct schedule_statistics {
     int64_t last_expired_wall_ms; /* when a lock last ended by its deadline */
 };
 void lock_table_statistics(struct lock_table *table, struct slice schedule_id, struct schedule_statistics *statistics);
-/* Whether a lock may expire before its job ends, because p99 plus the margin exceeds the TTL that the policy's estimate
- * gives. False if the policy has no estimate, or no run counts. */
+/* Whether the job's p99 duration exceeds the policy's estimate, so that a lock whose TTL is based on the estimate may
+ * expire before the job ends. False if the policy has no estimate, or no run counts. */
 bool schedule_estimate_is_risky(const struct policy *policy, const struct schedule_statistics *statistics);
 
 /* Selects one page of a list. In the lists of this header, a page costs O(limit + log n) for n items in the table,
@@ -151,8 +151,8 @@ uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice i
 const struct member_change *lock_table_member_change(const struct lock_table *table);
 
 /* A preview of the outcome that an acquire would have at the current state time. The leader's wait queue uses it to
- * decide which waiter to propose, and it changes nothing. It is only a hint: apply decides, and may still refuse where
- * the probe says DONE. */
+ * decide which waiter to propose. Probing changes nothing, and the result is only a hint: apply may still refuse an
+ * acquire whose probe says DONE. */
 struct probe {
     enum outcome_code code; /* DONE: a new grant, or a repeat of an idempotency key */
     uint64_t remaining_ms;  /* if outcome_is_delay(code): the time until the refusal ends */
@@ -160,16 +160,16 @@ struct probe {
     bool is_repeat;         /* DONE: the key's grant is still live, so no slot is needed */
     bool is_full;           /* LOCK_HELD: every slot is taken, so any holder would be refused */
     bool is_own_turn_pause; /* TURN_PAUSE: the pause holds back only this participant, and not the whole job */
-    /* How many grants the whole job has room for, given `parallel`, its group and the turn pauses. UINT64_MAX: the job
-     * is not rolling. */
+    /* How many more grants the whole rolling job has room for, given its `parallel` setting, its group and the pauses
+     * between turns. UINT64_MAX: the job is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* the group in force; absent: none; valid until the table's next change */
-    /* True if even a refusal would change the state, and so needs a log entry. It would store the request's timetable,
-     * constraints or stage report, the reason why the firing didn't start, or an occurrence that the timetable doesn't
-     * plan. The other fields describe the state without the request's timetable. */
+    /* True if the acquire needs a log entry even if it is refused, because the refusal would store something: the
+     * request's timetable, constraints or stage report, the reason why the firing didn't start, or an occurrence that
+     * the timetable doesn't plan. The other fields are computed as if the request's timetable had not been stored. */
     bool needs_entry;
-    /* For a participant of a rolling job: the round that it requests (0: none), and its place in that round. The lowest
-     * rank goes first. */
+    /* For a participant of a rolling job, `round` identifies the round that it wants to run in (0: none), and `rank` is
+     * its place in that round. The lowest rank goes first. */
     uint64_t round;
     uint64_t rank;
     int64_t round_s; /* the round's planned instant, or the time of its trigger */
@@ -195,10 +195,11 @@ struct parent_query {
 /* Fills `query`, or returns false if the acquire has no parents. */
 bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query);
 
-/* Lets the leader refuse an acquire without a log entry. Returns true if an entry with this context's time and only
- * this acquire would refuse it and change nothing but the table's time. `outcome` (may be NULL) is then what apply
- * would return, valid until the next change or view. False does not mean that the acquire will be granted, only that it
- * has to go through the log. The function changes nothing, and ignores the context's `index` and `no_growth`. */
+/* Lets the leader refuse an acquire without a log entry. Returns true if the acquire, applied alone at the time in
+ * `context`, would be refused and would change nothing but the table's time. `outcome` (may be NULL) is then what apply
+ * would return, and is valid until the next change or view. False does not mean that the acquire will be granted, only
+ * that it has to go through the log. The function changes nothing, and ignores the context's `index` and
+ * `no_growth`. */
 bool lock_table_refuses(struct lock_table *table, const struct apply_context *context,
                         const struct acquire_command *command, struct outcome *outcome);
 
@@ -244,8 +245,8 @@ bool lock_table_plan(const struct lock_table *table, struct slice schedule_id, s
 /* Finds the next timetable after `after_id` (absent: the first) in the order of schedule ids, for a sweep over all
  * timetables. */
 bool lock_table_plan_after(const struct lock_table *table, struct slice after_id, struct timetable_plan *plan);
-/* Iterates in the order of due_s. Set `*position` to 0 for the first plan; each call moves it past the plan that it
- * returns. A position survives changes of the table, but is meaningless in another table. */
+/* Iterates over the plans in the order of their `due_s`. Set `*position` to 0 for the first plan; each call moves it
+ * past the plan that it returns. A position survives changes of the table, but is meaningless in another table. */
 bool lock_table_next_due(const struct lock_table *table, uint64_t *position, struct timetable_plan *plan);
 
 /* True if applying the command at this wall-clock time would be DONE and change nothing, so that it needs no log entry.
@@ -254,8 +255,8 @@ bool lock_table_next_due(const struct lock_table *table, uint64_t *position, str
 bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms,
                                  struct outcome *outcome);
 
-/* True if the timetable that the acquire declares would be installed, provided that there is room. The declaration's
- * fields must be within their ranges. */
+/* True if applying the acquire would store the timetable that it carries, provided that the table has room. The caller
+ * must have checked that the fields of that declaration are within their ranges. */
 bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command);
 
 /* ---- events ---- */

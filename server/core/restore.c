@@ -23,12 +23,13 @@ static uint64_t tokens_in(int64_t span_ms)
 
 /* Returns a fencing token above all that can have been issued since the state was saved.
  *
- * The same state may have been restored before, even into several clusters, so the saved counter gives no bound. The
- * wall clock does: each restored cluster began with the token tokens_in(the Unix time of its restore), and no cluster
- * issues tokens as fast as that number grows.
+ * The saved counter gives no bound, because the same state may have been restored before, even into several clusters.
+ * So the result is normally tokens_in(the current Unix time). Earlier restores chose their first token in the same way,
+ * and no cluster issues tokens as fast as that number grows.
  *
- * The clock is of no use if it is behind the saved time or counter, as on a machine without a clock battery. The result
- * is then the saved counter plus 2^40, plus the tokens for any time that has passed since the state was saved. */
+ * That fails if the clock is behind the saved time, as on a machine without a clock battery, or gives a number that is
+ * not above the saved counter. The result is then the saved counter plus 2^40, plus the tokens for any time that has
+ * passed since the state was saved. */
 static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
 {
     uint64_t by_clock = tokens_in(now_ms);
@@ -40,9 +41,9 @@ static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
 
 /* Gives the new cluster the newest feature version, which every node that joins it supports.
  *
- * Pauses and drains from before feature version 8 have only a deadline in state time, so they would be extended by the
- * age of the saved state. They therefore get the wall-clock end that they showed when the state was saved, computed
- * from the state's best estimate of the wall clock. */
+ * Pauses and drains from before feature version 8 have only a deadline in state time, the table's own clock. That clock
+ * has stood still since the save, so they would last longer by the age of the saved state. To prevent that, they get
+ * the wall-clock end that they showed when the state was saved. */
 static void raise_feature_version(struct lock_table *table)
 {
     bool has_wall_ends = table->numbers.rules_version >= RULES_VERSION_WALL_END;

@@ -48,8 +48,8 @@ struct round_key {
     uint64_t trigger;
 };
 
-/* The two candidates for `whole_round` in a job's status: `running` is chosen if there is one, and otherwise `newest`.
- * Only rounds for all hosts are considered, not retries. A *retry* is a trigger for one host, or for the remaining
+/* The candidates for the round that a job's status shows as `whole_round`: `running` if there is one, and otherwise
+ * `newest`. Both are rounds for all hosts, and not retries. A *retry* is a trigger for one host, or for the remaining
  * hosts of an earlier round. */
 struct round_choice {
     struct round_key newest;
@@ -72,7 +72,7 @@ enum turn_step {
     TURN_AWAITS_REBOOT, /* waiting for a host that another job is rebooting */
 };
 
-/* One host's result in a round. A name in capitals beside a field is the `step` with which that field is set. */
+/* One host's result in a round. Where a field's comment names values of `step`, the field is set for those steps. */
 struct round_note {
     struct name_copy host;
     enum round_result result;
@@ -86,14 +86,14 @@ struct round_note {
     int64_t step_wall_ms;               /* VERIFYING, WAITING_TO_REBOOT, REBOOTING: when that step began */
     enum reboot_obstacle_kind obstacle; /* WAITING_TO_REBOOT, REBOOTING: what the reboot waits for */
     uint32_t awaited_stage;             /* AWAITS_STAGE: the earlier stage that the host waits for */
-    /* AWAITS_REPORT, AWAITS_REBOOT: the host that is waited for. Otherwise the name of the `obstacle`. */
+    /* AWAITS_REPORT, AWAITS_REBOOT: the host that this host waits for. If `obstacle` is set: the obstacle's name. */
     struct name_copy awaited;
 };
 
 struct round {
     struct round_key key;
-    /* A retry is a trigger for one host, or for the remaining hosts. It belongs to the last *whole* round before it,
-     * which is a round for all hosts. */
+    /* A *retry* is a trigger for one host, or for the remaining hosts of a round. A *whole* round is one for all hosts.
+     * Each retry belongs to the last whole round before it. */
     bool counts_retries; /* if set, a host's newest retry is counted instead of its original turn */
     size_t n_retried;
     int64_t rerun_of_s; /* the instant of the firing that this round reruns; 0: it is no rerun */
@@ -102,8 +102,8 @@ struct round {
     size_t n_rebooted;
     size_t n_notable;                     /* hosts that have not succeeded and are not just waiting for their turn */
     struct round_note notes[ROUND_NOTES]; /* the worst of these hosts, worst first */
-    /* The participants that joined the job after the round began and have no turn in it: their number, and the first
-     * names. */
+    /* `n_late` counts the participants that have no turn in the round because they joined the job after it began.
+     * `late` has the first of their names. */
     size_t n_late;
     struct name_copy late[ROUND_NOTES];
     bool is_whole;            /* the round is for all hosts, and not a retry */
@@ -127,8 +127,8 @@ struct round_reader {
     size_t n_read;          /* schedules read so far */
     bool is_done;
 };
-/* Reads up to about a hundred schedules. Returns true when `reader->round` is complete, and `on_host` has been called
- * for each of its hosts. */
+/* Reads up to about a hundred schedules. Returns true when a round is complete: it is then in `reader->round`, and
+ * `on_host` has been called for each of its hosts. Repeat the call until `reader->is_done`. */
 bool round_reader_step(struct lock_table *table, struct round_reader *reader);
 
 #endif

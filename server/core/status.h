@@ -29,8 +29,8 @@
 #define STATUS_NAMED      3u     /* the most hosts that a note names */
 #define STATUS_RECENT     100u   /* the limit on the recent firings of all hosts of a rolling job together */
 
-/* In a job with a timetable, a run without an expected duration overruns after this long. That is enough for a long
- * first backup, and a hang is still reported the same day. */
+/* A run overruns after this long if its job has a timetable, but neither an estimate nor a known duration of a success.
+ * The limit is enough for a long first backup, and still reports a hang on the same day. */
 #define STATUS_FIRST_RUN_MS (11 * 3600000LL)
 
 /* A job has the first of these states that applies. */
@@ -54,17 +54,17 @@ enum job_cause_kind {
     CAUSE_NO_HOST,
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
-    CAUSE_HALT,             /* a host has failed with `on_error: stop`, which counts towards max_failures */
+    CAUSE_HALT,             /* a host failed with `on_error: stop`, and counts towards max_failures */
     CAUSE_PARTICIPANT_DOWN, /* a participant's agent is down or, with `on_error: stop`, has stopped */
     CAUSE_LAST_PROBLEM,
     CAUSE_OVERDUE,
     CAUSE_CANNOT_START, /* no available agent can start the job; in the states new and ok, only a warning */
 };
 
-/* What the limit of an overrun is derived from. */
+/* What the time limit of a run is derived from. A run that exceeds the limit *overruns*. */
 enum overrun_basis { OVERRUN_BY_ESTIMATE, OVERRUN_BY_SUCCESS, OVERRUN_BY_DEFAULT };
 
-/* In the structs below, a zeroed view stands for no pause or drain. */
+/* Whether `freeze` describes a pause or drain. The structs below hold a zeroed view where there is none. */
 static inline bool freeze_is_in_force(const struct freeze_view *freeze)
 {
     return slice_is_present(freeze->scope);
@@ -89,7 +89,7 @@ struct ancestors {
 
 /* A firing of a child job. These fields decide which firings of its parents it waits for. */
 struct waiting_firing {
-    int64_t at_s;     /* its instant, or for a rerun the original's; 0: assume a trigger that is opened now */
+    int64_t at_s;     /* its instant (a rerun: the original's); 0: assume a trigger opened now */
     uint64_t trigger; /* its trigger number; 0: it is a planned firing */
     bool is_rerun;
 };
@@ -99,7 +99,7 @@ struct pending_run {
     bool is_running;              /* a firing is running, and no newer firing has ended */
     bool is_waiting;              /* a host is expected to request an open firing */
     struct waiting_firing firing; /* the newest such open firing; zero unless `is_waiting` */
-    bool may_be_waiting;          /* another attempt is late for no visible reason; the hosts may have dropped it */
+    bool may_be_waiting;          /* a next attempt is late without a known reason, and may or may not come */
 };
 
 /* What has become of the last *retry*, a trigger that follows a problem. See retry_state_of in status/retry.c. */
@@ -111,7 +111,7 @@ struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
     bool awaits_parent;   /* an open firing was last refused because of a parent (`dependency`) */
-    bool has_open_firing; /* an open firing exists that an acquire for `@firing` would get */
+    bool has_open_firing; /* a firing is open, and an acquire for `@firing` would get it */
     struct slice job;
     struct slice host;
     bool has_agent; /* `host` has an agent that would run a trigger of JOB@HOST when it is up */
@@ -119,7 +119,7 @@ struct retry_facts {
     struct freeze_view drain;
     struct freeze_view pause;
     bool is_unfinished;           /* the host's last turn has failed, or still has its lock */
-    bool is_unfinished_elsewhere; /* the host is away, and has such a turn in another job */
+    bool is_unfinished_elsewhere; /* the host is away, and `is_unfinished` holds in another job */
     bool has_stage;
     bool has_other_failures;     /* other hosts of the job have failed too */
     struct slice missing_canary; /* a host of an earlier stage that is away; absent: none */
@@ -131,34 +131,35 @@ struct job_cause {
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     enum overrun_basis basis;
     size_t n_others; /* OVERDUE: the number of overdue hosts besides `holder` */
-    /* If a certificate of this node was expired when the job's hosts stopped reaching the service: its expiry in Unix
-     * seconds. Otherwise 0. server/service sets this field. */
+    /* The expiry, in Unix seconds, of a certificate of this node that was expired when the job's hosts stopped reaching
+     * the service, and so may be the reason. 0: there is no such certificate. server/service sets this field. */
     int64_t certificate_expired_s;
     uint64_t token;         /* HOST_DOWN, OVERRUN: the lock's fencing token */
     bool is_revoked;        /* that lock is revoked, but stays until its release or expiry */
     int64_t absent_wall_ms; /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is absent; else 0 */
     /* Only status_of_job fills the following fields. */
-    enum agent_state agent; /* in a rolling job, that of `holder`'s agent; AGENT_UP without one, or during a reboot */
+    enum agent_state agent; /* rolling job: the state of `holder`'s agent; AGENT_UP if none, or rebooting */
     struct retry_facts retry;
     bool is_unlisted;     /* `holder` has agents, but none of them lists the job */
     struct slice message; /* CANNOT_START: the error that `holder` reports */
-    /* server/service fills this for an overdue job, after a miss with the reason `dependency`, and if
-     * `retry.awaits_parent` is set. The list may be empty even then. */
+    /* The jobs that keep this job from starting; there may be none. server/service looks for them if the job is
+     * overdue, has missed a firing with the reason `dependency`, or has `retry.awaits_parent` set. */
     struct ancestors ancestors;
 };
 
-/* The state of the next attempt at a firing that counts as a problem although it has attempts left. NEXT_ATTEMPT_NONE
- * also means that no host will request another attempt. */
+/* A failed firing that has attempts left becomes a problem if its next attempt is late. This enum tells whether the
+ * late attempt has yet to begin or is running. NEXT_ATTEMPT_NONE: no attempt is late, or none will follow. */
 enum next_attempt { NEXT_ATTEMPT_NONE, NEXT_ATTEMPT_LATE, NEXT_ATTEMPT_RUNNING };
 
-/* The length of a lock that was acquired with release=no. The table forgets the TTL when the lock expires, and then
- * knows only how long the lock was held. That time exceeds the TTL if the lock was renewed or the leader was frozen. */
+/* How long a lock with release=no lasts. Its holder leaves such a lock to expire. The table forgets the TTL at the
+ * expiry, and then knows only how long the lock was held, which exceeds the TTL if the lock was renewed or the leader
+ * was frozen. */
 struct expiring_lock {
     uint64_t length_ms; /* the TTL or, after the expiry, how long the lock was held; 0: there is no such lock */
     bool has_expired;
 };
 
-/* A firing as status shows it. Where there is no ledger record, a run is shown as a firing (`is_run`). */
+/* A firing as status shows it. Where the ledger has no record, the struct is filled from a run, and `is_run` is set. */
 struct job_firing {
     struct firing_view view;
     struct slice host; /* set only in the list of a rolling job's recent firings */
@@ -243,13 +244,14 @@ struct long_lock {
 };
 
 struct job_notes {
-    size_t n_differing; /* hosts with a conflict, or whose job definition differs from the majority's */
+    size_t n_differing;                   /* hosts whose settings or job definition disagree with the others' */
     struct slice differing[STATUS_NAMED]; /* the first of these hosts; unused elements are absent */
     struct slice reference;               /* a host whose definition they differ from; may be absent */
-    /* The hosts that are overdue because they skip the job, while other hosts succeed. It points into the
-     * `job_summary`; NULL: there are none. */
+    /* The hosts that are overdue because they skip the job, while other hosts succeed; NULL: there are none. The
+     * pointer leads into the `job_summary`. */
     const struct overdue_hosts *skipping;
-    /* The newest successful run, if it was unusually slow. In a rolling job, the slowest of the hosts' such runs. */
+    /* The newest successful run, if it was unusually slow. In a rolling job, each host's newest success is judged, and
+     * the longest of the slow ones is kept. */
     struct slow_run slow_run;
     int64_t closed_s; /* the first future firing that is already closed; 0: none */
     struct long_lock long_lock;
@@ -257,12 +259,12 @@ struct job_notes {
     uint64_t early_lead_ms;
 };
 
-/* The causes of a job's problems, in the form that an acknowledgement stores: each is a hash of the cause and its host.
- * A rolling job has a cause for each host with a problem. */
+/* The causes of a job's problems, as an acknowledgement (`baton ack`) stores them: one hash for each pair of a cause
+ * and a host. In a rolling job, each host with a problem adds its own causes. */
 struct job_causes {
     uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
     size_t n;
-    bool is_for_new_ack;  /* collected for a new acknowledgement, so a failed firing's earlier attempts count too */
+    bool is_for_new_ack;  /* for a new acknowledgement, which also stores a failed firing's earlier attempts */
     bool has_more;        /* there are more causes than fit */
     bool has_new_failure; /* a failure has occurred that the stored acknowledgement does not cover */
     uint64_t success_ms;  /* cluster time of the newest success among the schedules with a problem; 0: none */
@@ -292,15 +294,15 @@ struct job_status {
     bool is_halted; /* halted by one of its own hosts, rather than through its group */
     /* The next three pointers point into the `job_summary`. */
     const struct round *round;       /* the newest running round, or else the newest; it may be a retry */
-    const struct round *whole_round; /* the same among the rounds for all hosts, with its retries counted */
+    const struct round *whole_round; /* like `round`, but among rounds for all hosts; includes its retries */
     const struct round *problem_round;
     struct freeze_view freeze; /* the pause, if the job is paused or is overdue in a pause; else zero */
     bool is_participant;       /* the id is JOB@HOST */
     bool is_caused_by_plain;   /* the job is rolling, but its state comes from a host that uses plain JOB */
     bool has_agent;            /* an agent would run a trigger */
     bool is_scripted;          /* the job has no agent, so a trigger waits until its script is run */
-    /* For NO_HOST: a host that is down and not drained, or else one that is up but drained. Zero if neither is
-     * found. */
+    /* In the state `no_host`, the host to name as the reason: one that is down and not drained, or else one that is up
+     * but drained. Zeroed if neither is found. */
     struct job_host absent_host;
     struct freeze_view absent_host_drain;
     size_t n_planned_pauses;
@@ -309,7 +311,8 @@ struct job_status {
     struct overdue overdue;
     uint64_t success_ms;            /* cluster time of the last success; 0: never */
     const struct action_image *ack; /* the acknowledgement that covers all of the job's problems; NULL: none */
-    /* The hosts that have failed for the shown reason since the last success. A rolling job has none. */
+    /* The hosts that have failed since the last success, for the same reason as in `history.problem`. The list is empty
+     * for a rolling job and for a participant. */
     size_t n_failed_hosts;
     struct slice failed_hosts[STATUS_DETAILS];
     size_t n_holders;
@@ -317,9 +320,9 @@ struct job_status {
 };
 
 /* A rolling job's state is derived from its *parts*: its participants JOB@HOST, and the plain schedule JOB while a host
- * uses that. Each part has a precedence, and the job gets the worst state among the parts with the highest one. So a
- * host that is drained, skipping or paused decides the state only if no host is PRECEDENCE_COUNTED. A host with a halt
- * or with CAUSE_PARTICIPANT_DOWN has that highest precedence even if it is drained or paused. */
+ * uses it. The job gets the worst state among the parts with the highest precedence. So a host that is drained, skips
+ * the job or is paused decides the state only if no host is PRECEDENCE_COUNTED. A host with CAUSE_PARTICIPANT_DOWN, or
+ * whose failure counts towards a halt, is PRECEDENCE_COUNTED even if it is drained or paused. */
 enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
@@ -328,8 +331,8 @@ struct part_tally {
     enum job_state state;       /* the worst state among the parts with that precedence */
 };
 
-/* To what degree a host has caused its own problem. A host with a higher value is shown first, because that host needs
- * repair. */
+/* How far a host's problem is its own fault. Hosts with a higher value are shown first, because they are the ones that
+ * need repair. */
 enum blame {
     BLAME_OTHERS,  /* a halt, an earlier stage or an admin kept it from starting */
     BLAME_NO_TURN, /* the window closed before its turn */
@@ -349,7 +352,8 @@ struct problem_rank {
     int64_t problem_wall_ms;
 };
 
-/* The last problem of the part with the highest rank so far, with a copy of its texts. */
+/* The highest-ranked problem found so far among a rolling job's parts. The arrays hold copies of the strings that
+ * `history.problem` refers to. */
 struct part_problem {
     struct problem_rank rank;
     struct job_history history;
@@ -377,17 +381,19 @@ struct job_summary {
     struct job_cause cause;
     uint8_t cause_holder[LIMIT_NAME_BYTES];
     int64_t since_wall_ms;
-    /* The highest-ranked last problem of any part, whatever its state. It is shown if `worst` has no problem now. */
+    /* The highest-ranked of the parts' last problems, including parts that have recovered. It is shown if the part
+     * `worst` has had no problem since its last success. */
     struct part_problem newest_problem;
     struct job_history history;
     struct round problem_round;
-    /* A participant with the timetable that most participants have. The job's definition is shown from it. */
+    /* The id of the participant from which status takes the job's definition. It has the timetable of the majority of
+     * participants, if there is a majority. */
     struct name_copy typical;
     uint64_t typical_hash;
     size_t n_votes;
     uint32_t typical_definition;
-    /* The `group` setting of the participants whose job definition has the hash `typical_definition`. That hash is the
-     * winner of a majority vote among the participants' job definitions. */
+    /* The `group` setting of the participants with the usual job definition. A majority vote among the participants
+     * finds that definition, and `typical_definition` is its hash. */
     struct name_copy typical_group;
     size_t n_definition_votes;
     struct overdue_hosts overdue;
@@ -433,33 +439,37 @@ struct ancestor_query {
     int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* Finds up to STATUS_ANCESTORS jobs that keep a child job from starting: its parents that have not succeeded, and the
- * ancestors that those parents would wait for in turn. The parents of a job outside the permit are not followed. */
+/* Finds up to STATUS_ANCESTORS jobs that keep a child job from starting: the parents that the child has to wait for,
+ * the parents that these have to wait for, and so on. The search does not continue beyond a job that the permit doesn't
+ * cover. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
 void job_summary_prepare_ack(struct job_summary *summary);
-/* Collects the causes of a job's problems, including those that are not shown. The job must have an acknowledgement, or
- * job_summary_prepare_ack must have been called. */
+/* Fills `causes` with the causes of all of a job's problems, not just the one in `status->cause`. The job must have had
+ * an acknowledgement when the summary was begun, or job_summary_prepare_ack must have been called. */
 void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                        const struct job_status *status, struct job_causes *causes);
-/* True if an acknowledgement's `hashes` cover the absence of `host`. */
+/* True if an acknowledgement's `hashes` include the cause `host_down` or `no_host` for `host`. */
 bool causes_cover_absence(struct slice hashes, struct slice host);
 
 /* Returns the first job after the id `after` that has an unexpired acknowledgement; absent if there is none. */
 struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now);
 
-/* Fills `firings` with the job's recent firings, or with its runs if it has none, newest first. Returns their number.
- * For a rolling job, they come only from the hosts that status_job_hosts returns. */
+/* Fills `firings` with the job's recent firings, newest first, and returns their number. It lists runs instead where
+ * the ledger doesn't describe them (see job_recent_firings). For a rolling job, it reads only the hosts that
+ * status_job_hosts returns. */
 size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,
                              struct job_firing firings[STATUS_RECENT]);
 
-/* Returns whichever of a host's two agents determines the host's state: the one that has been up longest, or else the
- * one that left last. `a` may be NULL. */
+/* Of two agents on one host, returns the agent whose state counts as the host's. An agent that is up wins. If both are
+ * up, the one that has been up longer wins, and if neither is, the one that stopped or went down later. `a` may be
+ * NULL. */
 const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b);
 
-/* Fills `hosts` with the first hosts, by name, whose agents list the job, and returns their number. For a rolling job,
- * it lists the participants, and prefers those with a problem. */
+/* Fills `hosts` with up to STATUS_DETAILS hosts of the job, and returns their number. These are the first hosts, by
+ * name, whose agents list the job. For a rolling job they are the hosts of its parts, and hosts with a problem are
+ * preferred. */
 size_t status_job_hosts(struct lock_table *table, const struct job_summary *summary,
                         struct job_host hosts[STATUS_DETAILS]);
 
@@ -503,8 +513,8 @@ struct status_filter {
     struct slice after_id;   /* only jobs after this id; absent: any */
     int64_t problem_wall_ms; /* only jobs whose last problem came after this time; 0: any */
     bool only_declared;      /* only jobs that are rolling, or have a policy or a timetable */
-    /* Also return jobs after `after_id` that the fields above don't select, if they have a problem or may have a
-     * note. */
+    /* These two flags add jobs that the scan would otherwise not return: the first adds jobs in a problem state, and
+     * the second jobs that may have a note. `after_id` applies to the added jobs too. */
     bool wants_problems;
     bool wants_notes;
 };
@@ -540,14 +550,14 @@ struct status_match {
     bool has_problem;
     bool may_have_notes;
 };
-/* Advances the scan by about a hundred schedules at most, and adds their jobs to `scan->counts`. Repeat it until
- * `scan->is_done`. Returns true if it has stopped at a job that the filter selects, or wants for its problem or notes,
- * and has then filled `match`. */
+/* Advances the scan by at most about a hundred schedules, and adds their jobs to `scan->counts`. Repeat the call until
+ * `scan->is_done`. The step ends early at a job that `scan->filter` asks for. It then fills `match`, and returns
+ * true. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                       struct status_match *match);
-/* Like status_scan_step, but visits the rolling jobs first, and then the other jobs in memory order. It ignores
- * `prefix`, and `only_timetabled` must be false. An unchanged job takes nanoseconds, so that a scrape of the metrics
- * stays fast with many locks. */
+/* A faster status_scan_step for the metrics, which takes nanoseconds for an unchanged job. It visits the rolling jobs
+ * first, and then the other jobs in memory order rather than by id. It ignores `prefix`, and `only_timetabled` must be
+ * false. */
 bool status_count_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                        struct status_match *match);
 
