@@ -7,8 +7,8 @@
 #include "core/ledger/settle.h"
 #include "core/model/ledger.h"
 
-/* Gives a trigger that is dated in the future the current time, after the wall clock went back. Otherwise, until the
- * clock reached that date again, an open trigger would not be missed, and a closed one would remain the last firing. */
+/* Moves a trigger to the current time, after the wall clock went back and left the trigger in the future. Without this,
+ * an open trigger could not be missed, and a closed trigger would remain the last firing, until the clock caught up. */
 static void redate_trigger(struct lock_table *table, size_t position, int64_t wall_ms)
 {
     struct schedule_draft *draft = &table->draft;
@@ -19,8 +19,9 @@ static void redate_trigger(struct lock_table *table, size_t position, int64_t wa
     (void)ledger_insert(draft, &record);
 }
 
-/* Sets the cursor to `next_s`, and drops the records of planned firings from there on that were never granted. Before
- * `future_s`, which is at least `next_s`, only ranges are dropped, and the records of single firings stay. */
+/* Sets the cursor to `next_s`, and drops the records of planned firings from `next_s` on that have no attempt and no
+ * live grant. As an exception, the record of a single firing (not a range) stays if it lies before `future_s`, which is
+ * at least `next_s`. */
 static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s)
 {
     struct schedule_draft *draft = &table->draft;
@@ -59,8 +60,9 @@ void cursor_place(struct lock_table *table, int64_t next_s)
     int64_t future_s = (table->numbers.wall_ms + FIRING_EARLY_MS) / 1000 + 1;
     future_s = future_s > next_s ? future_s : next_s;
     rewind_to(table, next_s, future_s);
-    /* The remaining future records count as unplanned until a tick opens their instants. Otherwise a tick that records
-     * a gap of missed instants would count them as firings of this timetable that ran. */
+    /* Mark the remaining records of future firings as unplanned, until a tick opens their instants. They may stem from
+     * an earlier timetable, and a tick that records a series of missed instants must not count them as firings of the
+     * current timetable that ran. */
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= future_s; i++) {
         draft->firings[i].is_unplanned = draft->firings[i].trigger == 0;
     }

@@ -16,8 +16,9 @@
  * `next_s` on are dropped unless they were granted, since ticks will open them again. */
 void cursor_rewind(struct lock_table *table, int64_t next_s);
 /* Sets the cursor for the first time under the current cron expression and time zone. The ledger may hold records of an
- * earlier timetable, so this drops records as `cursor_rewind` does. But it keeps the records of single firings that are
- * due within FIRING_EARLY_MS, since hosts may already have requested those firings. */
+ * earlier timetable, so this function drops records as `cursor_rewind` does. The exception is a single firing that is
+ * already due or will be within FIRING_EARLY_MS. Its record stays, since hosts may already have requested that
+ * firing. */
 void cursor_place(struct lock_table *table, int64_t next_s);
 /* Moves the cursor forward to `next_s` after a tick has recorded the instants before it. Long series of misses that the
  * cursor has passed are merged into ranges. */

@@ -88,9 +88,9 @@ bool timetable_inform(struct lock_table *table, struct table_handle *handle, boo
 
 /* ---- definitions ---- */
 
-/* Whether a host other than `holder` may have declared the stored definition. That definition has the DST marker, the
- * prefix `DST=cron` of a cron expression. If the list of declarers is full, it may omit such a host, so the result is
- * then true unless `holder` itself is listed with the marker. */
+/* Whether a host other than `holder` may still use the stored definition, whose cron expression has the DST marker (the
+ * prefix `DST=cron`). True if another declarer that is not stale has declared that definition. A full list of declarers
+ * may omit hosts, so the result is then also true unless `holder` is listed with the stored definition. */
 static bool is_marker_shared(const struct timetable_image *timetable, struct slice holder)
 {
     uint64_t hash = timetable_definition_hash(&timetable->definition);
@@ -107,9 +107,9 @@ static bool is_marker_shared(const struct timetable_image *timetable, struct sli
     return timetable->n_declarers == LIMIT_DECLARERS && !retracts;
 }
 
-/* Decides the declaration of a host whose definition differs from the stored one only in the DST marker (from feature
- * version 5 on). Such hosts share one timetable, which has the marker as long as one of them declares it, regardless of
- * `keeps_existing`. */
+/* Decides whether a declaration replaces the stored definition if the two differ only in the DST marker (from feature
+ * version 5 on). An enforced timetable stays as it is. Otherwise, regardless of `keeps_existing`, a declaration with
+ * the marker adds it, and a declaration without the marker removes it unless another host may still use it. */
 static enum declaration_status judge_marker(const struct timetable_image *timetable, struct slice holder)
 {
     bool stays = timetable->definition.is_enforced ||
@@ -156,7 +156,8 @@ bool timetable_would_change(const struct lock_table *table, struct slice holder,
 }
 
 /* Drops the open planned firings that no host has requested and that came due less than FIRING_CHANGE_MS ago. The
- * timetable is being changed or deleted, and hosts that have the new one, or none, will never request these firings. */
+ * timetable is being changed or deleted, and a host that already has the change will never request these firings, so
+ * they must not count as missed. */
 static void drop_unasked(struct lock_table *table)
 {
     struct schedule_draft *draft = &table->draft;
@@ -234,8 +235,8 @@ static const char *invalid_field(const struct put_timetable_command *command)
     if (field != NULL) {
         return field;
     }
-    /* The node that received the request has already parsed the expression. So if the leader could not compute the
-     * instants, the reason is that the leader lacks the time zone. */
+    /* The node that received the request has already parsed the cron expression. So if the leader could not compute the
+     * planned instants, the leader must lack the time zone. */
     bool is_resolved = facts->declared_hash == timetable_instants_hash(definition) && facts->declared_next_s >= 0 &&
                        facts->declared_next_s <= FIRING_NEVER_S;
     return is_resolved ? NULL : "timezone";

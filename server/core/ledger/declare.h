@@ -1,13 +1,13 @@
 /* declare: installs, replaces and deletes timetables. Private to core.
  *
  * A declaration is a timetable that a client sends, either with a PUT_TIMETABLE or with an acquire. An acquire's
- * declaration is applied before the acquire is decided. The latest declaration replaces the stored timetable, unless it
- * asks to keep an existing one, or the timetable is enforced and the client is not an admin. Even then the client is
- * recorded as a declarer, so that the conflict is visible. If a declaration causes both events, EVENT_TIMETABLE
- * precedes the EVENT_MISMATCH that reports the conflict.
+ * declaration is applied before the acquire is decided. A declaration normally replaces the stored timetable. It does
+ * not if it asks to keep an existing timetable, or if the timetable is enforced and the client is not an admin. The
+ * client is then still recorded as a declarer, so that the conflict is visible. If a declaration both replaces the
+ * timetable and causes a conflict, EVENT_TIMETABLE is sent before EVENT_MISMATCH.
  *
- * `timetable_judge` has two exceptions to these rules for replacing: one for a definition that no declarer uses any
- * more, and one for definitions that differ only in the prefix `DST=cron`.
+ * `timetable_judge` makes the decision. It has special rules for a stored definition that no declarer uses any more,
+ * and for definitions that differ only in the prefix `DST=cron`.
  *
  * An *enforced* timetable is one that only an admin may replace. A *declarer* is a host that has sent the schedule's
  * timetable. The *draft* is the schedule that is currently unpacked. */
@@ -56,8 +56,8 @@ bool timetable_inform(struct lock_table *table, struct table_handle *handle, boo
  * is new. Returns false if the table has no room, and the draft must then not be stored. */
 bool timetable_install(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                        const struct put_timetable_command *command);
-/* Deletes the draft's timetable. Open planned firings that came due recently and that no host has requested are
- * dropped, and the other open firings without a grant are closed. */
+/* Deletes the draft's timetable, and takes the schedule out of its rolling job. Open planned firings that came due
+ * recently and that no host has requested are dropped, and the other open firings without a grant are closed. */
 void timetable_delete(struct lock_table *table);
 void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, enum declaration_status status);
 

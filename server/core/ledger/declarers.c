@@ -50,8 +50,8 @@ const struct declarer_image *declarers_find(const struct timetable_image *timeta
     return NULL;
 }
 
-/* Staleness is measured from the newest closed firing rather than from the current time, because `baton run` declares a
- * monthly job only once a month. */
+/* Whether a declarer that was last seen at `seen_wall_ms` is stale. Its age is measured from the newest closed firing
+ * rather than from the current time, because `baton run` declares a monthly job only once a month. */
 static bool is_stale(const struct timetable_image *timetable, int64_t seen_wall_ms)
 {
     return timetable->last_closed_s != 0 && seen_wall_ms < timetable->last_closed_s * 1000 - STALE_MS;
@@ -73,7 +73,7 @@ static bool is_active(const struct lock_table *table, const struct schedule_imag
 
 /* A declarer that is not an agent and doesn't fit into the list of declarers is *unlisted*. Only the hash of its name
  * and the day of its last declaration are stored, which is enough to keep the timetable from being deleted. Declarers
- * beyond LIMIT_UNLISTED share one entry, which none of them can withdraw. */
+ * beyond LIMIT_UNLISTED share one entry, and withdrawing does not remove that entry. */
 struct unlisted {
     uint32_t hash;
     uint32_t day;
@@ -130,7 +130,8 @@ static bool unlisted_needs(const struct timetable_image *timetable, const struct
     return !unlisted_find(timetable, entry->hash, &found) || found.day < entry->day;
 }
 
-/* Drops the stale entries and the one with `hash`, and appends `added` unless that is NULL. */
+/* Drops the unlisted entries that are stale or have `hash`. Then appends `added`, if it is not NULL and there is
+ * room. */
 static void unlisted_rewrite(struct schedule_draft *draft, uint32_t hash, const struct unlisted *added)
 {
     struct timetable_image *timetable = &draft->image.timetable;
@@ -178,9 +179,9 @@ static bool was_seen_long_ago(const struct declarer_image *declarer, int64_t wal
     return llabs(wall_ms - declarer->seen_wall_ms) >= DAY_MS;
 }
 
-/* Chooses the entry of a full list that `declarer` may replace: the one that was seen least recently. From feature
- * version 5 on, there is an exception: if `declarer` has another definition than the stored one, the only entry with
- * the stored definition is not chosen, because losing it would orphan the timetable. */
+/* Chooses the entry of a full list that `declarer` may replace, normally the least recently seen entry. From feature
+ * version 5 on, a declarer with a different definition does not replace the last entry that has the stored definition,
+ * because that would orphan the timetable. */
 static size_t longest_unseen(const struct lock_table *table, const struct declarer_image *declarer)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
@@ -220,8 +221,9 @@ static size_t place_of(const struct lock_table *table, const struct declarer_ima
     return is_author || was_seen_long_ago(&timetable->declarers[place], declarer->seen_wall_ms) ? place : NO_DECLARER;
 }
 
-/* Whether recording a declarer that has no entry in the list would change the unlisted entries. An agent needs no
- * unlisted entry, since it is found through its job list, so any entry that its host has there is removed. */
+/* Whether recording `declarer` would change the unlisted entries, given that it gets no entry in the list of declarers.
+ * A declarer that is not an agent adds or refreshes its unlisted entry. An agent is found through its job list instead,
+ * so recording an agent removes its host's unlisted entry. */
 static bool changes_unlisted(const struct lock_table *table, const struct declarer_image *declarer)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
@@ -258,9 +260,9 @@ static enum recorded write_declarer(struct lock_table *table, size_t place, cons
     return is_own && before.hash == declarer->hash && !before.is_superseded ? RECORDED_SEEN : RECORDED_DEFINITION;
 }
 
-/* When `author` installs a definition that it has not declared before, marks the other declarers that are not agents as
- * superseded until they declare again. So a change that is being rolled out is not a conflict, but two hosts that keep
- * overwriting each other's definition are. */
+/* Marks the other declarers that are not agents as superseded, unless `author` had already declared the definition that
+ * it installs. A superseded declarer does not count as a conflict until it declares again. So a change that is being
+ * rolled out is not a conflict, but two hosts that keep overwriting each other's definition are. */
 static void supersede_others(struct schedule_draft *draft, const struct declarer_image *author)
 {
     const struct declarer_image *own = declarers_find(&draft->image.timetable, author->name);
@@ -312,8 +314,8 @@ static void remove_declarer(struct schedule_draft *draft, size_t place)
     memmove(&draft->declarers[place], &draft->declarers[place + 1], after * sizeof draft->declarers[0]);
 }
 
-/* Whether no active declarer uses the definition with this hash any more, while an active agent has declared
- * another. */
+/* Whether no active declarer uses the definition with this hash, and an active agent has declared a different
+ * definition. */
 static bool is_outlived(const struct lock_table *table, uint64_t hash)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -463,7 +465,7 @@ void declarers_view(const struct lock_table *table, const struct schedule_image 
 
 /* ---- jobs without a host ---- */
 
-/* The anonymous declarer of an enforced timetable is the admin who set it, so it does not count as a host. */
+/* An enforced timetable's declarer without a name is the admin who set the timetable, and does not count as a host. */
 bool timetable_depends_on_agents(const struct lock_table *table, const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
@@ -486,9 +488,10 @@ bool timetable_depends_on_agents(const struct lock_table *table, const struct sc
     return job_lists_next(&at) != NULL;
 }
 
-/* Returns when `host` dropped the schedule from its agents' job lists, taken to be the newest logged heartbeat of these
- * agents. An agent drops a job just before it withdraws the timetable, and in between, the job counts as having lost
- * the host at this time. Returns 1 (long ago) if the host has no agent or still lists the job. */
+/* Returns when `host` dropped the schedule from its agents' job lists, estimated as the newest logged heartbeat of
+ * these agents. Returns 1 (long ago) if the host has no agent or still lists the job. An agent drops a job shortly
+ * before it withdraws the timetable, so for a moment the host is still a declarer although it no longer runs the
+ * job. */
 static int64_t dropped_wall_ms(const struct lock_table *table, struct slice host, struct slice schedule_id)
 {
     int64_t wall_ms = 1;

@@ -27,23 +27,23 @@ const struct declarer_image *declarers_find(const struct timetable_image *timeta
 bool declarer_is_stale(const struct timetable_image *timetable, const struct declarer_image *declarer);
 
 enum recorded { RECORDED_NOTHING, RECORDED_SEEN, RECORDED_DEFINITION };
-/* Adds or updates the declarer's entry in the draft. `is_author` means that its declaration has just replaced the
- * definition, so from feature version 5 on it gets an entry even if the list is full. Records nothing if the table has
- * no room. */
+/* Adds or updates the declarer's entry in the draft. If the list is full, the declarer may replace an old entry or
+ * become unlisted. `is_author` means that its declaration has just replaced the definition; from feature version 5 on,
+ * an author gets an entry even in a full list. Records nothing if the table has no room. */
 enum recorded declarers_record(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                                const struct declarer_image *declarer, bool is_author);
 bool declarers_would_record(const struct lock_table *table, const struct declarer_image *declarer);
 
 bool declarers_withdraw(struct lock_table *table, struct slice holder); /* false: `holder` was not a declarer */
-/* Whether the timetable is to be deleted now that `holder` has withdrawn it: it has no active declarer, no unlisted one
- * that is not stale, and no agent of another host is up and lists the schedule. An enforced timetable stays, unless it
- * is a participant's copy of its rolling job's timetable. */
+/* Whether the timetable is to be deleted now that `holder` has withdrawn it. It stays if it has an active declarer or
+ * an unlisted declarer that is not stale, or if an agent of another host is up and lists the schedule. An enforced
+ * timetable also stays, unless it is only one host's copy of a rolling job's timetable. */
 bool timetable_is_abandoned(const struct lock_table *table, struct slice holder);
 /* Whether the timetable is *orphaned*: it is not enforced, and none of its declarers, stale or not, has declared the
  * stored definition. */
 bool timetable_is_orphaned(const struct timetable_image *timetable);
-/* Call this after removing a declarer. If that has orphaned the timetable, the agents that list the schedule are asked
- * to declare their own definitions again. */
+/* If the timetable is orphaned, asks the agents that list the schedule to declare their own definitions again. Call it
+ * after a change that may orphan the timetable, such as removing a declarer. */
 void declarers_recall(struct lock_table *table);
 
 /* Whether a declarer is a conflict because of its definition. Different constraints are a conflict too, but don't count
@@ -58,8 +58,8 @@ void declarers_view(const struct lock_table *table, const struct schedule_image 
 size_t timetable_conflicts(const struct lock_table *table, const struct schedule_image *image,
                            struct slice names[LIMIT_DECLARERS]);
 
-/* Whether only agents declare the schedule, so that it can run only while one of them is available. Stale declarers
- * that are not agents, and the admin who has enforced the timetable, are ignored. */
+/* Whether only agents declare the schedule, so that the job can run only while an agent is available. Two kinds of
+ * declarer are ignored: stale ones that are not agents, and the admin who has enforced the timetable. */
 bool timetable_depends_on_agents(const struct lock_table *table, const struct schedule_image *image);
 /* Returns the time since which none of the job's agents has been available (up, on a host that is not drained), or 0 if
  * one is available. The schedule must have a timetable for which `timetable_depends_on_agents` is true. */

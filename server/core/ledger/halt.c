@@ -50,8 +50,9 @@ static void halt_begin(struct lock_table *table, const struct run_image *run, st
     }
 }
 
-/* Begins the turn pause after an attempt, and begins or ends the halt. The pause is the job's own, or the longest that
- * any participant with the grant's `group` has declared, whichever is longer. */
+/* Begins the turn pause after an attempt, if there is one. Its length is the job's own pause or the longest pause that
+ * a participant in `group` has declared, whichever is longer. A success may then end the halt, and a failure may begin
+ * a halt. */
 static void end_attempt(struct lock_table *table, const struct run_image *run, struct slice group)
 {
     struct rolling_image *rolling = &table->draft.image.rolling;
@@ -80,9 +81,9 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
     table_free_slot(table, &table->draft, grant);
 }
 
-/* A host moves between the schedules JOB and JOB@HOST when its job file gains or loses `hosts: each`, so its success in
- * one of them ends its halt in the other. A participant's success also counts as the last success of JOB, if JOB has a
- * policy. */
+/* Applies a host's success in JOB to JOB@HOST, or the other way round, where it may end the host's halt. This is needed
+ * because a host moves between these schedules when its job file gains or loses `hosts: each`. A participant's success
+ * also counts as the last success of JOB, if JOB has a policy. */
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;

@@ -18,18 +18,20 @@
 
 #include "core/store/table.h"
 
-/* Frees the slot of a grant whose run has ended. If the run counts as an attempt, this also begins the turn pause, and
- * begins or ends the halt. */
+/* Frees the slot of a grant whose run has ended. If the run counts as an attempt, this may also begin the turn pause,
+ * and begin or end a halt, as described above. */
 void halt_free_slot(struct lock_table *table, struct grant_image *grant);
-/* Ends the schedule's halt if `run` is a success of the failed host, in the failed run or a later one. The outcome
- * `ended` can count as a success too (`run_closes_occurrence`). Returns whether the halt has ended. */
+/* Ends the schedule's halt if `run` has succeeded on the host that caused the halt, and is not older than the run that
+ * failed. `run_closes_occurrence` decides what counts as a success. Returns whether the halt has ended. */
 bool halt_end_by_run(struct lock_table *table, const struct run_image *run);
 void halt_end(struct lock_table *table); /* the schedule must have a halt */
 
-/* If the run `token` has succeeded, applies that success to the other schedule of the same job and host: to JOB for a
- * run of JOB@HOST, and the other way round. Call it after the draft with the run's outcome has been stored, whatever
- * that outcome is. It may overwrite the draft, and then opens `schedule_id` in it again. A run that the schedule no
- * longer retains ends no halt. */
+/* Lets a success of the run `token` end its host's halt in the job's other schedule: in JOB for a run of JOB@HOST, and
+ * the other way round. A success of JOB@HOST may also become the last success of JOB. A run that the schedule no longer
+ * retains ends no halt.
+ *
+ * Call this function after the draft with the run's outcome has been stored, whatever that outcome is. It may overwrite
+ * the draft, and then unpacks `schedule_id` again. */
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported);
 
 #endif

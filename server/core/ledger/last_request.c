@@ -3,9 +3,9 @@
  * it now. */
 #include "core/ledger/last_request.h"
 
-/* Returns when a host first declined the firing, or 0 if that is unknown. That may be long after the planned instant if
- * the host had to wait. The time comes from the timetable's `note`, which describes only the newest recorded refusal.
- * If that refusal concerns another firing, the planned instant is returned instead. */
+/* Returns when a host first declined the firing, which may be long after the planned instant if the host had to wait.
+ * The time comes from the timetable's `note`, which describes only the newest recorded refusal. Returns 0 if the note
+ * has no time, and the planned instant if the note concerns another firing. */
 static int64_t declined_wall_ms(const struct schedule_image *image, const struct firing_image *record)
 {
     const struct refusal_note *note = &image->timetable.note;

@@ -9,8 +9,9 @@
 
 #include "core/model/schedule.h"
 
-/* The first function returns for how long hosts keep requesting the firing, and the second the time at which they stop.
- * Both return 0 if hosts keep requesting it until its window ends, or if no time limit was declared. */
+/* `firing_request_within_ms` returns for how long hosts keep requesting the firing, and `firing_last_request_wall_ms`
+ * the time at which they stop. Both return 0 if hosts keep requesting the firing until its window ends, or if no time
+ * limit was declared. */
 uint64_t firing_request_within_ms(const struct schedule_image *image, const struct firing_image *record);
 int64_t firing_last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record);
 

@@ -4,9 +4,9 @@
 
 #include "core/model/ledger.h"
 
-/* Returns the first record from `position` on whose instant differs from that of `facts`, and whose local time is the
- * same or later. The ledger is sorted newest first and its local times descend too, so the search stops at an older
- * firing, and does not unpack the remaining records. */
+/* Returns the position of the first record, from `position` on, that has another instant than `facts` and the same or a
+ * later local time; LEDGER_NONE: there is none. Unplanned records are skipped. The ledger is sorted newest first, so
+ * the search stops at a record whose instant and local time are both earlier, and does not unpack the rest. */
 static size_t find_next(struct schedule_draft *draft, const struct firing_facts *facts, size_t position)
 {
     for (; facts->local_s != 0 && ledger_reach(draft, position); position++) {
@@ -28,10 +28,10 @@ size_t local_time_find_twin(struct schedule_draft *draft, const struct firing_fa
 {
     for (size_t i = 0; (i = find_next(draft, facts, i)) != LEDGER_NONE; i++) {
         const struct firing_image *record = &draft->firings[i];
-        /* Under the zone rules with which the record was made, the requested instant has a different local time.
-         * `reread_s` is the instant of that local time under the leader's rules. If it lies strictly between the
-         * previous and the next planned instant, it is not planned, so the record's rules don't plan the requested
-         * instant either. */
+        /* The record is the same firing only if the zone rules under which it was made don't also plan the requested
+         * instant. Those rules give the requested instant a different local time, and `reread_s` is the instant of that
+         * local time under the leader's rules. If `reread_s` lies strictly between the previous and the next planned
+         * instant, the cron expression does not match that local time, so the record is the same firing. */
         int64_t reread_s = facts->instant_s + (facts->instant_s - record->planned_s);
         if (record->local_s == facts->local_s && facts->previous_s < reread_s && reread_s < facts->next_s) {
             return i;

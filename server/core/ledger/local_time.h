@@ -17,17 +17,19 @@
  * the planned instants before and after it. */
 
 /* Finds the *twin* of the instant in `facts`: a record of the same firing, with the same local time but another
- * instant. For example, after a zone's offset has changed by an hour, today's 03:00 is a different instant than the one
- * that was recorded for it. A record is not a twin if its zone rules may plan the requested instant too, as a separate
- * firing, as they would for an hourly job.
+ * instant. For example, after a zone's offset has changed by an hour, today's 03:00 is a different instant than was
+ * recorded for it. A record is not a twin if the zone rules under which it was made may plan both instants as separate
+ * firings, as they would for an hourly job.
  *
  * If the twin was granted, an acquire that names the instant is treated as a request for the twin. Otherwise, as long
  * as the instant has no record, a refusal is recorded in the twin, and a grant replaces the twin by a new record. */
 size_t local_time_find_twin(struct schedule_draft *draft, const struct firing_facts *facts);
-/* Finds the first record that *supersedes* the instant in `facts`. That is a record of another instant that has the
- * same local time, or that has a later local time although it lies before the next planned instant. A tick opens no
- * firing for a superseded instant. An acquire that lets the service name the occurrence is treated as a request for the
- * first such record that was granted, which `only_granted` selects. */
+/* Finds the first record that *supersedes* the instant in `facts`, so that a tick opens no firing for that instant. A
+ * record of another instant supersedes it if the record has the same local time, or has a later local time but lies
+ * before the next planned instant.
+ *
+ * `only_granted` restricts the search to granted records. An acquire that lets the service name the occurrence is
+ * treated as a request for the record that is found this way. */
 size_t local_time_find_superseding(struct schedule_draft *draft, const struct firing_facts *facts, bool only_granted);
 
 /* Clears the local times of all records. Call it when the cron expression or the time zone changes, since the same

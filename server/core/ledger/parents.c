@@ -43,9 +43,9 @@ static enum parent_verdict verdict_of_slot(struct lock_table *table, uint32_t sl
     return has_corrections(table) ? verdict_on_firing(&table->other, query) : verdict_on_instant(&table->other, query);
 }
 
-/* The index POOL_PROGRESS holds a precomputed verdict for each participant of the parent `job`. Returns whether these
- * verdicts are valid for the child's firing in `query`. From feature version 6 on, they are valid for a planned firing,
- * and for a trigger that is newer than all of the parent's triggers and is not a rerun. */
+/* Whether the precomputed verdicts in the index POOL_PROGRESS, one for each participant of the parent `job`, can be
+ * used for the child's firing in `query`. Before feature version 6, they never can. From then on, they can for a
+ * planned firing, and for a trigger that is not a rerun and is newer than the parent's triggers. */
 static bool index_applies(const struct lock_table *table, struct slice job, const struct verdict_query *query)
 {
     const struct pool_mark *newest = pool_first(table, pool_of(POOL_TRIGGERED, job), 0);
@@ -53,8 +53,9 @@ static bool index_applies(const struct lock_table *table, struct slice job, cons
     return has_corrections(table) && (query->trigger == 0 || follows_all);
 }
 
-/* Combines the verdicts of a rolling parent's participants. POOL_PROGRESS has each participant's verdict on its newest
- * firing. Where those verdicts apply, only participants whose newest firing is not the queried one are unpacked. */
+/* Returns the verdict of a parent that is a rolling job: of its participants' verdicts, the one that comes first in
+ * `enum parent_verdict`. The index POOL_PROGRESS has each participant's verdict on its newest firing. If
+ * `index_applies` and that is the queried firing, the participant need not be unpacked. */
 static struct judgement judge_participants(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     const struct pool progress = {POOL_PROGRESS, job, query.trigger != 0};
@@ -99,9 +100,9 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
 }
 
 /* Whether the child came due during the pause that kept its parent `paused_id` from running. Before feature version 6,
- * that is always assumed. While the pause lasts, its start time decides. A pause that has ended leaves no trace in the
- * table, so the only evidence is then the reason in the child's own record, or that the child has the same instant as
- * the parent's firing. */
+ * that is always assumed. It is true if a pause that is still in force began no later than the child's firing. A pause
+ * that has ended leaves no trace in the table, so two other signs count too: the child's own record shows a pause, or
+ * the child and the parent were due at the same instant. */
 static bool pause_excuses(const struct lock_table *table, const struct child_firing *child, int64_t instant_s,
                           struct slice paused_id)
 {

@@ -21,13 +21,13 @@ struct child_firing {
     bool is_rerun;
     bool is_paused; /* its record has the reason `frozen` */
 };
-/* Decides whether `child` may start, and returns OUTCOME_DONE if all its parents have succeeded. Otherwise it returns
- * OUTCOME_PARENT_PENDING for the first parent that may still succeed, or else OUTCOME_PARENT_SKIPPED or
- * OUTCOME_PARENT_FROZEN for the first that was skipped or paused, and sets `parent` to that parent's id.
+/* Decides whether `child` may start, and returns OUTCOME_DONE if all its parents have succeeded. Otherwise it sets
+ * `parent` to the id of a parent that holds the child back. The result is OUTCOME_PARENT_PENDING if any parent may
+ * still succeed, and otherwise OUTCOME_PARENT_SKIPPED or OUTCOME_PARENT_FROZEN for the first parent that was skipped or
+ * paused.
  *
  * A parent without a timetable, or with only drained participants, may still succeed. From feature version 6 on, a
- * parent counts as paused only if the child came due during that pause, and otherwise as pending. Overwrites
- * `table->other`. */
+ * paused parent counts as pending unless the child came due during the pause. Overwrites `table->other`. */
 enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
                                 const struct child_firing *child, struct slice *parent);
 

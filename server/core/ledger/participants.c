@@ -104,8 +104,8 @@ bool participants_drop_placeholder(struct lock_table *table, struct slice job)
 
 /* ---- statements of constraints ---- */
 
-/* Returns the holder's declarer entry if its stored hash differs from that of the command's constraints, or else
- * NULL. */
+/* Returns the holder's declarer entry if the hash of constraints in that entry does not match the command's
+ * constraints. Otherwise returns NULL. */
 static const struct declarer_image *outdated_declarer(const struct lock_table *table,
                                                       const struct put_timetable_command *command)
 {
@@ -135,8 +135,8 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
         return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
     const char *field = constraints_field_out_of_range(&stated, command->schedule_id, command->holder);
-    /* A schedule stays with the rolling job that it has named. It ignores empty constraints, and refuses any others
-     * that don't name this job. */
+    /* A schedule that has named a rolling job stays with that job. Empty constraints are then ignored, and other
+     * constraints that don't name the job are refused. */
     bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
     if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
         return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
@@ -144,7 +144,8 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     if (statement_is_private(table, command, source)) {
         return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
-    /* A host that declares no group or no parents does not remove those that another active host has declared. */
+    /* Outside rolling jobs, while another active host has declared different constraints, a host that omits `group` or
+     * `after` does not remove the stored value. */
     if (declarers_want_other_constraints(table, command->holder, constraints_hash(&stated)) &&
         !slice_is_present(stated.job)) {
         stated.group = slice_is_present(stated.group) ? stated.group : stored->group;
@@ -178,8 +179,9 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
     return needs_group && table->groups.by_name.count >= LIMIT_GROUPS ? "groups" : NULL;
 }
 
-/* Creates the group that the draft's constraints name, and copies the job's enforced timetable into the draft, where
- * these are missing. A new group gets one slot, and no event announces it. Returns false if the table has no room. */
+/* Creates the group that the draft's constraints name, if it does not exist, and copies the job's enforced timetable
+ * into the draft, if the draft lacks it. A new group gets one slot, and no event announces the group. Returns false if
+ * the table has no room. */
 static bool provide(struct lock_table *table, const struct table_handle *handle, bool no_growth)
 {
     const struct constraints *constraints = &table->draft.image.rolling.constraints;

@@ -26,8 +26,8 @@ struct statement {
     bool is_change;                 /* the command changes the constraints, participation or timetable */
     bool has_no_effect;             /* valid, and changes nothing, not even a declarer or a placeholder */
 };
-/* Whether the command's constraints are *private*: they are not stored, because an agent that is up controls the
- * constraints of the schedule in the draft. */
+/* Whether the command's constraints are *private*, which means that they are not stored. That is the case if an agent
+ * that is up controls the constraints of the schedule in the draft (see the top of this file). */
 bool statement_is_private(const struct lock_table *table, const struct put_timetable_command *command,
                           enum statement_source source);
 /* Returns what the command's constraints would do to the schedule in the draft. Changes nothing, and does not check
@@ -46,17 +46,18 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
 bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command,
                                enum statement_source source);
 
-/* Updates the participants of `job` after a change to the job's timetable, if that is enforced or was enforced before
- * the change. Each participant gets a copy of an enforced timetable, with the job's cursor, if the table has room. When
- * the job's timetable is deleted or ceases to be enforced, the copies stay but cease to be enforced. */
+/* Updates the participants of `job` after a change to the job's timetable. Call it if the timetable is enforced, or was
+ * enforced before the change. Each participant gets a copy of an enforced timetable, including its next planned
+ * instant, if the table has room. When the job's timetable is deleted or ceases to be enforced, the copies stay but
+ * cease to be enforced. */
 void participants_follow_timetable(struct lock_table *table, bool no_growth, struct slice job);
 /* Removes an active participant from its job and deletes its timetable, because its host is being forgotten. The job's
- * last participant stays as a *placeholder* instead, unless an agent lists the job under its own id (plain JOB). The
- * placeholder's missed firings raise the alarm that the job has no host. `has_vanished` means that the host is
- * forgotten only because its agent was gone for too long. */
+ * last participant normally stays as a *placeholder* instead, so that its missed firings raise the alarm that the job
+ * has no host. No placeholder stays if an agent lists the job as an ordinary one, under the id JOB. `has_vanished`
+ * means that the host is forgotten only because its agent was gone for too long. */
 void participant_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished);
-/* Removes the job's placeholder, and returns false if there is none. Called when a participant or plain JOB declares
- * its constraints, or when the job is purged. */
+/* Removes the job's placeholder, and returns false if there is none. Called when a command declares constraints for a
+ * participant or for the schedule JOB itself, or when the job is purged. */
 bool participants_drop_placeholder(struct lock_table *table, struct slice job);
 
 #endif

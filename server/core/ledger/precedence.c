@@ -16,13 +16,13 @@ static const uint32_t replaces[] = {
     [SOURCE_FAILED_START] = ANY_REASON,
     [SOURCE_STOP] = ANY_REASON & ~REASON(SKIPPED),
     [SOURCE_DECLINE] = ANY_REASON & ~REASON(COULD_NOT_START),
-    /* The host got the lock, so the obstacle that it had waited for is not the reason any more. But a skip raises no
-     * alert, so it must not replace a reason that shows a problem. */
+    /* The host got the lock before it skipped the firing, so an obstacle that it had waited for no longer explains the
+     * miss. But a skip raises no alert, so `skipped` must not replace a reason that shows a problem. */
     [SOURCE_SKIP_AFTER_GRANT] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED) | REASON(SERVICE_DOWN)),
     /* Later stages wait for the participant until its record has the reason `skipped`, so the skip always wins. */
     [SOURCE_SKIP_IN_STAGE] = ANY_REASON,
-    /* The two excluded reasons show that the lock was free for this firing at some point, so the earlier run is not why
-     * the firing has not started. */
+    /* The host skips the firing because an earlier run holds the lock. But the two excluded reasons show that the lock
+     * was free for this firing at some point, so they explain the miss better, and stay. */
     [SOURCE_OVERLAP_SKIP] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED)),
     [SOURCE_UNUSED_GRANT] = REASON(NOBODY_ASKED) | REASON(DRAINED) | REASON(SKIPPED),
     [SOURCE_SKIPPED_PARENT] = REASON(NOBODY_ASKED) | REASON(DEPENDENCY),

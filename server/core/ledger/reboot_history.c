@@ -32,9 +32,9 @@ bool reboot_history_note_return(struct lock_table *table, const struct grant_ima
     return true;
 }
 
-/* Whether the holder has presumably run its reboot command, because it got permission and nothing was in the way. A
- * holder whose agent had already stopped still gets permission, but leaves the command to the next agent that
- * starts. */
+/* Whether the holder has presumably run its reboot command: it got permission to reboot, and nothing was in the way.
+ * The result is false if the host's agents for this job had all stopped before the permission came, because the command
+ * is then left to the next agent that starts. */
 static bool was_ordered(const struct lock_table *table, const struct grant_image *grant, struct slice host)
 {
     if (grant->phase != PHASE_REBOOTING || grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING) {

@@ -1,13 +1,13 @@
-/* reboot_history: records that a host has really rebooted, in the participant in the table's draft and in the record of
- * the run's firing. Private to core.
+/* reboot_history: records that a host has really rebooted. It writes this to the participant in the table's draft, and
+ * to the record of the run's firing. Private to core.
  *
  * A grant's reboot phase does not prove a reboot: the holder may give up, or its reboot command may fail. But a holder
- * that has asked to reboot begins to verify, or succeeds, only in a new boot, even if another job on its host ordered
- * that reboot. So either of these counts as a reboot. It also counts if the holder got permission to reboot and was
- * never heard from again.
+ * that has asked to reboot does not verify or succeed until its host has booted again, even if another job ordered that
+ * reboot. So a reboot is recorded when the holder then begins to verify, or succeeds. A reboot is also presumed if the
+ * holder got permission to reboot and was never heard from again.
  *
- * A *participant* is one host's schedule in a rolling job. The *draft* is the schedule that is currently unpacked.
- * To *verify* is to run the job's health check. */
+ * A *participant* is one host's schedule in a rolling job. The *draft* is the schedule that is currently unpacked. To
+ * *verify* is to run the job's health check. */
 #ifndef BATON_CORE_LEDGER_REBOOT_HISTORY_H
 #define BATON_CORE_LEDGER_REBOOT_HISTORY_H
 

@@ -42,8 +42,8 @@ static struct constraints constraints_in_force(const struct lock_table *table, s
                          : job_constraints(table, id, &none);
 }
 
-/* Whether the schedule `id` runs on a rebooted host or waits for it, through its rolling job, its group, or up to
- * `generations` levels of parents. `turn` is the participant that rebooted the host. */
+/* Whether the schedule `id` runs on the host that the participant `turn` has rebooted, or waits for that host. A
+ * schedule can wait for a host through its rolling job, its group, or up to `generations` levels of parents. */
 static bool schedule_awaits_host(const struct lock_table *table, struct slice id, const struct pool_entry *turn,
                                  unsigned generations)
 {
@@ -115,8 +115,9 @@ static bool overlaps_reboot(const struct lock_table *table, struct wall_span spa
     return false;
 }
 
-/* Looks for outages of the cluster that coincided with a reboot and held schedules back during `span`. Returns the end
- * of the latest one plus LIMIT_HEARTBEAT_MS, which agents need to reconnect, or 0 if there was none. */
+/* Returns until when outages of the cluster that coincided with a reboot held schedules back, or 0 if no such outage
+ * affects `span`. The result is the end of the latest outage plus LIMIT_HEARTBEAT_MS, which agents need to reconnect.
+ * Very short and very long outages are ignored. */
 static int64_t outage_end_ms(const struct lock_table *table, struct wall_span span)
 {
     const struct table_image *numbers = &table->numbers;
@@ -148,8 +149,8 @@ static int64_t reboot_end_ms(const struct lock_table *table, enum scope scope, s
     return end_ms;
 }
 
-/* Returns the time until which reboots, or outages during reboots, held the schedule back. Only those that affect
- * `span` count; 0: there was none. */
+/* Returns the time until which reboots, or outages during reboots, held the schedule back. Returns 0 if no reboot or
+ * outage affects `span`. */
 static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
 {
     if (scope == SCOPE_NONE || pools_are_empty(table)) {
@@ -160,9 +161,9 @@ static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, str
     return MAX(outage_ms, reboot_ms);
 }
 
-/* Postpones the deadline `wall_ms` until the schedule has had `free_ms` without a reboot that holds it back. Reboots
- * that begin more than DELAY_MOST_MS after the original deadline are ignored. Otherwise a large fleet, whose round of
- * reboots lasts for days, would postpone the deadline for that long. */
+/* Returns the deadline `wall_ms`, postponed until the schedule has had `free_ms` without a reboot that holds it back.
+ * Reboots that begin more than DELAY_MOST_MS after the original deadline are ignored, because a large fleet that takes
+ * days to reboot would otherwise postpone the deadline for days. */
 static int64_t postpone(const struct lock_table *table, enum scope scope, int64_t wall_ms, uint64_t free_ms)
 {
     if (scope == SCOPE_NONE || pools_are_empty(table)) {
@@ -183,8 +184,8 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
 
 /* ---- faults that coincide with a reboot ---- */
 
-/* Whether the schedule has agents, none of them is up, and none of its hosts has been in a reboot at any time since
- * `since_ms`. */
+/* Whether the schedule is *absent*: it has agents, but none is up, and no reboot of its hosts since `since_ms` explains
+ * that. */
 static bool schedule_is_absent(const struct lock_table *table, struct slice id, int64_t since_ms)
 {
     struct listing_cursor lists = job_lists_seek(table, id);
@@ -226,8 +227,8 @@ static bool ancestor_has_fault(struct lock_table *table, struct slice id, int64_
     return false;
 }
 
-/* Whether a fault explains the miss regardless of reboots: the firing's own hosts are absent, or the participants or
- * parents that it waits for are absent or have failed. */
+/* Whether a fault explains the miss regardless of reboots: the schedule itself is absent, or the participants or
+ * parents that the firing waits for are absent or have failed. Always false before feature version 8. */
 static bool fault_explains_miss(struct lock_table *table, const struct firing_image *record)
 {
     if (table->numbers.rules_version < RULES_VERSION_FAULTS_FIRST) {
@@ -242,8 +243,8 @@ static bool fault_explains_miss(struct lock_table *table, const struct firing_im
 
 /* ---- firings ---- */
 
-/* Returns the period in which hosts are expected to request the firing. If they keep requesting it until its window
- * ends, at most the first DELAY_MOST_MS counts. */
+/* Returns the period in which hosts are expected to request the firing. If no time is known at which they give up, the
+ * period ends DELAY_MOST_MS after the planned instant. It never extends beyond the firing's window. */
 static struct wall_span request_span(const struct lock_table *table, const struct firing_image *record)
 {
     int64_t last_ms = firing_last_request_wall_ms(&table->draft.image, record);
@@ -260,8 +261,8 @@ bool firing_awaits_reboot(const struct lock_table *table, const struct firing_im
     return end_ms != 0 && table->numbers.wall_ms < end_ms + RETURN_MS;
 }
 
-/* Whether the window of a planned firing ends only because the next firing is due, and sooner than an agent would give
- * up waiting for a reboot. */
+/* Whether this is a planned firing of a job without an explicit window, whose next firing is due within DELAY_MOST_MS.
+ * The window then ends before an agent would give up waiting for a reboot. */
 static bool is_soon_superseded(const struct lock_table *table, const struct firing_image *record)
 {
     return record->trigger == 0 && table->draft.image.timetable.definition.window_ms == 0 &&
@@ -276,7 +277,8 @@ static bool is_excusable(const struct lock_table *table, const struct firing_ima
     enum scope scope = scope_of(table, record);
     struct wall_span early = request_span(table, record);
     if (scope == SCOPE_AWAITED_HOSTS) {
-        /* Runs that a reboot delayed in the previous period may still block this firing. */
+        /* Runs of the previous firing that a reboot delayed may still block this firing, so look back by one more
+         * window. */
         early.from_ms -= record->window_end_ms - record->planned_s * 1000;
         return hold_end_ms(table, scope, early) != 0;
     }

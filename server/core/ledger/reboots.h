@@ -19,16 +19,19 @@
 
 #include "core/store/pools.h"
 
-/* Whether this open firing is waiting for a host to return from a reboot: a host that has the job was rebooting when it
- * would have requested the firing, and so may still start it. */
+/* Whether this open firing is waiting for one of the job's hosts to return from a reboot. The host was rebooting when
+ * it would have requested the firing, and may still start the firing, because the reboot is in progress or has only
+ * just ended. */
 bool firing_awaits_reboot(const struct lock_table *table, const struct firing_image *record);
 
-/* Sets the reason `rebooting` in a record that is about to be missed, if a reboot is the cause. The miss of a planned
- * firing may also be excused, so that it raises no alarm, if the job has no explicit window and its next firing came
- * within an hour. `is_excusable` has the further conditions.
+/* Sets the reason `rebooting` in a record that is about to be missed, if a reboot of the job's own hosts explains why
+ * nobody requested the firing, or if the miss is *excused*. An excused miss raises no alarm. A miss that a reboot has
+ * caused can be excused if the job has no explicit window and its next firing comes within an hour; `is_excusable` has
+ * the details.
  *
- * A child job accepts a later success in place of an excused miss. So from feature version 8 on, a firing that a failed
- * or absent host has held back is not excused (`fault_explains_miss`). Overwrites `table->other`. */
+ * From feature version 8 on, a miss is not excused if a failed or absent host explains it too (`fault_explains_miss`).
+ * Excusing it would hide the fault, because a child job accepts a later success in place of an excused miss. Overwrites
+ * `table->other`. */
 void reboots_explain_miss(struct lock_table *table, struct firing_image *record);
 
 /* These functions postpone a deadline for reboots: the time at which an open firing counts as lost, or at which the job

@@ -44,8 +44,9 @@ static bool has_host_without_job(const struct lock_table *table, struct slice jo
     return false;
 }
 
-/* Whether another participant, which is neither absent nor drained, has no record of the turn's firing yet. A host that
- * has joined after the planned instant gets that record only with its first request. */
+/* Whether another participant has no record of the turn's firing yet. Participants that are drained, or whose agents
+ * are not up although the host is not rebooting, don't count. A host that has joined after the planned instant gets the
+ * record only with its first request. */
 static bool has_participant_without_record(const struct lock_table *table, struct slice job, const struct turn *turn)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_PROGRESS, job), 0);

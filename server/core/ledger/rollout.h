@@ -4,14 +4,14 @@
  * A round includes only the hosts that already have the job, so the first host to load the file could run before the
  * hosts of an earlier stage, such as a canary. Therefore, for ROLLOUT_MS after the first participant has joined, no
  * agent's turn starts while a host that is up still lacks the job. A participant that joins in this time also gets the
- * triggers that were opened before it joined. It needs no such help with a planned firing, which its agent requests by
- * itself.
+ * triggers (extra firings) that were opened before it joined. Planned firings need not be copied to the new
+ * participant, because its agent requests them by itself.
  *
  * Both functions work on the participant in the table's draft.
  *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is
- * one firing of such a job, and a *turn* is one host's part of a round. The *draft* is the schedule that is
- * currently unpacked. */
+ * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one
+ * firing of such a job, and a *turn* is one host's part of a round. The *draft* is the schedule that is currently
+ * unpacked. */
 #ifndef BATON_CORE_LEDGER_ROLLOUT_H
 #define BATON_CORE_LEDGER_ROLLOUT_H
 
@@ -19,12 +19,12 @@
 
 #define ROLLOUT_MS 10000
 
-/* Returns the longest time for which the turn must still wait for other hosts to join, or 0 if it may start. */
+/* Returns how much longer, at most, the turn must wait for other hosts to join, or 0 if it need not wait. */
 uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn);
 
-/* During the rollout, gives the participant the triggers that the job's first participant already has, except for
- * stopped ones and those for only some hosts, and up to LIMIT_TRIGGERS. Call it after the participant's timetable was
- * declared. Stores the draft if it changes, and overwrites `table->other`. */
+/* During the rollout, copies to the participant the triggers that the job's first participant already has, up to
+ * LIMIT_TRIGGERS. Triggers that were stopped, or are meant for only some hosts, are not copied. Call it after the
+ * participant's timetable was declared. Stores the draft if it changes, and overwrites `table->other`. */
 void rollout_join_triggers(struct lock_table *table);
 
 #endif

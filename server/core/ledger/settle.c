@@ -106,8 +106,8 @@ enum firing_reason firing_reason_of_failure(const struct run_image *run)
 }
 
 /* Settles a record as running or succeeded. Here and in the next functions, `run` is NULL if the schedule no longer
- * retains the run. From feature version 5 on, a running record keeps the reason with which it would have been missed,
- * in case the grant is abandoned. */
+ * retains the run. From feature version 5 on, a running record keeps its reason for a miss, such as `nobody_asked`,
+ * because the firing can still be missed if the grant is abandoned. */
 static void settle_started(struct lock_table *table, size_t position, const struct run_image *run,
                            enum firing_state state)
 {
@@ -164,8 +164,8 @@ static bool is_skip_in_stage(const struct lock_table *table, enum firing_reason 
     return reason == FIRING_REASON_SKIPPED && table->draft.image.rolling.constraints.staging != STAGING_NONE;
 }
 
-/* Stores the message that came with the record's new reason. A timetable stores only one such note, so the newest
- * replaces the previous one. */
+/* Stores `message`, which explains the record's reason, as the timetable's note, and so replaces the previous note.
+ * Does nothing if there is no message or no timetable, or if the table has no room. */
 static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message,
                       struct refusal_cause cause)
 {
@@ -177,18 +177,19 @@ static void keep_note(struct lock_table *table, const struct firing_image *recor
     }
 }
 
-/* Whether the cluster had an outage during `run` that lasted beyond the firing's window. Cluster time stands still
- * while there is no leader, so the outage is the amount by which the run was longer on the wall clock. */
+/* Whether an outage of the cluster during `run` lasted until the end of the firing's window, assuming that the outage
+ * began right after the grant. Cluster time stands still while there is no leader, so the outage's length is the run's
+ * duration on the wall clock minus its duration in cluster time. */
 static bool outage_outlasted_window(const struct firing_image *record, const struct run_image *run)
 {
     int64_t outage_ms = run->ended_wall_ms - run->acquired_wall_ms - (int64_t)(run->ended_ms - run->granted_ms);
     return outage_ms >= OUTAGE_MIN_MS && run->acquired_wall_ms + outage_ms >= record->window_end_ms;
 }
 
-/* Offers the record a reason (see precedence.h) after its grant was abandoned or has lapsed. A holder that releases
- * with `reason=returned` only withdraws its request, so that normally offers no reason. But before feature version 5,
- * or if the record's current reason is not one for a miss, every abandoned grant other than a decline counts as a
- * failed start. */
+/* Updates the reason why the firing has not started, after its grant was abandoned or has lapsed. The new reason is the
+ * holder's decline, `could_not_start` or `service_down`, and precedence.h decides whether it replaces the current one.
+ * A holder that releases with `reason=returned` only withdraws its request, so from feature version 5 on, the record
+ * then keeps the reason for a miss that it already has. */
 static void explain_abandonment(struct lock_table *table, struct firing_image *record, const struct run_image *run)
 {
     const struct run_report report = run != NULL ? run->report : (struct run_report){0};
@@ -209,8 +210,9 @@ static void explain_abandonment(struct lock_table *table, struct firing_image *r
     }
 }
 
-/* Settles a record whose grants were all abandoned or have lapsed. `run` is the newest of their runs. From feature
- * version 5 on, a grant that came after the window's end, or after the miss, does not change the reason. */
+/* Settles a record whose grants were all abandoned or have lapsed, as open or missed. `run` is the run of the newest
+ * grant. From feature version 5 on, if that grant came after the window's end or after the firing was missed, the
+ * record keeps the reason for a miss that it already has. */
 static void settle_never_started(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct schedule_draft *draft = &table->draft;
@@ -229,8 +231,8 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     move(table, position, is_over ? FIRING_MISSED : FIRING_OPEN);
 }
 
-/* A lock with `release=no` that expires is presumed to be a success. If its holder has reported a result since, this
- * reopens the record, so that it is settled again like that of any run whose lock expired. */
+/* Reopens a record whose success was only presumed, once the holder has reported a result. Success is presumed when a
+ * lock with `release=no` expires. The caller then settles the record again, as for any other run whose lock expired. */
 static void reopen_if_reported(struct schedule_draft *draft, struct firing_image *record,
                                const struct occurrence_history *history)
 {
@@ -368,8 +370,9 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
     return true;
 }
 
-/* If a range of misses or a twin (see local_time.h) has represented the firing so far, the new `record` inherits its
- * state and reason. The firing is then taken out of the range, or the twin is removed. */
+/* Lets the new `record` inherit the state and reason that the ledger already has for its firing: in a range of misses,
+ * or in a *twin*, a record of the same firing at another instant (see local_time.h). The firing is then taken out of
+ * the range, or the twin is removed. */
 static void take_over(struct lock_table *table, const struct firing_request *request, struct firing_image *record)
 {
     struct schedule_draft *draft = &table->draft;
@@ -379,7 +382,7 @@ static void take_over(struct lock_table *table, const struct firing_request *req
         record->state = FIRING_MISSED;
         record->reason = draft->firings[range].reason;
         ledger_split(draft, range, request->facts, table->numbers.rules_version);
-    } else if (twin != LEDGER_NONE) { /* it has no grant, or the acquire would have been redirected to it */
+    } else if (twin != LEDGER_NONE) { /* the twin has no grant, or the acquire would have been redirected to it */
         record->state = draft->firings[twin].state;
         record->reason = draft->firings[twin].reason;
         ledger_remove(draft, twin);
@@ -406,8 +409,8 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
     }
 }
 
-/* A refusal may come before the tick that opens its firing, and then creates the record itself. Returns whether it has
- * created one. */
+/* Creates the record for a refused acquire that has come before the tick that opens its firing. Returns false if it
+ * creates none, for example because the instant is not planned or its window is over. */
 static bool open_for_refusal(struct lock_table *table, const struct firing_request *request)
 {
     struct schedule_draft *draft = &table->draft;
@@ -422,9 +425,11 @@ static bool open_for_refusal(struct lock_table *table, const struct firing_reque
     return true;
 }
 
-/* Updates `is_given_up`, and returns whether it has changed. If a participant with a stage skips a firing during a
- * pause or drain, the record gets the reason of that pause or drain rather than `skipped`. The flag tells the later
- * stages not to wait for this participant when the pause or drain ends. */
+/* Sets the record's `is_given_up` if a participant with a stage skips the firing during a pause or drain, and clears
+ * the flag on any other refusal. Returns whether the flag has changed.
+ *
+ * The reason of a firing that is skipped this way names the pause or drain, and is not `skipped`. Without the flag,
+ * later stages would wait for the participant again when the pause or drain ends. */
 static bool note_giving_up(const struct lock_table *table, struct firing_image *record,
                            const struct firing_request *request)
 {
@@ -433,8 +438,9 @@ static bool note_giving_up(const struct lock_table *table, struct firing_image *
     return record->is_given_up != was_given_up;
 }
 
-/* Whether a repeated decline must replace the stored note although the reason stays the same. Status uses the note to
- * distinguish a failing stage command from a condition that does not hold, so the note must be the latest. */
+/* Whether a repeated decline must replace the timetable's note, although the record's reason stays `declined`. This
+ * applies to a participant that gets its stage from a command, if the message or its cause has changed. `baton status`
+ * reads the note to find out whether the stage command has failed or the job's condition does not hold. */
 static bool note_is_outdated(const struct lock_table *table, const struct firing_image *record,
                              const struct firing_request *request)
 {
@@ -472,8 +478,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
         !(keeps_reasons(table) && window_is_over(table, record))) {
         has_changed |= note_giving_up(table, record, request);
-        /* The request shows that the timetable is in use, so `idle_since_s` must be reset below even if a tick has
-         * already set the same reason. */
+        /* The request shows that the timetable is in use, so `idle_since_s` must be reset below. Count that reset as a
+         * change, even if the record already has this reason from a tick. */
         has_changed |=
             table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS && draft->image.timetable.idle_since_s != 0;
         if (record->reason != reason ? firing_offer_reason(record, source, reason)

@@ -47,25 +47,27 @@ bool firing_facts_hold(const struct schedule_image *image, const struct firing_f
 bool firing_is_ahead(const struct occurrence_key *key, int64_t wall_ms);
 bool firing_is_unplanned(const struct schedule_image *image, const struct occurrence_key *key,
                          const struct firing_facts *facts);
-/* Finds out whether the firing at the instant `key` has already been granted at another instant, because the time
- * zone's rules were different then (see local_time.h). Returns the record of that grant, or NULL. The acquire then
- * requests that record's occurrence instead. */
+/* Finds out whether the requested firing has already been granted at another instant than `key`, because the time
+ * zone's rules were different then (see local_time.h). Returns the record of that grant, or NULL. If there is a record,
+ * the acquire is treated as a request for the record's occurrence. */
 const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft, const struct occurrence_key *key,
                                                     const struct firing_facts *facts, bool is_named_by_service);
-/* Returns the oldest open trigger that an acquire may take if it lets the service name the occurrence, or NULL. A rerun
- * qualifies only if `knows_reruns` is set. */
+/* Returns the oldest open trigger that has no live grant and whose window is not over, or NULL. An acquire that lets
+ * the service name the occurrence may take this trigger. A trigger that reruns an earlier firing qualifies only if
+ * `knows_reruns` is set. */
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns);
 
 /* Records a grant in its firing's record. A missing record is created if the occurrence is an instant in whole seconds
  * that matches the request's facts. The draft must already contain the new run. */
 void firing_note_grant(struct lock_table *table, const struct firing_request *request);
-/* Offers the reason of a refusal to the firing's record (see precedence.h). The record must be open, without an attempt
- * or a live grant, and from feature version 5 on, its window must not be over.
+/* Records why an acquire was refused, unless the firing's record has a reason that takes precedence (see precedence.h).
+ * A missing record may be created. The reason is stored only in an open record without an attempt or a live grant, and
+ * from feature version 5 on, only until the firing's window has ended.
  *
  * This function and the next need a timetable, send no event, and return whether the draft has changed. */
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason);
-/* If the timetable does not plan the requested instant, stores that instant and the holder, as the last such
- * request. */
+/* If the timetable does not plan the requested instant, stores the occurrence and the holder as the timetable's last
+ * unplanned request. Does nothing if the same occurrence is already stored. */
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request);
 /* Call this after `firing_note_refusal` has recorded that a host declined the firing. If a participant has skipped a
  * trigger, this closes the trigger's record, which sends an event. */

@@ -10,8 +10,9 @@
 #include "core/store/freezes.h"
 #include "core/store/pools.h"
 
-/* Both constants must match the agent's: FIRING_ON_TIME_MS and the limit WAIT_HOUR, in client/run/firing. An agent
- * declares `last_request_within_ms` as ON_TIME_MS plus the job's own delays, such as `jitter` and `wait`. */
+/* These constants must match the agent's in client/run/firing: ON_TIME_MS is FIRING_ON_TIME_MS, and DRAIN_WAIT_MS is
+ * the limit WAIT_HOUR. An agent declares `last_request_within_ms` as ON_TIME_MS plus the job's own delays, such as
+ * `jitter` and `wait`, so subtracting ON_TIME_MS yields these delays. */
 #define ON_TIME_MS    60000
 #define DRAIN_WAIT_MS 3600000
 
@@ -94,8 +95,8 @@ bool skips_have_closed(struct lock_table *table, int64_t planned_s)
         return false;
     }
     const struct firing_image *record = &table->draft.firings[position];
-    /* The host itself has reported that it skips the firing. Before feature version 7, no tick closes such a record
-     * early. */
+    /* The host has reported that it skips the firing, so the turn is lost although the record is still open. Before
+     * feature version 7, no tick closes the record before its window ends. */
     if (record->is_given_up) {
         return true;
     }

@@ -7,8 +7,9 @@
 
 #include "core/model/image.h"
 
-/* Validates the timetable and the ledger. Records are not compared with runs and occurrences, because those are
- * forgotten sooner, and apply never relies on them to agree with the ledger. */
+/* Validates the timetable and the ledger. The ledger's records are not compared with the schedule's runs and
+ * occurrences: the schedule forgets runs and occurrences sooner, and no command relies on them to agree with the
+ * ledger. */
 bool firings_are_sound(const struct schedule_image *image, const struct table_image *numbers);
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers);
 

@@ -54,17 +54,18 @@ struct stage_report stages_take_report(const struct lock_table *table, const str
 
 /* ---- holds ---- */
 
-/* Whether `turn` must wait for `participant`. The indexes that the callers search (store/pools.h) already leave out
- * drained and absent participants that aren't running. But these indexes don't reflect pauses, so the pause is looked
- * up here. */
+/* Whether `turn` must wait for `participant`, which the caller has found in a pool. A turn does not wait for its own
+ * participant. Unless it is forced, it does not wait for a paused participant that has no grant either. Pauses are
+ * looked up here because the pools don't reflect them, whereas the pools already leave out drained and absent
+ * participants that aren't running. */
 static bool is_waited_for(const struct lock_table *table, const struct turn *turn, const struct pool_entry *participant)
 {
     return !slice_equal(participant->id, table->draft.image.id) &&
            (participant->has_grant || turn->is_forced || freezes_find_over(table, participant->id) == NULL);
 }
 
-/* Returns the first mark in `pool` whose value is below `value`, and whose participant `turn` must wait for. NULL:
- * there is none. */
+/* Returns the first mark in `pool` that has a value below `value` and belongs to a participant for which `turn` must
+ * wait. Returns NULL if there is none. */
 static const struct pool_mark *find_below(const struct lock_table *table, const struct turn *turn, struct pool pool,
                                           uint64_t value)
 {
@@ -77,9 +78,10 @@ static const struct pool_mark *find_below(const struct lock_table *table, const 
     return NULL;
 }
 
-/* Finds a participant of a lower stage that has not finished its turn, or returns NULL. A trigger for the remaining
- * hosts leaves out the participants that have an open firing. They must still succeed first, so such a trigger also
- * waits for their turns in other rounds. */
+/* Finds a participant of a lower stage that has not finished its turn, or returns NULL. Normally only the turn's own
+ * round is searched. But a trigger for the remaining hosts (`baton trigger --remaining`) is not given to participants
+ * that still have an open firing. These participants must still succeed before later stages start, so for this kind of
+ * trigger, other rounds are searched too. */
 static const struct pool_mark *find_unfinished(const struct lock_table *table, const struct turn *turn)
 {
     const struct pool of_any_round = pool_of(POOL_UNFINISHED, own_job(table));
@@ -100,9 +102,9 @@ static const struct pool_mark *find_unfinished(const struct lock_table *table, c
     return NULL;
 }
 
-/* Whether to ignore a participant's failure in an earlier round, because the participant is drained and has caused no
- * halt. It cannot make up for the failure while drained, and without a halt nothing would show that it blocks the
- * job. */
+/* Whether to ignore a participant's failure in an earlier round (from feature version 7 on). The failure is ignored if
+ * the participant is drained and has caused no halt. A drained participant cannot run again to make up for the failure,
+ * and without a halt, nothing would show the operator what blocks the job. */
 static bool is_fault_excused(const struct lock_table *table, const struct turn *turn,
                              const struct pool_entry *participant)
 {
@@ -119,8 +121,8 @@ static const struct pool_mark *find_fault(const struct lock_table *table, const 
         if (pool_first(table, successes, (uint64_t)turn->began_s * 1000) != NULL) {
             continue;
         }
-        /* The index still has the draft's participant under the stage that it had before its current report, so that
-         * participant's own mark is skipped. */
+        /* Skip the draft's own participant. The pool may still list it under the stage that it had before its current
+         * report. */
         struct pool_cursor at = pool_seek(table, faults, mark->value);
         for (const struct pool_mark *other; (other = pool_next(&at)) != NULL && other->value == mark->value;) {
             if (!slice_equal(other->entry->id, table->draft.image.id) && !is_fault_excused(table, turn, other->entry)) {

@@ -54,8 +54,8 @@ static inline bool turn_is_planned(const struct turn *turn)
 }
 
 /* Returns the report to store for the participant after its acquire has sent `stage`. The result's `until_s` is 0 if
- * the report is outdated and a new one is due. `is_fresh` means that the acquire cannot have waited in the queue, so
- * its report is never outdated. */
+ * the report is outdated, so that the participant must send a new report. `is_fresh` means that the acquire cannot have
+ * waited in the queue, so its report is never outdated. */
 struct stage_report stages_take_report(const struct lock_table *table, const struct turn *turn, uint32_t stage,
                                        bool is_fresh);
 
@@ -72,13 +72,14 @@ struct stage_hold {
     uint32_t stage;    /* the stage of `host`, for HOLD_STAGE and HOLD_FAULT */
     struct slice host; /* valid until the table's next change */
 };
-/* Finds another participant that keeps this one from starting its turn; HOLD_NONE: there is none. This participant's
- * stage report in the draft may be newer than the stored one. */
+/* Finds another participant that keeps the draft's participant from starting its turn; HOLD_NONE: there is none. The
+ * draft may hold a stage report that has not been stored yet. */
 struct stage_hold stages_find_hold(const struct lock_table *table, const struct turn *turn);
 
-/* Counts the waiting participants of the same stage that go before this one. */
+/* Counts the waiting participants of the same stage that go before the draft's participant. */
 uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn);
-/* Counts the participants that may also go before this one, but for which no tick has opened the round yet. */
+/* Counts the other participants for which no tick has opened the round yet, since they may turn out to go first.
+ * Returns 0 for a trigger, and if the draft's participant has no last start and so goes first anyway. */
 uint64_t stages_count_unopened(const struct lock_table *table, const struct turn *turn);
 /* Returns a pool cursor from which `pool_next` yields, in order, the participants that `stages_count_ahead` counts. */
 struct pool_cursor stages_seek_ahead(const struct lock_table *table, const struct turn *turn);
