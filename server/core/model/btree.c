@@ -21,7 +21,8 @@
 
 #define PAGE_LEN_MAX    60u
 #define PAGE_LEN_MIN    20u /* the root may have fewer entries */
-/* A full page moves entries only to a sibling that has at most this many, so that it gains room for several. */
+/* A full page moves entries to a sibling only if the sibling has at most this many. The move then frees several
+ * entries. */
 #define PAGE_LEN_GIVEN  52u
 #define PAGE_LEN_MERGED 45u /* two pages are merged only if they have at most this many entries together */
 #define HEIGHT_MAX      15u /* PAGE_LEN_MIN to this power exceeds the number of 64-bit values */
@@ -297,8 +298,8 @@ static void child_make_room(struct ordered_page *parent, size_t position, bool i
     }
 }
 
-/* The child at `position` has the minimum number of entries. Merges it with a sibling, or moves entries to it from that
- * sibling. `parent` must be able to lose one entry. */
+/* Enlarges the child at `position`, which has the minimum number of entries, by merging it with a sibling or by taking
+ * entries from the sibling. `parent` must be able to lose one entry. */
 static void child_enrich(struct ordered_page *parent, size_t position, bool is_inner)
 {
     position -= position > 0 ? 1 : 0;
@@ -368,8 +369,8 @@ static void shrink_root(struct ordered *set)
 }
 
 /* A fast path for insertion that needs no search: appends the value to the last leaf, if the value is greater than all
- * others and that leaf has room. Returns whether it did. That is the usual case in a set that is ordered by deadline,
- * and while a table is loaded from a snapshot. */
+ * others and that leaf has room. Returns whether it did. Values usually arrive in ascending order in a set that is
+ * ordered by deadline, and while a table is loaded from a snapshot. */
 static bool append(struct ordered *set, uint64_t value)
 {
     struct ordered_page *last = set->root;

@@ -36,9 +36,11 @@ enum run_outcome {
     RUN_ABANDONED,
     RUN_EXPIRED,
     RUN_REVOKED,
-    /* The job ran, but its result is unknown. The run is not a success, yet its occurrence cannot run again. A run that
-     * ended by a planned expiry (run_result.h) is different: it is presumed to have succeeded, but if its holder later
-     * reports a failure, the occurrence may run again. Since feature version 4. */
+    /* The job ran, but its result is unknown. The run is not a success, yet its occurrence cannot run again. Since
+     * feature version 4.
+     *
+     * The expiry of a lock with `lets_expire` also gives this outcome, but with other rules (run_result.h): the run is
+     * presumed to have succeeded, and if its holder later reports a failure, the occurrence may run again. */
     RUN_ENDED,
 };
 #define RUN_OUTCOME_NONE (-1) /* in `late_outcome`: nothing was reported after the run had ended */
@@ -95,8 +97,8 @@ struct leader_command {
 };
 
 /* How long the acquire of a rolling job's participant has been waiting in the leader's queue. The table may refuse an
- * acquire in order to keep a slot free for participants that should go first, but not an acquire with WAIT_LONG. See
- * ledger/stages.h. */
+ * acquire in order to keep a slot free for participants that should go first. An acquire with WAIT_LONG has waited long
+ * enough, and is not refused for that reason. See ledger/stages.h. */
 enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
 
 struct acquire_command {
@@ -109,14 +111,14 @@ struct acquire_command {
     uint64_t ttl_ms; /* 1 … LIMIT_NUMBER_MAX */
     bool has_estimate;
     uint64_t estimate_ms; /* 0 … LIMIT_NUMBER_MAX */
-    /* The grant has no deadline, and lasts until it is released or revoked. The command then has no TTL, estimate or
-     * occurrence. A holder that already has such a grant gets the same one again, whatever the idempotency key. Since
-     * feature version 3. */
+    /* Requests a grant without a deadline, which lasts until it is released or revoked. The command then has no TTL,
+     * estimate or occurrence. If the holder already has a grant without a deadline, that grant is returned again,
+     * whatever the idempotency key. Since feature version 3. */
     bool is_endless;
     bool needs_policy; /* refuse as FORBIDDEN if the schedule has no policy; since feature version 3 */
-    /* Not 0: the node expanded @minute, @hour or @day to `occurrence`, and this is the period in seconds. A retry with
-     * the same idempotency key then counts as the same request even if it arrives in a later period. Since feature
-     * version 4. */
+    /* If the node has expanded @minute, @hour or @day to `occurrence`: the length of that period in seconds; otherwise
+     * 0. A retry with the same idempotency key then counts as the same request even if it arrives in a later period.
+     * Since feature version 4. */
     uint32_t occurrence_period_s;
     /* The quota of the client's API token: a new schedule is refused as CAPACITY if max_schedules already exist under
      * the prefixes. The prefixes don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since
@@ -142,8 +144,9 @@ struct acquire_command {
      * Since feature version 5, an enforced timetable also refuses an `occurrence` that is more than LIMIT_AHEAD_MS in
      * the future: with OUTSIDE_WINDOW, or with NOT_READY if the wall clock is not agreed. */
     bool wants_firing;
-    /* Unless a renewal confirms it, the grant ends as abandoned after LIMIT_PROVISIONAL_MS, or after its TTL if that is
-     * shorter. A provisional acquire with the idempotency key of such a lapsed grant counts as a new request. */
+    /* Requests a provisional grant. Unless a renewal confirms it, the grant lapses (ends as abandoned) after
+     * LIMIT_PROVISIONAL_MS, or after its TTL if that is shorter. A provisional acquire that reuses the idempotency key
+     * of a lapsed grant counts as a new request. */
     bool is_provisional;
     /* The client waits to take over the firing in case the running host fails. Only the leader's wait queue uses this
      * flag; the table ignores it. */
@@ -154,8 +157,8 @@ struct acquire_command {
     /* The fields from here to `parents` need feature version 5, and are not part of the fingerprint. */
     bool has_constraints; /* false: the schedule keeps its stored constraints */
     bool knows_reruns;
-    /* Allows overlap with other such grants, even the holder's own, unless a policy applies
-     * (acquire_count_own_slots). */
+    /* The grant may be live at the same time as other grants with `may_overlap`, even those of the same holder. If a
+     * policy applies, it still limits the number of grants (acquire_count_own_slots). */
     bool may_overlap;
     enum firing_reason decline;   /* not NONE: the holder won't run the firing, and gets no lock */
     struct slice decline_message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
@@ -169,13 +172,14 @@ struct acquire_command {
 
     /* The next two fields need feature version 7, and are not part of the fingerprint. */
     bool has_stage_failed; /* the host declines (FIRING_REASON_DECLINED) because its stage command failed */
-    /* The firing may start from FIRING_EARLY_MS before its instant until this long after it. 0: at any time. Without an
-     * agreed wall clock, this is checked only for a trigger (commands/acquire_window.c). */
+    /* Limits when the firing may start: from FIRING_EARLY_MS before its instant until this long after its instant. 0:
+     * no limit. Without an agreed wall clock, the limit is checked only for a trigger (commands/acquire_window.c). */
     uint64_t start_within_ms;
 
     /* The holder will not release the lock ("release": false). The expiry then ends the run as RUN_ENDED, and counts as
-     * a success until the holder reports something else. That does not apply if the grant was revoked, or the job has
-     * become a rolling job meanwhile. Since feature version 8, and part of the fingerprint. */
+     * a success until the holder reports another outcome. The expiry gets no special treatment if the grant was
+     * revoked, or if the job has become a rolling job meanwhile. Since feature version 8, and part of the
+     * fingerprint. */
     bool lets_expire;
     /* If other runs hold the lock, a planned firing without an earlier attempt is recorded as skipped rather than
      * missed. Since feature version 8, and not part of the fingerprint. */
@@ -207,14 +211,16 @@ struct release_command {
     struct slice bound_holder;
     /* Releases the grant without a deadline that `bound_holder` has, if any. `token` is 0. Since feature version 3. */
     bool is_endless;
-    /* Since feature version 4. The report is stored with the run. Its message is kept only if there is room, and for at
-     * most LIMIT_RUNS_PER_SCHEDULE runs.
+    /* The details that the holder reports, which are stored with the run. The message is kept only if there is room,
+     * and for at most LIMIT_RUNS_PER_SCHEDULE runs. Since feature version 4.
      *
-     * A release can arrive after its run has expired, been revoked or lapsed unconfirmed. It is refused as LOCK_LOST,
-     * but its outcome is stored as the run's *late outcome*; a lapsed run accepts only succeeded and ended. Only these
-     * two can replace a late outcome, and they are final. The occurrence's attempts are then recounted (run_counts). A
-     * late succeeded or ended closes the occurrence even if it has been granted again, and abandons an unconfirmed
-     * grant of it. */
+     * A release can arrive after its run has expired, been revoked or lapsed unconfirmed. The release is then refused
+     * as LOCK_LOST, but its outcome is stored as the run's *late outcome*, and the occurrence's attempts are recounted
+     * (run_counts). The late outcomes `succeeded` and `ended` are special:
+     * - Only they are accepted for a lapsed run.
+     * - Only they can replace an earlier late outcome, and nothing replaces them.
+     * - They close the occurrence even if it has been granted again. If the new grant is unconfirmed, it is
+     *   abandoned. */
     struct run_report report;
 };
 
@@ -266,7 +272,8 @@ struct revoke_command {
     bool is_stop; /* stops the whole job (commands/stop.c), ignoring `token` and `force`; since feature version 5 */
 };
 
-/* Creates or changes a group. Its schedules get no new grant while together they have `slots` grants or more. */
+/* Creates or changes a group, which is a limit that several schedules share. While the group's schedules together have
+ * `slots` live grants or more, none of them gets a new grant. */
 struct put_group_command {
     struct slice name;
     uint32_t slots; /* 0 … LIMIT_GROUP_SLOTS */
@@ -277,7 +284,8 @@ struct delete_group_command {
 };
 
 /* Sets a freeze, which refuses new grants in its scope until it ends. It replaces an earlier freeze with the same
- * scope. A notifier's lock is exempt, and so is a forced trigger unless a restore has set the freeze. */
+ * scope. No freeze blocks the lock of a `baton notify` process. A forced trigger ignores all freezes except the freeze
+ * that a restore from a backup sets. */
 struct put_freeze_command {
     struct slice scope; /* "*", a schedule id, or a prefix followed by '*' */
     struct slice actor;
@@ -331,7 +339,8 @@ struct transfer_command {
 
 struct end_change_command {
     uint64_t id; /* the member that was added or removed */
-    /* Whether the change was a removal. A join can be cancelled meanwhile, by a removal with the same id. */
+    /* Whether the completed change was a removal. `id` alone does not identify the change, because a pending join can
+     * be cancelled by a removal with the same id. */
     bool removes;
 };
 
@@ -359,13 +368,14 @@ struct delete_timetable_command {
     struct slice agent;
 };
 
-/* Opens and closes the firings of one schedule, and moves its cursor, the first instant that no tick has opened. See
- * commands/tick.c.
+/* Opens and closes the firings of one schedule, and moves its cursor, the first instant that no tick has opened.
+ * `instants_s` lists the firings that have come due. The *gap* consists of older instants, which are normally recorded
+ * as one range of misses. See commands/tick.c.
  *
- * The tick does nothing unless the wall clock is agreed, the gap, the instants and `next_s` are in ascending order, and
- * no instant precedes `expected_next_s`. If the timetable has no `window_ms`, a firing's window ends at the tick's next
- * instant, or at `next_s`. A tick with neither a gap nor instants opens no firing. Any tick may delete a schedule that
- * no host has requested for LIMIT_FORGET_MS. The outcome is always DONE, with `repeated` if nothing changed. */
+ * The tick does nothing unless the wall clock is agreed and the times ascend: from `expected_next_s` through the gap
+ * and `instants_s` to `next_s`. If the timetable has no `window_ms`, a firing's window ends at the tick's next instant,
+ * or at `next_s`. A tick with neither a gap nor instants opens no firing. Any tick may delete a schedule that no host
+ * has requested for LIMIT_FORGET_MS. The outcome is always DONE, with `repeated` if nothing changed. */
 struct tick_command {
     struct slice schedule_id;
     uint64_t hash;           /* `timetable_plan.hash` as the leader saw it */
@@ -381,9 +391,10 @@ struct tick_command {
     int64_t outage_to_ms;
 };
 
-/* Opens an extra firing outside the timetable. The command is a repeat if a firing's record still has its idempotency
- * key. The refusals include NO_TIMETABLE; NOT_READY without an agreed wall clock; and CAPACITY with `field` "triggers"
- * if LIMIT_TRIGGERS triggers are already open or running. commands/trigger.c has the others. */
+/* Opens an extra firing outside the timetable. If the record of an earlier trigger still has the same idempotency key,
+ * the command is a repeat and opens nothing. The refusals include NO_TIMETABLE; NOT_READY without an agreed wall clock;
+ * and CAPACITY with `field` "triggers" if LIMIT_TRIGGERS triggers are already open or running. commands/trigger.c has
+ * the others. */
 struct trigger_command {
     struct slice schedule_id;
     struct slice idempotency_key; /* always present */
@@ -394,15 +405,15 @@ struct trigger_command {
     /* The instant of the firing to run again; 0: none. This field and `is_forced` need feature version 5. */
     int64_t rerun_of_s;
     bool is_forced;
-    /* Triggers only those participants of a rolling job that have not succeeded since its newest round began. Since
-     * feature version 6. */
+    /* Triggers only the remaining participants of a rolling job: those that have not succeeded since the job's newest
+     * round began, and are neither running nor still going to run. Since feature version 6. */
     bool is_for_remaining;
 };
 
 struct resume_command {
     struct slice schedule_id;
-    /* Ends only this host's halt, including one that its live grant would cause later; absent: ends all halts of the
-     * job. Since feature version 6. */
+    /* The host whose halt is to end; absent: all halts of the job end. If the named host holds a lock, a later failure
+     * of that run causes no halt either. Since feature version 6. */
     struct slice host;
 };
 
@@ -479,9 +490,9 @@ struct apply_context {
     uint64_t now_ms; /* the leader's cluster time; the state time moves up to it, never back */
     int64_t wall_ms; /* the leader's wall clock; it expires no lock */
     bool no_growth;  /* the leader is short of disk space, so adding data is refused as CAPACITY */
-    /* Whether a majority of voters agrees on `wall_ms`, and `now_ms` was read at the same moment. So it is false if the
-     * leader has put an earlier `now_ms` into the entry in order to spread many expiries over several entries
-     * (lock_table_portion_ms). Since feature version 4. */
+    /* True if a majority of voters agrees on `wall_ms`, and `now_ms` was read at the same moment. The second condition
+     * fails when the leader puts an earlier `now_ms` into the entry, in order to spread many expiries over several
+     * entries (lock_table_portion_ms). Since feature version 4. */
     bool wall_is_agreed;
 };
 

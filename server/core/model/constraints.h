@@ -26,8 +26,9 @@ enum staging {
     STAGING_REPORTED, /* the host reports it with its acquires */
 };
 
-/* A schedule without constraints has all fields zero. All fields except `group` and `after` require `job`, and have
- * their defaults filled in. A percentage refers to the number of participants whose hosts are not drained. */
+/* A schedule without constraints has all fields zero. The fields other than `group` and `after` may be set only
+ * together with `job`, and then hold default values where the client gave none. A percentage refers to the number of
+ * participants whose hosts are not drained. */
 struct constraints {
     struct slice job;   /* the rolling job; absent: each firing runs on one host */
     struct slice group; /* absent: none */
@@ -66,8 +67,8 @@ uint32_t constraints_hash(const struct constraints *constraints);
 /* Returns the HOST part of the id JOB@HOST. The result is absent if the id has another form, or if `job` is absent. */
 struct slice participant_host(struct slice schedule_id, struct slice job);
 
-/* For an acquire of a job with parents: which firing of each parent it depends on. That is the parent's last planned
- * instant at or before `at_s`, which is the instant of the acquire's own firing, or else the current time. The leader
+/* Says which firing of each parent an acquire depends on: the parent's last planned instant at or before `at_s`. `at_s`
+ * is the instant of the acquire's own firing, or the current time if the acquire has no such instant. The leader
  * computes these facts, and overwrites whatever the command contained. All zero: unknown. */
 struct parent_facts {
     uint64_t hash; /* `parent_query.hash`, by which apply detects that a parent's timetable has changed */
@@ -115,13 +116,14 @@ struct rolling_image {
     struct slice pause_group; /* the group in which the turn pause also occupies a slot; absent: none */
     /* Since feature version 6. */
     struct stage_report report;
-    /* COMMAND_RESUME, which ends a halt, has waived the failures of all runs up to this fencing token. */
+    /* A failure of a run up to this fencing token does not hold up the job's other hosts, because an admin has told the
+     * job to go on (COMMAND_RESUME). */
     uint64_t waived_token;
     /* Since feature version 7. */
     int64_t joined_wall_ms;  /* when the schedule last became a participant; 0: unknown */
     int64_t skipped_round_s; /* the newest firing that was skipped because the whole job was paused; 0: none */
-    /* The last interval during which the host counted as rebooting in its turn of this job; zero: none. While that
-     * reboot lasts, `to_ms` is meaningless. */
+    /* When the host's last reboot in a turn of this job began and ended, as the table saw it; zero: there was none.
+     * While the host still counts as rebooting, `to_ms` is meaningless. */
     struct wall_span last_reboot;
     int64_t rebooted_wall_ms; /* when the host last really rebooted (ledger/reboot_history.h); 0: never */
     bool has_vanished;        /* the participant left its job only because its agent was gone for too long */

@@ -68,8 +68,8 @@ struct drain_event {
 struct halt_event {
     struct slice schedule_id;
     struct halt_image image;
-    /* The job's `max_failures` tolerates this failure, so the event marks neither the start nor the end of a halt of
-     * the whole job. The wait queue uses such an event, but subscribers don't get it. */
+    /* The event is about a failure that the job's `max_failures` tolerates, so it marks neither the start nor the end
+     * of a halt of the whole job. The wait queue gets the event, but subscribers don't. */
     bool is_tolerated;
 };
 

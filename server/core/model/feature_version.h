@@ -43,8 +43,8 @@
 #define RULES_VERSION_FIRINGS            4u
 /* A cron expression may have the DST marker (TIMETABLE_DST_MARKER). */
 #define RULES_VERSION_DST_MARKER         5u
-/* A firing keeps the reason why it was missed when a grant of it is abandoned, or an acquire is refused after its
- * window. */
+/* The recorded reason for a missed firing is not overwritten when a grant of the firing is abandoned, or when an
+ * acquire is refused after the firing's window. */
 #define RULES_VERSION_KEPT_REASONS       5u
 /* An enforced timetable refuses an instant that is far in the future. A trigger never gets a name that a client has
  * already used as an occurrence. */
@@ -64,8 +64,8 @@
  * agreed time plus the cluster time since then, or the entry's wall clock if that is later
  * (table_estimated_wall_ms). */
 #define RULES_VERSION_ESTIMATED_WALL     5u
-/* When a firing within a range of misses runs late, the range keeps its first and last instant if it began under an
- * earlier timetable. */
+/* Consecutive missed firings can be stored as one range. When one of them runs late after all, the range keeps its
+ * first and last instant if the range began under an earlier timetable. */
 #define RULES_VERSION_KEPT_RANGES        5u
 /* A holder can return an unused grant (FIRING_REASON_RETURNED), which leaves the reason in the firing's record
  * unchanged. */
@@ -73,9 +73,11 @@
 /* Rolling jobs have stages, an order of turns, reboots and tolerated failures. A participant whose agent has stopped
  * halts the job like one whose agent is down. */
 #define RULES_VERSION_ROUNDS             6u
-/* Whether a job may run after its parent also depends on the parent's live locks and triggers (verdict.h). While an
- * agent that is up lists a schedule, its stored constraints are changed only by a COMMAND_PUT_TIMETABLE from such an
- * agent's host or from an admin, or when it joins a rolling job (ledger/participants.h). */
+/* Whether a child may run also depends on its parent's live locks and triggers (verdict.h).
+ *
+ * Also, an agent that is up controls the stored constraints of the schedules that it lists. They change only by a
+ * COMMAND_PUT_TIMETABLE from the agent's host or from an admin, or when the schedule joins a rolling job
+ * (ledger/participants.h). */
 #define RULES_VERSION_PARENTS            6u
 /* An agent reports an id of its process, a configuration file that it has rejected, and hashes of its jobs'
  * definitions. A timetable may state how often a success is expected. */
@@ -105,9 +107,12 @@
 #define RULES_VERSION_REBOOT_DELAYS      7u
 /* A purge of a rolling job includes its present and former participants. */
 #define RULES_VERSION_JOB_PURGE          7u
-/* A trigger for the remaining hosts of a rolling job waits only for participants that have no success in the round that
- * it continues. The failure of a drained participant holds up no later round, unless it has caused a halt
- * (ledger/stages.h). A group keeps no slot free for a participant of another group (commands/acquire_turn.c). */
+/* Three changes keep a rolling job from waiting needlessly:
+ * - A trigger for the job's remaining hosts waits only for participants without a success in the round that the trigger
+ *   continues.
+ * - The failure of a drained participant holds up no later round, unless the failure has caused a halt
+ *   (ledger/stages.h).
+ * - A group keeps no slot free for a participant of another group (commands/acquire_turn.c). */
 #define RULES_VERSION_OWN_ROUND          7u
 /* A participant stores when it joined its job, and a new job with stages waits briefly for its other hosts to join. */
 #define RULES_VERSION_ROLLOUT            7u
@@ -118,7 +123,8 @@
 #define RULES_VERSION_CALENDAR           7u
 /* When the last agent of a job withdraws it, the table records that the job was removed. */
 #define RULES_VERSION_REMOVALS           7u
-/* The heartbeat of a known agent that fails to start updates only its stored rejection, and not its state. */
+/* If a known agent fails to start, its heartbeat updates only the stored error in its configuration. Whether the agent
+ * counts as up, stopped or down does not change. */
 #define RULES_VERSION_FAILED_START       7u
 /* A participant and its firings record the reboots that took place. */
 #define RULES_VERSION_REBOOT_HISTORY     7u
@@ -130,8 +136,8 @@
 #define RULES_VERSION_CONTINUE           7u
 /* A holder can announce that it will let its lock expire, and that expiry is no failure. */
 #define RULES_VERSION_PLANNED_EXPIRY     8u
-/* A run records whether its client let the service name the firing, and so would run a trigger. Status bases its advice
- * for a job without an agent on that. */
+/* A run records whether its client let the service choose the firing. A client that does so would also run a trigger.
+ * Status uses this fact in its advice for a job without an agent. */
 #define RULES_VERSION_SCRIPT_ADVICE      8u
 /* A pause, a drain and an acknowledgement also end when the agreed wall clock reaches their end. */
 #define RULES_VERSION_WALL_END           8u
@@ -139,8 +145,8 @@
 #define RULES_VERSION_KEPT_PLANS         8u
 /* An acquire can request that its planned firing counts as skipped if an earlier run holds the lock. */
 #define RULES_VERSION_SKIP_OVERLAP       8u
-/* An agent that has rejected its configuration file reports the prefixes of that file's jobs. Its problem is shown
- * under these prefixes even if the agent lists no job there. */
+/* An agent that has rejected its configuration file reports the id prefixes of that file's jobs. Status shows the
+ * rejection under these prefixes even if the agent lists no job with them. */
 #define RULES_VERSION_REJECTION_PREFIXES 8u
 /* When the table checks whether a reboot keeps the majority, it counts a node as running on every host that has the
  * node's boot id. */
@@ -149,7 +155,8 @@
 #define RULES_VERSION_FAULTS_FIRST       8u
 /* A tick records that a firing came due during a pause, whether or not a host sends an acquire for the firing. */
 #define RULES_VERSION_PAUSED_FIRINGS     9u
-/* A triggered child does not wait for later triggers of a parent that has had no planned firing. */
+/* A triggered child whose parent has had no planned firing depends on the parent's last trigger before the child's own,
+ * if there is one. Later triggers of the parent don't hold the child up. */
 #define RULES_VERSION_EARLIER_TRIGGERS   9u
 
 /* The highest feature version that this build can apply. */

@@ -114,9 +114,9 @@ struct run_report {
     struct slice message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     int32_t exit_code;    /* 0 unless has_exit_code */
     bool has_exit_code;
-    /* FIRING_REASON_NONE is always allowed. With the outcome `failed`, it may also be a reason for a failure other than
-     * REVOKED and STOPPED. With `abandoned`, it may be a decline (since feature version 5) or FIRING_REASON_RETURNED
-     * (since feature version 6). */
+    /* The reason that the holder gives; FIRING_REASON_NONE is always allowed. With the outcome `failed`, the holder may
+     * give a reason for a failure other than REVOKED and STOPPED. With `abandoned`, it may give a reason for declining
+     * (firing_reason_is_decline; since feature version 5) or FIRING_REASON_RETURNED (since feature version 6). */
     enum firing_reason failure;
 };
 
@@ -154,19 +154,20 @@ struct firing_image {
     /* A trigger that runs despite freezes, except the freeze that a restore sets. Since feature version 5. */
     bool is_forced;
     bool is_solo; /* a trigger for this participant alone, not for its whole job; since feature version 6 */
-    /* The firing was missed, then a late grant changed its state, and it has not succeeded since. This keeps the miss
-     * from being reported twice. Since feature version 5. */
+    /* The firing was recorded as missed, but was then granted late, and has not succeeded since. The flag keeps the
+     * miss from being reported twice. Since feature version 5. */
     bool was_missed;
-    /* Only in an open record of a participant that has a stage: the host has skipped the firing during a pause or
-     * drain, and has not requested it since. Later stages don't wait for it. Since feature version 6. */
+    /* The host has skipped the firing during a pause or drain, and has not requested it since, so hosts with later
+     * stages don't wait for this host. Set only in an open record of a participant that has a stage. Since feature
+     * version 6. */
     bool is_given_up;
     /* Only for a miss: a reboot delayed the firing until the next one was due, so the miss is not reported as a
      * problem. Since feature version 7. */
     bool is_excused;
     bool has_rebooted;  /* an attempt included a reboot (ledger/reboot_history.h); since feature version 7 */
     bool is_unreported; /* the success is only presumed (run_is_unreported); since feature version 8 */
-    /* Only in an open record of a participant: the time at which a tick closes it, if the pause or drain that blocks it
-     * is still in force (ledger/skips.h); 0: none blocks it. Since feature version 7. */
+    /* If a pause or drain blocks the firing: the time at which a tick will close the record, unless the block ends
+     * first (ledger/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
     int64_t skip_s;
     /* The remaining fields describe the run that determined the record's state. If there is none, `holder` is absent
      * and the others are 0. */
@@ -192,8 +193,8 @@ static inline bool firing_has_been_missed(const struct firing_image *record)
 
 /* The details of a refused acquire that status needs in addition to the firing's reason. */
 struct refusal_cause {
-    /* For FIRING_REASON_HALTED: the host that caused the halt. It is empty if that host belongs to another job, which
-     * may be another team's, and so is not disclosed. */
+    /* For FIRING_REASON_HALTED: the host that caused the halt. The name is empty if the halt comes from another job in
+     * the same group, because that job may be another team's. */
     struct slice halting_host;
     bool has_stage_failed; /* for FIRING_REASON_DECLINED: the participant's stage command has failed */
 };

@@ -29,12 +29,12 @@ bool job_messages_next(struct slice *lines, struct slice *id, struct slice *mess
 /* Takes the next prefix off `prefixes` ("db.*web.*"), without its '*'. False: none is left. */
 bool prefixes_next(struct slice *prefixes, struct slice *prefix);
 
-/* The hash of a job's definition has this many hexadecimal digits. That is too few to confirm a guess of a secret in
- * the definition. */
+/* An agent reports a hash of each job's definition, with this many hexadecimal digits. The hash is deliberately too
+ * short to confirm a guess of a secret in the definition. */
 #define DEFINITION_DIGITS 4u
 /* A *clone* is a second process that sends heartbeats under the same host and agent name. An agent counts as having a
- * clone for this long after a heartbeat last revealed one. While both processes run, at least every second heartbeat
- * does so. */
+ * clone for this long after a heartbeat last revealed the clone. While both processes run, at least every second
+ * heartbeat reveals it, so the condition does not lapse in between. */
 #define CLONE_QUIET_MS    (LIMIT_HEARTBEAT_MS + LIMIT_HEARTBEAT_MS / 2)
 
 /* The kind of an agent's *rejection*, a problem with its configuration that it reports. Older agents don't send the
@@ -62,13 +62,13 @@ struct agent_report {
     uint64_t instance;        /* identifies the agent's process; a process that started later has a higher one */
     /* Since feature version 7. */
     enum rejection_kind rejection_kind;
-    /* How far the host's clock is off, in either direction. The agent reports it once a firing was refused because of
-     * that error. */
+    /* How far the host's clock is ahead of or behind the cluster's. The agent reports this once the error has affected
+     * a job, for example because a firing was refused as too early or too late. */
     uint64_t clock_error_ms;
     struct slice boot_id;  /* the boot id of the host's kernel; 1 … LIMIT_NAME_BYTES */
     struct slice warnings; /* likely failures of jobs that can start; lines as in `cannot_start` */
-    /* The prefixes, each followed by '*', under which the rejected file may define jobs that are missing from `jobs`.
-     * Only with a rejection, and since feature version 8. */
+    /* The id prefixes of the jobs that the rejected configuration file may define, and that may therefore be missing
+     * from `jobs`. Each prefix is followed by '*'. Present only with `rejection`, and since feature version 8. */
     struct slice rejection_prefixes;
 };
 static inline bool agent_report_has_host_facts(const struct agent_report *report)
@@ -84,8 +84,8 @@ static inline bool agent_report_has_details(const struct agent_report *report)
 const char *agent_report_field_out_of_range(const struct agent_report *report);
 bool job_lines_are_sound(struct slice jobs, size_t *n_jobs);
 bool definitions_are_sound(struct slice definitions, size_t n_jobs);
-/* The hash that identifies a job list, and an agent's *revision*, which is the hash of its whole report. Both are part
- * of the replicated state, and are never 0. */
+/* job_lines_hash returns the hash that identifies a job list. agent_revision returns an agent's *revision*, the hash of
+ * its whole report. Both values are part of the replicated state, and are never 0. */
 uint64_t job_lines_hash(struct slice jobs, struct slice definitions);
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash);
 
@@ -99,8 +99,8 @@ struct heartbeat_command {
     uint64_t max_agents;   /* the API token's quota of agents; 0: none */
     /* Since feature version 6, and only in a full heartbeat. */
     bool is_displaced; /* the agent's last short heartbeat was refused because its revision was unknown */
-    /* The agent could not start, or is over a limit, and so sends no jobs. If the agent has a stored report, only that
-     * report's rejection, with its kind and prefixes, is replaced. */
+    /* The heartbeat lists no jobs, because the agent could not start or is over a limit. If the table has a report of
+     * this agent, it keeps that report, and replaces only the rejection with its kind and prefixes. */
     bool keeps_report;
     uint64_t max_host_agents; /* this and the next field are further quotas of the API token; 0: none */
     uint64_t max_listed_jobs;
@@ -200,8 +200,8 @@ static inline bool agent_may_be_forgotten(const struct agent_image *agent, int64
 struct job_list_image {
     struct slice jobs;
     int64_t lost_wall_ms; /* since when none of its agents has been available; 0 while one is */
-    /* The index of the last log entry that left one of these jobs with a timetable whose definition no host declares
-     * any more. When it changes, the agents declare their timetables again. */
+    /* The index of the last log entry that left one of these jobs with an orphaned timetable, whose definition no host
+     * declares any more. A change of this index makes the list's agents declare their timetables again. */
     uint64_t orphan_index;
     struct slice definitions; /* as in `struct agent_report` */
 };

@@ -27,12 +27,12 @@ struct member_change {
 };
 
 /* An *outage* is time that passed during a change of leader, while cluster time stood still. It is measured between two
- * entries with an agreed wall clock: the last one before a COMMAND_LEADER, and the first one from that command on.
- * `lost_ms` is how much further the wall clock advanced than the state time. Less than OUTAGE_MIN_MS is not recorded.
+ * entries with an agreed wall clock: the last such entry before a COMMAND_LEADER, and the next such entry. `lost_ms` is
+ * how much further the wall clock advanced than the state time. Less than OUTAGE_MIN_MS is not recorded.
  *
- * The lost time counts toward the cool-downs, retry delays and `overdue` periods that began at or before `at_ms`. That
- * is the state time of the earlier entry, or 1 ms less if both entries have the same state time. To avoid the latter
- * case, a new leader's clock should start at least 1 ms after the last entry.
+ * The lost time counts as elapsed for the cool-downs, retry delays and `overdue` periods that began at or before
+ * `at_ms`. `at_ms` is the state time of the earlier entry. If both entries have the same state time, it is 1 ms less;
+ * to avoid this, a new leader's clock should start at least 1 ms after the last entry.
  *
  * When the list of outages is full, the shortest outage other than the oldest is merged into its predecessor to make
  * room. */
@@ -64,10 +64,10 @@ struct table_image {
     struct downtime downtime;
 };
 
-/* Returns the wall-clock time against which an instant counts as future. That is normally the current entry's. Without
- * an agreed wall clock, however, the entry has the leader's own time, which may be far behind. From feature version 5
- * on, the result is then at least the last agreed time plus the state time that has passed since, which excludes
- * outages. */
+/* Returns the best estimate of the current wall-clock time, for deciding whether an instant is in the future. Normally
+ * that is the current entry's `wall_ms`. Without an agreed wall clock, `wall_ms` is only the leader's own time, which
+ * may be far behind. From feature version 5 on, the result is then at least the last agreed time plus the state time
+ * that has passed since. State time does not include outages. */
 int64_t table_estimated_wall_ms(const struct table_image *numbers);
 
 /* The structs from here to `struct schedule_image` describe one schedule. They hold exactly what must survive a
@@ -106,17 +106,18 @@ struct run_image {
     int outcome;
     int late_outcome;
     uint32_t attempt;
-    /* Only with RUN_REVOKED: the holder released the lock while its slot was still taken. A repeat of that release
-     * therefore also gets status 200. */
+    /* Only with RUN_REVOKED: the holder released the revoked lock while its slot was still taken. The flag lets a
+     * repeat of that release get status 200, like the first. */
     bool is_released;
     /* Since feature version 4. */
     bool is_unconfirmed; /* granted provisionally and not confirmed; its grant, if still live, is provisional */
     bool is_named;       /* an enforced timetable chose its occurrence, so its release needs no outcome */
     bool may_overlap;    /* copied from the acquire; since feature version 5 */
-    /* Copied from the acquire. It is cleared if the holder releases the lock in time, or if the expiry counts as a
-     * failure. Since feature version 8. */
+    /* The holder has announced that it will let the lock expire instead of releasing it. The flag is cleared if the
+     * holder releases the lock in time after all, or if the expiry counts as a failure. Since feature version 8. */
     bool lets_expire;
-    /* The acquire let the service choose the firing, so the client would run a trigger. Since feature version 8. */
+    /* The acquire let the service choose the firing, which shows that this client would also run a trigger. Since
+     * feature version 8. */
     bool takes_triggers;
     struct run_report report;
 };
@@ -124,9 +125,10 @@ struct run_image {
  * separately to past instants, future instants and other names. The wall clock of the entry that trims the list decides
  * which instants are past.
  *
- * Of the past instants, the earliest is forgotten first. It becomes the *floor*: no instant up to the floor can run
- * again. Of the other two kinds, the oldest record is forgotten first. A floor that lies in the future by the agreed
- * wall clock refuses nothing, and the next past instant that is forgotten replaces it. */
+ * Of the future instants and of the other names, the record that was added first is forgotten first. Of the past
+ * instants, the earliest is forgotten first, and becomes the *floor*. Instants up to the floor are refused, because
+ * they may have run. A floor that lies in the future by the agreed wall clock refuses nothing, and is replaced by the
+ * next past instant that is forgotten. */
 #define OCCURRENCES_MAX (3 * LIMIT_OCCURRENCES_PER_SCHEDULE + LIMIT_SLOTS)
 struct occurrence_image {
     struct slice name; /* as the first request spelled it */
@@ -189,8 +191,8 @@ static inline struct slice schedule_job(const struct schedule_image *image)
 struct group_image {
     struct slice name;
     uint32_t slots;
-    /* The group was created because constraints name it. It is removed when its last use ends, unless COMMAND_PUT_GROUP
-     * has set it meanwhile. Since feature version 5. */
+    /* The group was created automatically, because a schedule's constraints name it. It is removed again when it is no
+     * longer used, unless COMMAND_PUT_GROUP has set it meanwhile. Since feature version 5. */
     bool is_implicit;
 };
 struct freeze_image {

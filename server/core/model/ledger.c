@@ -132,9 +132,9 @@ void ledger_remove(struct schedule_draft *draft, size_t position)
     remove_between(draft, position, position + 1);
 }
 
-/* Whether the record at `position` may be merged with `miss` into a range. Only records before the timetable's cursor
- * may: no tick has opened the later instants, so a firing without a record could lie between two misses there. Without
- * a timetable the cursor is 0, and nothing is merged. */
+/* Whether the record at `position` may be merged with `miss` into a range. Among other conditions, the record must lie
+ * before the timetable's cursor. From the cursor on, not every firing has a record yet, so a range could cover a firing
+ * that was not missed. Without a timetable the cursor is 0, and nothing is merged. */
 static bool can_merge(const struct schedule_draft *draft, size_t position, const struct firing_image *miss)
 {
     const struct firing_image *record = &draft->firings[position];
@@ -173,9 +173,9 @@ void ledger_split(struct schedule_draft *draft, size_t position, const struct fi
     if (--range.count == 0) {
         return;
     }
-    /* If the instant is at one end of the range, that end moves to the neighboring instant. But the neighbors in
-     * `facts` come from the current timetable. If the range began under an earlier one, moving an end could cut off
-     * other misses. */
+    /* If the instant is at one end of the range, move that end to the neighboring instant. Since feature version 5, the
+     * ends stay if the range began under an earlier timetable: the neighbors in `facts` come from the current
+     * timetable, so moving an end could cut off other misses. */
     bool keeps_ends =
         rules >= RULES_VERSION_KEPT_RANGES && range.first_s * 1000 <= draft->image.timetable.changed_wall_ms;
     if (!keeps_ends && facts->instant_s == range.planned_s && facts->previous_s >= range.first_s) {
@@ -219,9 +219,9 @@ static void drop_oldest(struct schedule_draft *draft)
     ledger_remove(draft, last);
 }
 
-/* Drops the record with `is_ahead` that was granted first, which is the one with the lowest fencing token. A record
- * whose only grant is unconfirmed still has the token 0. Subtracting 1 wraps that around, so it counts as the
- * newest. */
+/* Among the records with `is_ahead`, drops the record that was granted first, and so has the lowest fencing token. A
+ * record whose only grant is unconfirmed still has the token 0. The comparison subtracts 1, so that 0 wraps around and
+ * counts as the newest. */
 static void drop_first_granted_ahead(struct schedule_draft *draft)
 {
     size_t first = LEDGER_NONE;

@@ -27,7 +27,7 @@ static inline bool firing_is_range(const struct firing_image *record)
     return record->first_s != record->planned_s;
 }
 
-/* Whether the firing is open and has no unconfirmed grant, which would keep a tick from closing it. */
+/* Whether the firing is open and has no unconfirmed grant. Ticks close only the firings for which this is true. */
 static inline bool firing_is_waiting(const struct firing_image *record)
 {
     return record->state == FIRING_OPEN && !record->is_claimed;
@@ -89,8 +89,9 @@ void ledger_remove(struct schedule_draft *draft, size_t position);
  * provided that together they stand for more than LIMIT_SINGLE_MISSES firings. Some misses are never merged, such as
  * triggers and instants that no tick has opened yet; see can_merge. */
 void ledger_collapse(struct schedule_draft *draft, size_t position);
-/* Removes the instant `facts->instant_s` from the range of misses at `position`. The range's count drops by one, and
- * the range may shrink if the instant is at one of its ends. `rules` is the feature version. */
+/* Takes the instant `facts->instant_s` out of the range of misses at `position`. The range's count drops by one, and an
+ * empty range is removed. If the instant is the range's first or last, that end may move inward. `rules` is the feature
+ * version. */
 void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts, uint32_t rules);
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft);

@@ -10,9 +10,9 @@
 /* Each kind of occurrence has its own limit. Before feature version 4, all occurrences count as KIND_PAST. */
 enum kind { KIND_PAST, KIND_FUTURE, KIND_NAME, KINDS };
 
-/* An instant up to this far in the future counts as past, so that forgetting it raises the floor. Such an instant is an
- * ordinary firing of a host whose clock is a little fast. Once it is forgotten, only the floor keeps hosts with slower
- * clocks from running it again. */
+/* An instant up to this far in the future counts as past, so that forgetting it raises the floor. The instant is
+ * probably an ordinary firing, requested by a host whose clock is a little fast. Once the instant is forgotten, only
+ * the floor keeps hosts with slower clocks from running it again. */
 #define CLOCK_TOLERANCE_MS 60000
 
 static bool is_future(struct instant instant, const struct table_image *numbers)
@@ -22,7 +22,8 @@ static bool is_future(struct instant instant, const struct table_image *numbers)
 }
 
 /* Whether the schedule has a floor that is in effect. A floor in the future is ignored, but only if the wall clock is
- * agreed. A leader's own clock may be behind, and ignoring the floor would then grant firings that have already run. */
+ * agreed. Without agreement, the floor may merely seem to be in the future because the leader's clock is behind, and
+ * ignoring the floor would grant firings that have already run. */
 static bool floor_holds(const struct schedule_image *image, const struct table_image *numbers)
 {
     const struct instant floor = {image->floor_s, image->floor_ns};
@@ -61,9 +62,9 @@ struct candidate {
     struct occurrence_key key;
 };
 
-/* Whether `a` is to be forgotten before `b`. One instant can have two records, if an older feature version stored one
- * of them as a plain string. The record that is stored as an instant is then forgotten first, since the resulting floor
- * also blocks the other one. */
+/* Whether `a` is to be forgotten before `b`. The same instant can have two records, if an older feature version could
+ * not parse one spelling and stored it as a plain string. The record that is stored as an instant is then forgotten
+ * first, since the resulting floor also blocks the string's instant. */
 static bool forgotten_before(const struct candidate *a, const struct candidate *b, enum kind kind)
 {
     if (a->key.is_instant != b->key.is_instant) {

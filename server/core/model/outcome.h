@@ -115,8 +115,8 @@ struct policy_view {
     bool has_success;             /* a run has succeeded, even if it was reported late */
     int64_t last_success_wall_ms; /* when the newest successful run ended */
     /* The state time at which the schedule becomes overdue: `expected_every_ms` after its newest success or the
-     * policy's creation, whichever is later, minus the cluster's downtime since then. UINT64_MAX: never. It is not sent
-     * between members. */
+     * policy's creation, whichever is later, minus the cluster's downtime since then. UINT64_MAX: never. This field is
+     * not sent between members. */
     uint64_t overdue_ms;
 };
 
@@ -134,9 +134,9 @@ struct run_view {
     enum run_outcome outcome;
     int late_outcome; /* enum run_outcome or RUN_OUTCOME_NONE */
     uint32_t attempt;
-    /* In the outcome of a revoke, the next two fields say what this command did. They are false everywhere else, and in
-     * a repeat. A plain revoke sets the first. A forced one sets the second, and the first too unless the grant was
-     * revoked before. For a grant without a deadline, a plain revoke sets both. */
+    /* In the outcome of a revoke and in EVENT_REVOKED, the next two fields say what the command did to this run.
+     * Elsewhere, and in a repeat, both are false. A revoke ends the run unless it was revoked before. It frees the slot
+     * only if it is forced, or if the grant has no deadline. */
     bool is_newly_revoked;    /* this command ended the run */
     bool is_newly_freed;      /* this command freed the run's slot */
     bool has_lapsed;          /* set only in the event for a provisional grant that was not confirmed in time */
@@ -159,8 +159,8 @@ struct freeze_view {
     uint64_t remaining_ms; /* rounded down */
     int64_t created_wall_ms;
     int64_t expires_wall_ms; /* wall clock of the last entry + remaining_ms */
-    /* This view also describes a drain, with the scope "*". A drain without an end has `is_endless`, and a
-     * `remaining_ms` of LIMIT_FREEZE_MS. */
+    /* This struct is also used for a drain, which has `is_drain` and the scope "*". A drain without an end has
+     * `is_endless`, and a `remaining_ms` of LIMIT_FREEZE_MS. */
     bool is_drain;
     bool is_endless;
 };
@@ -221,9 +221,9 @@ struct acquire_notes {
     uint64_t start_left_ms;  /* DONE: how much of `start_within_ms` is left; 0: unknown */
 };
 
-/* The code decides which other fields are set; the comment of each field names those codes. Slices and arrays point
- * into the table, and are valid until its next change. In an outcome that was decoded from a frame, they point into the
- * frame's arena. */
+/* The result of a command. `code` decides which other fields are set: the comment on a field names the codes for which
+ * it is set. Slices and arrays point into the table, and are valid until its next change. In an outcome that was
+ * decoded from a frame, they point into the frame's arena. */
 struct outcome {
     enum outcome_code code;
     const char *field; /* a string literal: the invalid field for INVALID_FIELD; the limit, or NULL, for CAPACITY */
@@ -311,8 +311,8 @@ const char *outcome_code_name(enum outcome_code code);  /* "lock_held", "halted"
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */
 const char *member_step_name(enum member_step step);    /* "joining", … */
 bool run_outcome_parse(struct slice name, enum run_outcome *outcome);
-/* Whether the outcome has the parts that a response to this command needs. That always holds for an outcome of the
- * local apply. A follower checks it before it uses an outcome that the leader sent. */
+/* Whether the outcome has the parts that a response to this command needs. An outcome that this node has computed
+ * always has them. A follower calls this function before it uses an outcome that the leader sent. */
 bool outcome_answers(const struct outcome *outcome, const struct command *command);
 
 #endif

@@ -113,9 +113,9 @@ static inline struct slice take_slice(struct packed *in)
     return slice;
 }
 
-/* These functions are in firing_pack.c. Callers pass them a copy of their read or write position. If the address of the
- * original escaped to another file, the compiler could not keep it in a register, and handling any schedule would be a
- * third slower. */
+/* These functions are in firing_pack.c. Callers pass the address of a copy of their read or write position. If they
+ * passed the original's address to another file, the compiler could not keep the position in a register, and handling
+ * any schedule would be a third slower. */
 void pack_timetable(struct packing *out, struct schedule_draft *draft);
 void pack_ledger(struct packing *out, struct schedule_draft *draft);
 void pack_rolling(struct packing *out, struct rolling_image *rolling);

@@ -34,7 +34,8 @@ bool permit_covers(const struct permit *permit, struct slice name);
 /* Whether the scope of a freeze overlaps with the permit, so that the freeze could block a schedule that the permit
  * covers. */
 bool permit_meets(const struct permit *permit, struct slice scope);
-/* Returns the obstacle as this client may see it: without its name, if that is a job that the permit does not cover. */
+/* Returns the obstacle to a reboot as this client may see it. If the obstacle is a job that the permit does not cover,
+ * the job's name is removed. */
 struct reboot_obstacle permit_view_obstacle(const struct permit *permit, struct reboot_obstacle obstacle);
 
 /* Returns the error message for an API token whose role is below `needed`. */

@@ -30,8 +30,8 @@ struct voter_fact {
 
 /* The additional fields of a renewal that requests PHASE_REBOOTING. */
 struct reboot_request {
-    /* Orders the holder's requests, so that a delayed one cannot undo a later one. 0: the client sends no sequence
-     * number, and then no `ttl_ms` or `inhibitor` either. */
+    /* Orders the holder's requests, so that a delayed request cannot undo a later one. 0: the client sent no sequence
+     * number; `ttl_ms` and `inhibitor` are then not set either. */
     uint64_t sequence;
     uint64_t ttl_ms;        /* limits the TTL while the host is rebooting */
     struct slice inhibitor; /* what blocks a shutdown on the host; absent: nothing */
@@ -44,8 +44,8 @@ struct reboot_request {
  * size limit. */
 struct reboot_image {
     uint64_t sequence; /* the sequence number of the newest request */
-    /* The table's next fencing token at the first request that had a sequence number. A live grant with a lower token
-     * was already running then. */
+    /* The table's next fencing token at the time of the holder's first request with a sequence number. Grants with
+     * lower tokens had started before that request, so the reboot may have to wait for them. */
     uint64_t next_token;
     struct reboot_obstacle obstacle;
 };

@@ -34,15 +34,17 @@ enum outcome_code released_code(enum outcome_code code); /* always a code of OUT
 const char *released_code_name(enum outcome_code code);
 enum obstacle released_obstacle(enum outcome_code code);
 const char *released_blocked_by(enum outcome_code code); /* "parallel", …; NULL: the code has no obstacle */
-/* The reverse of released_code and released_obstacle: replaces `*code` with the internal code that is sent as this code
- * and obstacle. With OBSTACLE_NONE, the code stays. Returns false if no code is sent as this pair. */
+/* The reverse of released_code and released_obstacle. `*code` and `obstacle` are the pair that was received, and
+ * `*code` is replaced with the internal code that the pair stands for. With OBSTACLE_NONE, the code stays. Returns
+ * false if the pair stands for no code. */
 bool released_code_resolve(enum outcome_code *code, enum obstacle obstacle);
 
 /* Fills `freeze` with the outcome's freeze, blocker or acknowledgement, all of which are sent in the form of a freeze.
  * Returns false, and zeroes `freeze`, if the outcome has none of the three. */
 bool released_freeze(const struct outcome *outcome, struct freeze_view *freeze);
-/* These two reverse released_freeze for an outcome that another member has sent. An acknowledgement looks just like a
- * freeze there, so the caller must decide by the kind of command. */
+/* These two reverse released_freeze for an outcome that another member has sent: they turn its freeze back into a
+ * blocker or an acknowledgement. A received acknowledgement looks just like a freeze, so the caller must recognize it
+ * by the kind of command. */
 void released_freeze_to_blocker(struct outcome *outcome);
 void released_freeze_to_ack(struct outcome *outcome);
 

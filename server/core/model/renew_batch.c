@@ -11,8 +11,8 @@ static bool is_same(const struct renew_command *a, const struct renew_command *b
     return a->token == b->token && slice_equal(a->schedule_id, b->schedule_id);
 }
 
-/* The hash needs no secret seed: even if an attacker makes all items collide, that costs only half a million
- * comparisons of integers. */
+/* The hash function needs no secret seed. Even if an attacker makes all renewals collide, the search costs only half a
+ * million comparisons of integers. */
 bool renew_batch_find_repeat(const struct renew_batch_command *batch, size_t *first, size_t *second)
 {
     uint16_t slots[SLOTS] = {0}; /* a renewal's position + 1; 0: empty */

@@ -34,8 +34,9 @@ static inline bool run_has_failed(const struct run_image *run)
     return run->outcome == RUN_FAILED || (run_expired_as_planned(run) && run->late_outcome == RUN_FAILED);
 }
 
-/* Whether the run completes its occurrence, so that no further attempt is granted: it is a success or has the outcome
- * `ended`, even if that was reported late. After a planned expiry, a late outcome overrides the presumed success. */
+/* Whether the run completes its occurrence, so that no further attempt is granted. A success does, and so does the
+ * outcome `ended`, even if either was reported late. A planned expiry completes the occurrence as a presumed success,
+ * unless the holder later reports another outcome, which then decides. */
 static inline bool run_closes_occurrence(const struct run_image *run)
 {
     return run_is_success(run) || (run->outcome == RUN_ENDED && !run->lets_expire) || run->late_outcome == RUN_ENDED;

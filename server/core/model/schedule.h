@@ -1,7 +1,8 @@
 /* schedule: everything that the table stores under one lock name, in two forms. Private to core.
  *
  * The packed form (`struct schedule`) is the stored one: a single immutable block, which a snapshot can read on another
- * thread. A snapshot may be reading any block whose `epoch` is older than the table's.
+ * thread. A snapshot in progress may be reading any block whose `epoch` is older than the table's, so replacing
+ * that block must not free it at once.
  *
  * The unpacked form (`struct schedule_draft`) is the one that commands edit: the structs of image.h, in arrays with
  * room for what one command adds. A change unpacks, edits, packs and swaps the pointer. That takes a few microseconds
@@ -52,7 +53,7 @@ bool schedule_policy(const struct schedule *schedule, struct policy *policy);   
 #define DRAFT_RUNS        (LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS)
 #define DRAFT_KEY_BYTES   32u /* the length of an idempotency key that a node generates, in lower-case hexadecimal */
 #define DRAFT_OCCURRENCES (OCCURRENCES_MAX + 1)
-/* Has room for the records that one command can add. A tick with a gap adds the most. */
+/* The capacity of a draft's ledger: a full ledger, plus the most records that one command (a tick) can add. */
 #define DRAFT_FIRINGS     (FIRINGS_MAX + LIMIT_TICK_INSTANTS + 1 + OCCURRENCES_MAX)
 
 #define DRAFT_UNLISTED_BYTES ((size_t)(LIMIT_UNLISTED + 1) * UNLISTED_BYTES)
@@ -78,8 +79,8 @@ struct ledger_size {
  * sorted by fencing token.
  *
  * A draft owns few of its strings. Its slices point into the packed block that it was unpacked from, into the command
- * that is being applied, or, after schedule_pack, into that function's scratch buffer. Only generated idempotency keys
- * and a changed `unlisted` are in the draft itself. */
+ * that is being applied, or, after schedule_pack, into that function's scratch buffer. Only the bytes in `keys` and
+ * `unlisted` are in the draft itself. */
 struct schedule_draft {
     struct schedule_image image;
     struct cold_firings cold;         /* the records that follow `image.firings` */
@@ -168,8 +169,8 @@ struct occurrence_history {
 struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,
                                              uint32_t rules_version);
 
-/* Whether the instant is at or below the schedule's floor. Such an instant may have run even if it is not remembered. A
- * floor that lies in the future by the wall clock on which a majority agrees is ignored. */
+/* Whether the instant is at or below the schedule's floor, and so may have run even if it is not remembered. Returns
+ * false if the floor lies in the future by a wall clock on which a majority of voters agrees. */
 bool schedule_is_below_floor(const struct schedule_image *image, struct instant instant,
                              const struct table_image *numbers);
 
@@ -183,9 +184,8 @@ struct occurrence_image *draft_add_occurrence(struct schedule_draft *draft, cons
  * occurrences is described at OCCURRENCES_MAX in image.h. Before feature version 4, the earliest instants are dropped
  * first, which raises the floor, and then the oldest other names.
  *
- * A run or occurrence with a live grant is never dropped. If enough newer ones fill the limit, it is kept in addition
- * to them. The run with `token` (0: none) is not dropped either, nor is the newest run, because cool-downs are counted
- * from it. */
+ * A run or occurrence with a live grant is never dropped, so the limits can be exceeded. The run with `token` (0: none)
+ * is not dropped either. The newest run also stays, because cool-downs are counted from it. */
 void draft_trim(struct schedule_draft *draft, uint64_t token, const struct table_image *numbers);
 
 /* Like draft_trim, but only for the occurrences. */
@@ -200,13 +200,14 @@ void draft_set_forgetting(struct schedule_draft *draft, uint64_t now_ms);
 
 /* ---- functions on images ---- */
 
-/* Both use binary search, so they may miss an item in an unsorted image, such as one from a forged snapshot. To find
- * out whether an occurrence is running, pass its `run_token`: a live grant always belongs to its newest run. */
+/* These two look up a grant or a run by its fencing token. They use binary search, so they may miss an item in an
+ * unsorted image, which a forged snapshot could contain. To find out whether an occurrence is running, pass its
+ * `run_token` to schedule_image_has_grant: only an occurrence's newest run can have a live grant. */
 bool schedule_image_has_grant(const struct schedule_image *image, uint64_t token);
 const struct run_image *schedule_image_find_run(const struct schedule_image *image, uint64_t token); /* NULL: none */
 
 /* The deadline and the fencing token of the schedule's grant that expires first. `at_ms` is SCHEDULE_NEVER_MS if no
- * grant can expire. Tokens are unique, so two schedules have equal values only in that case. */
+ * grant can expire. Tokens are unique, so two schedules with expiring grants never have the same pair. */
 struct schedule_due {
     uint64_t at_ms;
     uint64_t token;
@@ -214,9 +215,9 @@ struct schedule_due {
 #define SCHEDULE_NEVER_MS UINT64_MAX
 struct schedule_due schedule_image_due(const struct schedule_image *image);
 
-/* The bytes that each item, apart from its strings, counts toward the lock table's size limit. They are part of the
- * feature version that introduced the item, and must not change. They are upper bounds of the real memory on known
- * builds, but what matters is that all nodes count the same, whatever their allocators do. */
+/* The bytes that each item, apart from its strings, counts toward the lock table's size limit. These values are part of
+ * the feature version that introduced the item, and must not change: all nodes must count the same, whatever their
+ * allocators do. On known builds, the values are upper bounds of the real memory use. */
 #define COUNTED_SCHEDULE_BYTES    160u
 #define COUNTED_POLICY_BYTES      64u
 #define COUNTED_GRANT_BYTES       64u

@@ -135,9 +135,9 @@ static unsigned run_flags(const struct run_image *run)
            (run->takes_triggers ? RUN_TAKES_TRIGGERS : 0);
 }
 
-/* A run's numbers are stored as differences from these values, which come from the previous run. The first run's token
- * is relative to the first grant's token, because most schedules have one grant, which belongs to their only or newest
- * run. */
+/* To keep them small, a run's token and times are stored as differences from these values, which come from the previous
+ * run. The first run's token is stored relative to the first grant's token. That difference is small because most
+ * schedules have one grant, which belongs to their only or newest run. */
 struct near {
     uint64_t token;
     uint64_t granted_ms;
@@ -214,8 +214,9 @@ static void pack_occurrence(struct packing *out, struct occurrence_image *occurr
 #define HEAD_HAS_LEDGER    4u
 #define HEAD_GRANTS_SHIFT  3u
 
-/* Packs the head, which directly follows the id, and has the fields that the table's indexes need. Most grants have no
- * group. So that this costs no byte, the lowest bit of the packed token says whether a group follows. */
+/* Packs the head, which directly follows the id, and has the fields that the table's indexes need. The lowest bit of
+ * each grant's packed token says whether a group's name follows, so the usual grant without a group needs no extra
+ * byte. */
 static void pack_head(struct packing *out, struct schedule_draft *draft)
 {
     struct schedule_image *image = &draft->image;

@@ -84,7 +84,8 @@ struct timetable_definition timetable_spelled_like(const struct timetable_defini
     return spelled;
 }
 
-/* This hash and timetable_definition_hash are stored and replicated, so the bytes that they hash must never change. */
+/* The results of this function and of timetable_definition_hash are stored and replicated, so the way in which they are
+ * computed must never change. */
 uint64_t timetable_instants_hash(const struct timetable_definition *definition)
 {
     uint8_t bytes[24];

@@ -85,9 +85,10 @@ struct declaration {
     bool has_estimate;       /* false: `info.estimate_ms` is 0, and the stored estimate is kept */
     bool has_expected_every; /* likewise for `info.expected_every_ms` and the two fields after it */
     bool keeps_existing;     /* the request has "replace": false */
-    /* The declaration may set `is_enforced`, and may change an enforced timetable. Never set for the declaration in an
-     * acquire. The service also leaves it unset for a PUT that names a holder and omits `enforced`, so that agents
-     * change no enforced timetable even if API tokens are disabled. */
+    /* The declaration has an admin's rights: it may set `is_enforced`, and may change an enforced timetable. The flag
+     * is never set for the declaration in an acquire. The service also leaves it unset for a PUT that names a holder
+     * and omits `enforced`, as an agent's PUT does. So agents change no enforced timetable even if API tokens are
+     * disabled. */
     bool is_admin;
 };
 
@@ -108,8 +109,8 @@ enum declaration_status {
 };
 const char *declaration_status_name(enum declaration_status status); /* "unchanged", …; "" for NONE */
 
-/* The results of evaluating a timetable, which the leader adds to a command when it puts that into an entry. The leader
- * overwrites whatever the command contained. All zero: unknown. */
+/* The results of evaluating a timetable. The leader writes them into a command when it puts the command into a log
+ * entry, and overwrites whatever the command contained. All zero: unknown. */
 struct firing_facts {
     /* For a command with a declaration: the declared definition's timetable_instants_hash, and its first instant after
      * now. The hash is 0 if the leader cannot evaluate the definition. The instant is 0 without an agreed wall clock;
@@ -153,8 +154,8 @@ struct timetable_view {
     struct constraints constraints; /* as stored in this schedule */
     struct job_info info;
     bool has_changed; /* the expression or the zone has changed since the timetable was installed */
-    /* The state time of that change minus the downtime since, so that its age is `now_ms` − `changed_ms`. May be
-     * negative. */
+    /* The state time of the last change of expression or zone, minus the cluster's downtime since then. The age of the
+     * change is therefore `now_ms` − `changed_ms`. May be negative. */
     int64_t changed_ms;
     struct declarer_view declarers[LIMIT_DECLARERS];
     size_t n_declarers;
@@ -173,7 +174,8 @@ struct timetable_view {
 struct declarer_image {
     struct slice name; /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
     uint64_t hash;     /* timetable_definition_hash of the definition that this host declared */
-    /* While the declaration stays the same, this is updated only once a day, so that most repeats write nothing. */
+    /* When the host last declared. While its declaration stays the same, this time is updated only once a day, so that
+     * most repeated declarations write nothing. */
     int64_t seen_wall_ms;
     /* Since feature version 5. */
     bool is_agent;             /* when the host last declared, one of its agents was up and listed the schedule */
@@ -181,8 +183,8 @@ struct declarer_image {
     uint32_t constraints_hash; /* constraints_hash of the constraints that this host last sent */
 };
 
-/* The message of the newest refusal that the ledger has recorded. `planned_s` and `trigger` identify the firing's
- * record. Views show the message with that record for as long as the record still has `reason`. */
+/* The message of the newest refused acquire that the ledger has recorded. `planned_s` and `trigger` identify the
+ * firing's record. Responses show the message with that record for as long as the record's reason equals `reason`. */
 struct refusal_note {
     struct slice message; /* 1 … LIMIT_REASON_BYTES; absent: there is no note, and all fields are zero */
     int64_t planned_s;
@@ -208,8 +210,9 @@ struct timetable_image {
      * timetable inherits the ledger of a deleted one. */
     int64_t changed_wall_ms;
     int64_t last_closed_s; /* the instant of the newest closed planned firing without `is_ahead`; 0: none */
-    /* Since when the timetable has been unused: the instant of the first firing that was missed as `nobody_asked` after
-     * the last grant, trigger, recorded refusal or change by a declaration; 0: none. */
+    /* Since when the timetable has been unused: the instant of the first firing that was missed because no host
+     * requested it; 0: none. Any use, such as a grant, a trigger, a recorded refusal or a change by a declaration,
+     * resets it to 0. */
     int64_t idle_since_s;
     struct slice unplanned_occurrence;
     struct slice unplanned_holder;          /* present exactly if `unplanned_occurrence` is */
@@ -220,9 +223,9 @@ struct timetable_image {
     /* The declarers that don't fit into `declarers`: up to LIMIT_UNLISTED + 1 entries of UNLISTED_BYTES, in the order
      * in which they were written; absent: none. */
     struct slice unlisted;
-    /* Since when the job has had no available agent. It is copied from `job_list_image.lost_wall_ms` when a job list is
-     * deleted because its last agent is forgotten. It is reset to 0 when a declarer that is not an agent is
-     * recorded. */
+    /* Since when the job has had no available agent, meaning one that is up and not drained. The agents' job lists
+     * normally hold this time (`job_list_image.lost_wall_ms`). It is saved here when a list is deleted because its last
+     * agent is forgotten, and reset to 0 when a declarer that is not an agent is recorded. */
     int64_t hostless_wall_ms;
     struct job_info info;
     struct refusal_note note;

@@ -24,7 +24,7 @@ static enum parent_verdict verdict_of_record(const struct firing_image *record)
     }
 }
 
-/* What the ledger's records from the queried instant on say about the parent's firing. */
+/* The facts about the parent's firing that are collected from the ledger's records at or after its instant. */
 struct evidence {
     const struct firing_image *record; /* the record that represents the firing; NULL: none */
     bool is_made_up;                   /* a successful trigger has made up for the firing */
@@ -119,8 +119,9 @@ static bool firing_holds_lock(struct schedule_draft *draft, int64_t instant_s, u
 }
 
 /* Whether the schedule is a participant that got its timetable after `instant_s`. Called if the firing has no record
- * although the cursor has passed it. If there is no older record either, the ledger's length decides: one below
- * LIMIT_FIRINGS_ASSURED has never dropped a record, so the participant must be new. */
+ * although the cursor has passed it. If the ledger has no older record either, the record may simply have been dropped.
+ * But a ledger with fewer than LIMIT_FIRINGS_ASSURED records has never dropped any, so in that case the participant
+ * must be new. */
 static bool has_joined_since(const struct schedule_draft *draft, const struct evidence *found, int64_t instant_s)
 {
     const struct schedule_image *image = &draft->image;

@@ -9,8 +9,8 @@
 
 #include "core/model/schedule.h"
 
-/* The verdicts are in order of precedence: a rolling job as a whole gets the first one that any of its participants
- * has. */
+/* A rolling job has one verdict per participant. The verdict of the whole job is whichever of them comes first in this
+ * list. */
 enum parent_verdict { PARENT_PENDING, PARENT_FROZEN, PARENT_SUCCEEDED, PARENT_SKIPPED, PARENT_DRAINED };
 #define PARENT_VERDICTS (PARENT_DRAINED + 1)
 
@@ -22,20 +22,25 @@ struct verdict_query {
     bool is_excused;  /* the schedule need not run, e.g. as a drained or former participant (PARENT_DRAINED) */
     uint64_t trigger; /* the number of the child's trigger; 0: the child's firing is a planned one */
     bool is_rerun;    /* the child's trigger is a rerun */
-    /* Applies if `instant_s` is 0: the parent's last trigger before the child's trigger decides, if there is one.
-     * Otherwise the parent's newest trigger decides. */
+    /* Chooses the deciding trigger if `instant_s` is 0. True: the parent's last trigger before the child's trigger
+     * decides, if there is one. In all other cases, the parent's newest trigger decides. */
     bool prefers_earlier_trigger;
 };
 
-/* The verdict under feature version 5, which ignores the child's trigger. The parent's firing counts as a success if it
- * has succeeded itself, if a rerun of it has, or if an ordinary trigger at or after its instant has. */
+/* Returns the verdict on the parent's firing under feature version 5, which ignores the child's trigger. The firing
+ * counts as a success if any of these has succeeded: the firing itself, a rerun of it, or a trigger at or after its
+ * instant that is not a rerun. */
 enum parent_verdict verdict_on_instant(struct schedule_draft *draft, const struct verdict_query *query);
-/* The verdict from feature version 6 on. It differs from verdict_on_instant as follows:
+/* Returns the verdict on the parent's firing from feature version 6 on. The main differences from verdict_on_instant
+ * are:
  *
- * - If the child was triggered, a trigger of the parent that is older than the child's replaces the planned firing.
- * - The firing is pending while one of its runs holds a lock.
- * - If the firing has no record, or its miss is excused (ledger/reboots.h), a later success counts instead.
- * - A participant that joined its job after the firing is excused. */
+ * - If the child was triggered, and the parent was triggered between its firing and the child's trigger, the parent's
+ *   trigger is judged instead of the firing. If the child's trigger is a rerun, only a rerun of the parent's firing
+ *   counts for this.
+ * - The verdict is PARENT_PENDING while a run of the firing holds a lock.
+ * - If the firing has no record, or a reboot excuses its miss (ledger/reboots.h), the success of a later firing counts
+ *   instead.
+ * - A participant that joined its job after the firing is treated as if `is_excused` were set. */
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query);
 
 /* Returns the instant of the newest planned firing in the ledger, or 0 if there is none. Ignores records with

@@ -19,8 +19,9 @@
  * agreed wall clock, if the feature version is below RULES_VERSION_WALL_END, or if the deadline is UINT64_MAX. */
 int64_t wall_end_of_deadline(const struct table_image *numbers, uint64_t deadline_ms);
 
-/* Returns the earlier of `deadline_ms` and `end_wall_ms`, in state time. The conversion assumes that both clocks
- * advance at the same rate from the current entry on. Without an agreed wall clock, the result is `deadline_ms`. */
+/* Returns the state time at which a freeze, drain or acknowledgement ends: the earlier of `deadline_ms` and
+ * `end_wall_ms`. The conversion assumes that both clocks advance at the same rate from the current entry on. Without an
+ * agreed wall clock, or with WALL_END_NONE, the result is `deadline_ms`. */
 uint64_t wall_end_limit_deadline(const struct table_image *numbers, uint64_t deadline_ms, int64_t end_wall_ms);
 
 /* Validates a stored end. Unless it is WALL_END_NONE, the feature version must support it, and the agreed wall clock
