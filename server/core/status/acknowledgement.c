@@ -24,8 +24,9 @@
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 
-/* Returns the name of the cause that the status shows. Stored hashes are computed from these names, so they must not
- * change. A halt is named by the reason of its failure, so the name stays the same when the halt ends. */
+/* Returns the name under which the cause in `status` is hashed. Acknowledgements store the hashes, so the names must
+ * not change. A halt has the name of the failure that caused it, so an acknowledgement still matches after the halt
+ * ends. */
 static const char *cause_name(const struct job_status *status)
 {
     switch (status->cause.kind) {
@@ -90,7 +91,7 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    /* The reason of the newest problem. NONE in a rolling job, or if that problem only follows from another cause. */
+    /* The reason of the newest problem. NONE in a rolling job, and if `problem_is_cause` rejects the problem. */
     enum firing_reason reason;
     struct slice occurrence;        /* the occurrence of the newest problem's run; may be absent */
     const struct table_action *ack; /* NULL: the job has none */
@@ -125,8 +126,8 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
-/* For a new acknowledgement, adds an earlier failure as a cause if it has the same reason as the newest problem, or is
- * an attempt of the same firing. */
+/* Adds `failure`, a failure since the last success, to the causes of a new acknowledgement. It is added only if it has
+ * the same reason as the newest problem, or is an attempt of the same firing. */
 static void search_add_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
@@ -136,9 +137,9 @@ static void search_add_failure(void *arg, const struct firing_image *failure, co
     }
 }
 
-/* Sets `has_new_failure` if this failure came after the stored acknowledgement, and is not covered by it. A host's
- * acknowledged absence also covers the loss of its lock. A failed start is not a problem as long as another host runs
- * the job, so it counts only if the newest problem has the same reason. */
+/* Sets `has_new_failure` if `failure` came after the stored acknowledgement, and is not covered by it. If a host's
+ * absence was acknowledged, the loss of that host's lock is covered too. A failed start is harmless while another host
+ * runs the job, so it counts only if the newest problem is a failed start as well. */
 static void search_check_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
@@ -154,8 +155,9 @@ static void search_check_failure(void *arg, const struct firing_image *failure, 
     search->causes->has_new_failure |= !is_covered;
 }
 
-/* Whether the newest problem, which has this `reason`, is a cause of its own. It is not if it only follows from another
- * cause: a turn that was missed because of another host, or a miss or a lost lock while the host is absent. */
+/* Whether the newest problem, whose reason is `reason`, needs an acknowledgement of its own. It needs none if it merely
+ * follows from another cause: a miss or a lost lock while the host is absent, or a turn that was missed because of
+ * another host or an admin. */
 static bool problem_is_cause(const struct derivation *derivation, enum firing_reason reason, bool is_absent)
 {
     if (is_absent) {
@@ -165,7 +167,8 @@ static bool problem_is_cause(const struct derivation *derivation, enum firing_re
 }
 
 /* Adds the causes of the schedule in the draft. `own` is its status from `job_derive_own_state`, and `state` is the
- * state of the whole job. If `counts` is false, only the schedule's absent hosts are added. */
+ * state of the whole job. `counts` is false for a part whose own problems are ignored, such as a drained one. Even
+ * then, the part's undrained hosts are added as absent if `state` is `no_host`. */
 static void causes_add_schedule(struct job_causes *causes, struct derivation *derivation, const struct job_status *own,
                                 enum job_state state, bool counts)
 {
@@ -225,8 +228,8 @@ void summary_add_causes(struct job_summary *summary, struct derivation *derivati
     enum job_state state = tally_state(&summary->tally);
     bool gives_state = precedence == summary->tally.precedence && state != JOB_PAUSED && state != JOB_NO_HOST;
     causes_add_schedule(&summary->causes, derivation, &own, state, precedence == PRECEDENCE_COUNTED || gives_state);
-    /* The rule for the whole job applies to each host too: a host that skips is not overdue while another is on
-     * time. */
+    /* A host that skips the job is not overdue while another host is on time, so PART_ON_TIME is taken from the whole
+     * job. */
     if (flags_are_overdue(alone.flags | (summary->tally.flags & PART_ON_TIME))) {
         causes_add(&summary->causes, "overdue", part.host, image->has_success ? image->last_success_ms : 0);
     }

@@ -1,10 +1,10 @@
-/* Finds the ancestors of a job (its parents by `after`, their parents, and so on) that keep it from starting. Each
- * job's parents are judged for the firing that the job is waiting to run, or if it has none, for a trigger that would
- * be opened now.
+/* Finds the ancestors of a job (its parents by `after`, their parents, and so on) that keep it from starting. Whether a
+ * parent blocks a job depends on the job's firing. The search uses the firing that the job is waiting to run, or if
+ * there is none, assumes a trigger that is opened now.
  *
- * A *firing* is a planned time of a job, or a *trigger*, which is an extra firing. A *rolling job* runs on every
- * host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job. A
- * *halt* keeps the other hosts from starting after one has failed. */
+ * A *firing* is a planned time of a job, or a *trigger*, which is an extra firing. A *rolling job* runs on every host,
+ * and each host is a *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job. A *halt*
+ * keeps the other hosts from starting after one has failed. */
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"
@@ -71,8 +71,9 @@ struct step {
     struct slice unvisited;       /* the lines of its `after` that the search has yet to visit */
 };
 
-/* Whether the job `parent->job.id` keeps `child` from starting. If so, fills in the rest of `parent->job`, and the
- * parent's own waiting firing. The id must be a line of an `after` list, because the newline behind it is read too. */
+/* Whether the job `parent->job.id` keeps the firing `child` from starting. If so, fills in the rest of `parent->job`,
+ * and sets `parent->firing` to the firing that the parent itself is waiting to run. The id must point into an `after`
+ * list, because the newline behind it is read too. */
 static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query,
                           const struct waiting_firing *child, struct step *parent)
 {

@@ -29,7 +29,7 @@ static inline bool derivation_has_reached(struct derivation *derivation, uint64_
     return now_ms >= at_ms;
 }
 
-/* Returns the cluster time until which a recent outage extends the deadline `due_wall_ms`, or 0 if none does. */
+/* If a recent cluster outage extends the deadline `due_wall_ms`, returns the new one in cluster time; otherwise 0. */
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms);
 /* Whether the deadline for an agent, notifier or holder to act has passed. An outage of the cluster extends it. */
 bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms);
@@ -57,10 +57,10 @@ static inline bool run_is_unreturned(const struct run_image *run)
 
 /* Fills `state`, `cause`, `since_wall_ms` and `history`, ignoring pauses. False: the schedule is not a job. */
 bool job_derive_state(struct derivation *derivation, struct job_status *status);
-/* Like `job_derive_state`, but accepts any schedule. It never sets `no_host`, and returns whether that applies. */
+/* Like `job_derive_state`, for any schedule. Instead of setting the state `no_host`, it returns true. */
 bool job_derive_own_state(struct derivation *derivation, struct job_status *status);
 bool job_check_overdue(struct derivation *derivation, struct job_status *status);
-/* `job_visit_stuck` calls this for locks that overran or whose holder is down, but not for `release=no` locks. */
+/* `job_visit_stuck` calls this for locks that overran or whose holder is down, except endless or `release=no` ones. */
 typedef void cause_visit(void *arg, int64_t since_wall_ms, struct job_cause cause);
 void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg);
 /* Returns the time since which the participant's absence has been a problem, or 0 if it is not a problem. */
@@ -73,7 +73,7 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
 
 /* ---- job.c ---- */
 
-/* Whether the schedule has no agent, but its last client would take a trigger if somebody ran that client again. */
+/* Whether a script runs the job: it has a timetable but no agent, and its last run's client accepts triggers. */
 bool job_is_scripted(const struct lock_table *table, const struct schedule_image *image);
 
 /* ---- history.c ---- */
@@ -99,9 +99,9 @@ struct late_retry firing_find_late_retry(struct derivation *derivation, const st
 
 /* ---- lost.c ---- */
 
-/* Returns since when no agent requests the open firing any more; 0: a host may still request it, or it is not open. */
+/* Returns the time at which the agents gave up the open firing; 0: they may still request it, or it is not open. */
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
-/* Whether agents that could not start this open firing try again, because they wait until its `window` ends. */
+/* Whether agents that could not start this open firing keep trying until the job's `window` ends. */
 bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record);
 
 /* ---- job_hosts.c ---- */
@@ -112,7 +112,7 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
 /* Returns when the holder's agents for the job went down; 0: they are not down, or the host is drained or rebooting. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
-/* Returns `job_deciding_agent` for the participant `id` if it is absent, as store/pools.h defines it, or else NULL. */
+/* If the participant `id` is absent (see store/pools.h), returns the `job_deciding_agent` of its host; else NULL. */
 const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id);
 bool job_awaits_reboot(const struct lock_table *table, struct slice id);
 
@@ -123,7 +123,7 @@ struct job_starters {
 };
 struct job_starters job_find_starters(const struct lock_table *table, struct slice id,
                                       bool (*has_tried)(const void *arg, struct slice host), const void *arg);
-/* If no available agent can start the job, returns a host that has reported so. Otherwise the result is absent. */
+/* Returns a host that cannot start the job, if all available agents report that they can't; else an absent slice. */
 struct slice job_unable_host(const struct lock_table *table, struct slice id);
 /* Returns the hash of the job's definition on `host`; 0: its agent is not up, or reports no hash. */
 uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host);
@@ -152,7 +152,7 @@ struct pending_run schedule_find_pending_run(struct derivation *derivation, stru
 /* Adds the notes about the draft to `notes`, which may already hold those about other participants of the job. */
 void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes);
 void notes_name_differing(struct job_notes *notes, struct slice host);
-/* Whether the draft by itself has a note. Differences between a job's participants are not detected here. */
+/* Whether the draft has a note. It does not look for differences between the participants of a rolling job. */
 bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
 
 /* ---- script_mistakes.c ---- */
@@ -174,7 +174,7 @@ void participant_walk_step(struct participant_walk *walk, struct derivation *der
                            void *arg);
 void participant_walk_held(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
                            void *arg);
-/* Unpacks `slot` into the draft. False: the schedule is not the job's, although its id looks like a participant's. */
+/* Unpacks `slot` into the draft. False: the schedule doesn't belong to the job, although its id suggests so. */
 bool participant_walk_open(const struct participant_walk *walk, struct lock_table *table, uint32_t slot);
 
 static inline void participant_walk_rewind(struct participant_walk *walk)
@@ -213,7 +213,7 @@ static inline unsigned part_severity(enum precedence precedence, enum job_state 
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
-/* May make the job `failing` if the policy of plain JOB, in the draft, is overdue. Call it after adding all parts. */
+/* Makes the job `failing` if it is overdue by the policy of plain JOB, the draft. Call it after adding all parts. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* ignores a pause of the whole job */
 
@@ -243,7 +243,7 @@ void round_find_running(const struct schedule_draft *draft, struct round_key *ke
 void round_find_whole(struct schedule_draft *draft, struct round_choice *choice);
 struct round_note round_note_of(const struct lock_table *table, const struct permit *permit, struct slice host,
                                 const struct firing_image *record);
-/* Counts the turn of the draft's host in `round`, fills `view`, and returns the host; absent: it has no turn there. */
+/* Adds the draft's turn to `round`, fills `view` with it, and returns its host; absent: no turn in that round. */
 struct slice round_add_host(struct round *round, struct lock_table *table, const struct permit *permit,
                             struct firing_view *view);
 

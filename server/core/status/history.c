@@ -26,8 +26,8 @@ static bool run_could_not_start(const struct run_image *run)
            !firing_reason_is_voluntary(run->report.failure);
 }
 
-/* Classifies a run as a success, a problem or neither. A run is neither if it was revoked, if its holder gave the grant
- * back without reporting a failed start, or if it was released with an unknown result. */
+/* Classifies a run as a success, a problem (a failure, an unplanned expiry or a failed start) or neither. Examples of
+ * neither are a run that is still going, was revoked, was given back voluntarily, or has an unknown result. */
 static enum verdict run_verdict(const struct run_image *run)
 {
     if (run_is_success(run)) {
@@ -62,8 +62,8 @@ static struct job_firing firing_of_run(const struct run_image *run)
                                .occurrence = run->occurrence};
 }
 
-/* Whether `run` ended after `other`, or `other` is NULL. If both ended at the same time, the later grant wins. The
- * array of runs is sorted by grant, so their addresses decide that. */
+/* Whether `run` ended after `other`, or `other` is NULL. Of two runs that ended at the same time, the one granted later
+ * counts as later. The array of runs is in the order of their grants, so comparing addresses is enough. */
 static bool run_ended_after(const struct run_image *run, const struct run_image *other)
 {
     return other == NULL || run->ended_ms > other->ended_ms || (run->ended_ms == other->ended_ms && run > other);
@@ -81,7 +81,7 @@ static struct job_history history_of_runs(const struct schedule_image *image)
     }
     const struct run_image *problem = last[VERDICT_PROBLEM];
     bool is_failing = problem != NULL && run_ended_after(problem, last[VERDICT_SUCCESS]);
-    /* The current state began with the first run that has the current verdict and follows the last run with the
+    /* Find when the current series of problems, or of successes, began: at its first run after the last run with the
      * opposite verdict. */
     enum verdict current = is_failing ? VERDICT_PROBLEM : VERDICT_SUCCESS;
     const struct run_image *opposite = is_failing ? last[VERDICT_SUCCESS] : problem;
@@ -139,13 +139,13 @@ static bool other_declarers_have_tried(const struct start_attempts *attempts)
     return true;
 }
 
-/* Returns the time since which no host has been able to start the firing. Returns 0 if no host has failed to start it
- * or reported that it cannot, or while another host may still start it. Such a host has not tried yet, and is one of
- * these:
+/* Returns the time since which the firing counts as one that no host can start, or 0 if it does not. That requires a
+ * host that has failed to start the firing, or reports that it cannot. The result then stays 0 while one of these hosts
+ * has yet to try, but for at most STATUS_START_MS after the first failed start:
  * - an undrained host whose agent lists the job, is up or rebooting, and has not reported that it cannot start the job;
  * - a named declarer that is not an agent and is not stale.
- * After the first failed start, such hosts get STATUS_START_MS at most. Writes a host that could not start the firing,
- * and its message, into `shown`. */
+ *
+ * Writes a host that could not start the firing, and its message, into `shown`. */
 static int64_t unstartable_wall_ms(struct derivation *derivation, const struct firing_image *record,
                                    struct firing_view *shown)
 {
@@ -175,8 +175,9 @@ static int64_t unstartable_wall_ms(struct derivation *derivation, const struct f
                : 0;
 }
 
-/* Whether the participant has declined this open firing because its stage command failed. That holds back all
- * participants, so it is a problem from the first failure on, like a missing program. */
+/* Whether the participant has declined this open firing because its stage command failed. That command determines the
+ * host's place in the order of hosts, so all participants wait for its result. Its first failure is therefore already a
+ * problem, as a missing program would be. */
 static bool stage_command_fails(const struct schedule_draft *draft, const struct firing_image *record)
 {
     if (!firing_is_waiting(record) || draft->image.rolling.constraints.staging != STAGING_REPORTED) {
@@ -191,8 +192,8 @@ static bool stage_command_fails(const struct schedule_draft *draft, const struct
 /* What one record means for its job. */
 struct judged_firing {
     enum verdict verdict;
-    /* When the record's first firing gave the job this verdict. That time is the same whether the firing's record is
-     * open, closed, or merged into a range. */
+    /* When the record's first firing got this verdict. The time is computed so that it stays the same when an open
+     * record is closed, or merged into a range. */
     int64_t first_wall_ms;
     int64_t wall_ms; /* when the record got its verdict; for a range, when its last firing did */
     struct firing_view view;
@@ -221,9 +222,9 @@ enum blame reason_blame(enum firing_reason reason)
     return reason == FIRING_REASON_GROUP_FULL ? BLAME_NO_TURN : BLAME_MISSED;
 }
 
-/* Infers when a record was closed, which the ledger does not store. That was at the end of its last attempt if no other
- * attempt could follow, and otherwise at the end of its window. For a record that was closed early without an attempt,
- * the planned instant is used. */
+/* Estimates when a record was closed, since the ledger does not store that time. Normally a record closes just after
+ * its window ends. A failed firing that could have no further attempt closed when its last attempt ended. For any other
+ * record that was closed early, the planned instant is used. */
 static int64_t closed_wall_ms(const struct lock_table *table, const struct firing_image *record)
 {
     bool ended_last = record->attempts >= job_max_attempts(table) || record->ended_wall_ms >= record->window_end_ms;
@@ -235,8 +236,9 @@ static int64_t closed_wall_ms(const struct lock_table *table, const struct firin
     return was_closed_early ? record->planned_s * 1000 : record->window_end_ms + FIRING_GRACE_MS;
 }
 
-/* Whether it is possible that no host can start the firing: either a start has failed, or no host has requested the
- * firing yet, perhaps because the agents report that they cannot start the job. */
+/* Whether the record suggests that no host can start the firing, so that `unstartable_wall_ms` has to check. Either a
+ * start has failed, or no host has requested the firing yet, perhaps because all agents know that they cannot start
+ * it. */
 static bool firing_may_be_unstartable(const struct firing_image *record)
 {
     return record->reason == FIRING_REASON_COULD_NOT_START ||
@@ -258,8 +260,9 @@ static struct firing_image record_with_failure(const struct firing_image *record
     return shown;
 }
 
-/* Updates `judged` if a retry of the firing is or was late, which makes the firing a problem until an attempt succeeds.
- * If `judged` is already a problem, because the firing is lost or closed, only its times move earlier. */
+/* Makes `judged` a problem if a retry of the firing is or was late. The firing then stays a problem until an attempt
+ * succeeds. If `judged` is a problem already, for example because the firing is lost or closed, a late retry can only
+ * move its times earlier. */
 static void judge_retries(struct derivation *derivation, const struct firing_image *record,
                           struct judged_firing *judged)
 {
@@ -284,9 +287,9 @@ static void judge_retries(struct derivation *derivation, const struct firing_ima
     judged->view.record.state = FIRING_FAILED;
 }
 
-/* Decides whether a record is a success, a problem or neither. A firing that was a problem remains one while it runs.
- * `is_superseded` means that a newer firing has succeeded, and an open firing is then not a problem unless it has been
- * missed before. */
+/* Decides whether a record is a success, a problem or neither. A firing that has become a problem normally remains one
+ * while a later attempt runs. `is_superseded` means that a newer firing has succeeded. An open firing is then a problem
+ * only if it was missed before (`was_missed`). */
 static struct judged_firing firing_judge(struct derivation *derivation, const struct firing_image *record,
                                          bool is_superseded)
 {
@@ -330,8 +333,8 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
     return judged;
 }
 
-/* The record of a firing that could not start names no run. This fills `view` with the host, exit code and message of
- * the newest retained run that failed to start the firing. */
+/* Fills `view` with the host, exit code and message of the newest retained run that failed to start the firing. These
+ * have to be looked up, because the record of a firing that could not start refers to no run. */
 static void show_failed_start(const struct schedule_image *image, struct firing_view *view)
 {
     char name[FIRING_NAME_BYTES];
@@ -382,9 +385,9 @@ static void history_set_problem(struct job_history *history, const struct deriva
     }
 }
 
-/* Adds a successful record to `history`, while the ledger is read from newest to oldest. A success normally does not
- * clear the problems of newer records. But a trigger may have waited, and so have started after a newer firing failed,
- * or in place of a newer firing that never started. Its success then clears them. */
+/* Adds a successful record to `history`. The ledger is read from newest to oldest, so any problems counted so far
+ * belong to newer firings, and normally remain. The exception is a trigger that had to wait: if it started after the
+ * newest problem arose (for a firing that never started, after its planned time), its success clears the problems. */
 static void history_add_success(struct job_history *history, const struct firing_image *record)
 {
     if (!history->has_finished && !record->is_unreported && record->ended_wall_ms > record->started_wall_ms) {
@@ -400,9 +403,9 @@ static void history_add_success(struct job_history *history, const struct firing
     history->has_finished = true;
 }
 
-/* Whether `record` should replace the problem found so far, which may be a failed rerun. A rerun counts at the time of
- * the firing that it repeats. So `record` replaces such a problem if `record` counts at a later time, and no success
- * has been found yet. */
+/* Whether the problem in `history` is a failed rerun that hides `record`, which should be shown instead. A rerun is
+ * ordered by the time of the firing that it repeats, so `record` can be the later problem although it was read
+ * afterwards. False once a success has been found. */
 static bool is_hidden_by_rerun(const struct job_history *history, const struct firing_image *record)
 {
     int64_t rerun_of_s = history->problem.view.record.rerun_of_s;
@@ -417,10 +420,11 @@ static struct job_history history_of_ledger(struct derivation *derivation)
 {
     struct schedule_draft *draft = &derivation->table->draft;
     struct job_history history = {0};
-    /* The successful rerun with the newest original. It is held here until the loop reaches that original. */
+    /* A successful rerun, which is added to `history` only when the loop reaches the firing that it repeats. Of several
+     * such reruns, the one that repeats the newest firing is kept. */
     struct firing_image rerun = {0};
     for (size_t i = 0; !(history.has_finished && history.problem_wall_ms != 0); i++) {
-        /* With `is_brief`, the older records stay packed if none of them is a problem. */
+        /* A brief derivation stops after a success, rather than unpack older records that contain no problem. */
         bool is_enough =
             derivation->is_brief && history.has_finished && i >= draft->image.n_firings && draft->cold.n_problems == 0;
         if (is_enough || !ledger_reach(draft, i)) {
@@ -462,8 +466,9 @@ static struct job_history history_of_ledger(struct derivation *derivation)
     return history;
 }
 
-/* Makes the attempt that caused the schedule's halt the problem to show, even if its firing is still open or later
- * firings were missed. The halt may outlast both the record and the run of that attempt. */
+/* Replaces the problem in `history` with the failed attempt that caused the schedule's halt, even if that firing is
+ * still open or later firings were missed. The attempt's record and run may both be gone by now, so the reason and the
+ * host are taken from the halt. */
 static void history_add_halt(struct job_history *history, struct schedule_draft *draft)
 {
     const struct halt_image *halt = &draft->image.rolling.halt;
@@ -503,8 +508,9 @@ struct job_history job_derive_history(struct derivation *derivation)
     return history;
 }
 
-/* If the job has a problem, visits its failures since the last success. It reads both the runs, which have every
- * attempt, and the ledger, which reaches further back. So it may visit a failure twice. */
+/* If the job has had a problem since its last success, visits the failures since that success. A failure may be visited
+ * twice, because both the runs and the ledger are read: the runs have every attempt, and the ledger reaches further
+ * back. */
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg)
 {

@@ -163,7 +163,8 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     if (flags_have_covered_skips(summary->tally.flags)) {
         status->notes.skipping = &summary->overdue_skipping;
     } else if (summary->overdue.n == 0) {
-        /* If all overdue hosts skip the job, the job became overdue when the last of them did. */
+        /* No host that runs the job is overdue. If hosts that skip it are, the job has been overdue since the last of
+         * them became so. */
         status->overdue.since_wall_ms = summary->overdue_skipping.all_since_wall_ms;
     }
     return true;
@@ -208,7 +209,8 @@ static void describe_halt(struct derivation *derivation, const struct permit *pe
     }
 }
 
-/* For a rolling job, adds the state of the agents on the cause's host, which decides what command is advised. */
+/* For a rolling job or a participant, sets `agent` and `is_unlisted` in the cause, from the agents on the cause's host.
+ * The advice that status gives depends on these fields. */
 static void describe_cause(struct lock_table *table, const struct job_summary *summary, struct job_status *status)
 {
     struct job_cause *cause = &status->cause;
@@ -275,8 +277,8 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
     }
 }
 
-/* Returns the message in which the cause's host reports why it cannot start the job. For a rolling job, the host
- * reports that under its participant's id, JOB@HOST. */
+/* Returns the message in which the host `status->cause.holder` reports why it cannot start the job. For a rolling job,
+ * the message is stored under the participant's id, JOB@HOST. */
 static struct slice find_cannot_start_message(const struct lock_table *table, const struct job_status *status,
                                               bool is_rolling)
 {

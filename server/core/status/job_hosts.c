@@ -123,8 +123,8 @@ struct slice job_unable_host(const struct lock_table *table, struct slice id)
     return starters.has_candidate ? slice_of(NULL) : starters.unable.name;
 }
 
-/* Returns the hash of the job's definition in `list`, or 0 if its agents report none. The hash is stored as four
- * hexadecimal digits, and the result consists of their ASCII bytes, so it is never 0 for a reported hash. */
+/* Returns the hash of the job's definition in `list`, or 0 if the list has none. The list stores the hash as four
+ * hexadecimal digits. The result is their four ASCII bytes read as one number, so a real hash is never 0. */
 static uint32_t definition_in(const struct job_list *list, struct slice id)
 {
     const struct slice digits = job_list_definition(list, id);
@@ -137,9 +137,9 @@ uint32_t job_definition_on(const struct lock_table *table, struct slice id, stru
     return agent != NULL && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id) : 0;
 }
 
-/* If the agents that are up report different definitions of the job, returns that of the majority, and otherwise 0. It
- * uses the Boyer-Moore majority vote, in which a job list has one vote for each of its agents that is up. Without a
- * majority, the result is any one of the definitions. */
+/* Returns the hash of the majority's definition of the job, or 0 if the agents that are up don't disagree. It uses the
+ * Boyer-Moore majority vote, in which a job list has one vote for each of its agents that is up. Without a majority,
+ * the result is any one of the definitions. */
 static uint32_t disputed_definition(const struct lock_table *table, struct slice id)
 {
     uint32_t leading = 0;
@@ -160,8 +160,9 @@ static uint32_t disputed_definition(const struct lock_table *table, struct slice
     return is_disputed ? leading : 0;
 }
 
-/* For a job that is not rolling. If the agents that are up report different definitions, this replaces the differing
- * hosts in `notes` with the hosts that disagree with the majority. */
+/* Finds the hosts whose definition of a job differs from the majority's, among the agents that are up. If there are
+ * any, they replace the differing hosts in `notes`, and a host of the majority becomes `notes->reference`. The hosts of
+ * a rolling job are compared in rolling_summary.c instead. */
 void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes)
 {
     uint32_t typical = disputed_definition(table, id);

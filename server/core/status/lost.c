@@ -9,7 +9,8 @@
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
-/* Returns when hosts stop requesting the firing, including delays by reboots; 0: not before its window ends. */
+/* Returns the last time at which hosts request the firing, including any delay by a planned reboot. Returns 0 if they
+ * keep requesting it until its window ends, or have declared no time limit. */
 static int64_t last_request_wall_ms(struct derivation *derivation, const struct firing_image *record)
 {
     int64_t usual_wall_ms = firing_last_request_wall_ms(&derivation->table->draft.image, record);

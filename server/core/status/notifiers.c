@@ -68,8 +68,8 @@ static bool notifier_find_fault(struct derivation *derivation, struct notifier_f
             return false;
         }
     }
-    /* A report that is dated far in the future counts as silence. Otherwise a notifier whose clock was ahead could be
-     * dead until that date without being noticed. */
+    /* A report that is dated far in the future counts as no report. Otherwise, if a notifier with a fast clock died,
+     * that would go unnoticed until the report's date. */
     bool is_from_future = report.wall_ms > derivation->now.wall_ms + STATUS_NO_REPORT_MS;
     fault->is_silent = return_is_overdue(derivation, report.wall_ms + STATUS_NO_REPORT_MS) || is_from_future;
     fault->since_wall_ms = report.wall_ms - (fault->is_silent ? 0 : report.undelivered_ms);

@@ -54,7 +54,8 @@ static int64_t only_firing_paused_s(struct schedule_draft *draft)
     return 0;
 }
 
-/* Also applies to a job that is not rolling, although the result is a PART_* flag. */
+/* Finds out whether the unpacked schedule is overdue. The result is a PART_* flag (see derive.h) or 0, even for a job
+ * that is not rolling. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
 {
     struct schedule_draft *draft = &derivation->table->draft;
@@ -85,8 +86,9 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     return schedule_has_job(image) && participant_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
 }
 
-/* A host may skip the job permanently, as a database replica skips a job that is meant for the primary. So a host that
- * skips makes the job overdue only if no other host is on time. */
+/* Whether the PART_* flags of a job's hosts make the job overdue. A host may skip the job permanently, as a database
+ * replica skips a job that is meant for the primary. So an overdue host that skips counts only if no other host is on
+ * time. */
 bool flags_are_overdue(unsigned flags)
 {
     bool skips_uncovered = (flags & PART_OVERDUE_SKIPPING) != 0 && (flags & PART_ON_TIME) == 0;

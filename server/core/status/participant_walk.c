@@ -7,8 +7,8 @@
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
-/* A job counts as rolling while it has a mark in one of these pools. So a job with a halt is still listed after its
- * last participant has left. */
+/* A job counts as rolling while it has a mark in one of these pools. POOL_HALT is included so that a halted job is
+ * still listed after its last participant has left. */
 static const enum pool_kind rolling_pools[] = {POOL_PARTICIPANT, POOL_HALT};
 
 struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last)
@@ -30,7 +30,8 @@ bool job_is_rolling(const struct lock_table *table, struct slice id)
     return slice_equal(job_next_rolling(table, id, slice_of(NULL)), id);
 }
 
-/* The caller must set `at->table`. Afterwards, `table_next(at)` continues behind the returned schedule. */
+/* Returns the first schedule in `set` whose id sorts at or after `prefix`, and after `last`, or NULL. The caller must
+ * set `at->table`. Afterwards, `table_next(at)` continues behind the returned schedule. */
 const struct table_handle *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
                                             struct table_cursor *at)
 {

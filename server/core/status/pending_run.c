@@ -1,8 +1,8 @@
-/* Finds out whether a schedule is running, or is going to run without a new trigger. Status needs that for its advice,
- * because a trigger would then run the job a second time.
+/* Finds out whether a schedule is running, or is going to run without a new trigger. If so, status should not advise a
+ * trigger, which would run the job a second time.
  *
- * A *trigger* is an extra firing. The *draft* is the schedule that is currently unpacked. A *retry* is a firing's
- * next attempt after a failure. An open firing is *lost* once no host will request it again. */
+ * A *trigger* is an extra firing. The *draft* is the schedule that is currently unpacked. A *retry* is a firing's next
+ * attempt after a failure. An open firing is *lost* once no host will request it again. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
@@ -63,8 +63,8 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
             pending.is_running |= !has_newer_result;
         } else if (!firing_is_expected(derivation, record)) {
             has_newer_result |= firing_lost_wall_ms(derivation, record) != 0;
-            /* A retry can still follow although its firing counts as lost: a host may be at its `limit` of running
-             * jobs, or may restart. */
+            /* A late retry may still come, even if its firing counts as lost: the host may be at its `limit` of running
+             * jobs, or its agent may restart. */
             pending.may_be_waiting |= firing_find_late_retry(derivation, record).since_wall_ms != 0;
         } else if (!pending.is_waiting) {
             pending.is_waiting = true;

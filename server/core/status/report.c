@@ -70,9 +70,9 @@ static const struct pool_entry *reader_next(const struct lock_table *table, cons
     return pool_walk_next(table, &walk);
 }
 
-/* Whether the schedule gets a row in the report. A host keeps its row if it has *vanished*: it was forgotten because
- * its agent was gone for too long, and nobody removed it. If such a host dropped out of the report, all hosts would
- * seem to be up to date. */
+/* Whether the schedule gets a row in the report. Active participants do, and so do former ones that still halt the job.
+ * While the job is rolling, a host also keeps its row if it has *vanished*: it was forgotten because its agent was gone
+ * for too long, and not removed by an admin. Without that row, all hosts would seem to be up to date. */
 static bool entry_has_row(const struct lock_table *table, const struct pool_entry *entry)
 {
     if (entry->rolling.has_vanished) {

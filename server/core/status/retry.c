@@ -19,8 +19,8 @@ static bool last_turn_is_unfinished(const struct schedule_image *image)
     return image->rolling.halt.token != 0;
 }
 
-/* Whether the host's last turn in any of its rolling jobs has failed or is still running. This is called for each job
- * of the host, so it looks at no more than STEP_SCHEDULES participants. */
+/* Whether the host's last turn in any of its rolling jobs has failed or is still running. It checks at most
+ * STEP_SCHEDULES of the host's jobs, to bound the cost: a status request may call it once for each of them. */
 static bool host_has_unfinished_turn(struct lock_table *table, struct slice host)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST, host), 0);
@@ -34,9 +34,10 @@ static bool host_has_unfinished_turn(struct lock_table *table, struct slice host
     return false;
 }
 
-/* Returns what has become of the last attempt to retry the job with a trigger. The newest trigger decides, unless a
- * later firing has run or was missed. A schedule that holds a lock counts as running, unless a trigger for this host
- * alone is waiting. */
+/* Returns what has become of the last trigger that could retry the job. RETRY_SKIPPED: the host skipped a trigger, and
+ * holds no lock. RETRY_WAITING: a trigger for this host alone has yet to start. Triggers that are older than a firing
+ * that ran or was missed don't count. Otherwise the result is RETRY_RUNNING if the schedule holds a lock, and
+ * RETRY_NONE if not. */
 static enum retry_state retry_state_of(struct schedule_draft *draft)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -87,8 +88,8 @@ struct slice job_absent_host_before(const struct lock_table *table, struct slice
     return slice_of(NULL);
 }
 
-/* In a rolling job, `name` is the host that the facts are about, and otherwise `name` is absent. Leaves the schedule
- * `id` in the draft if it exists, and may overwrite `table->other`. */
+/* Collects the facts about the schedule `id`. In a rolling job, `name` is the host that the facts are about, and
+ * otherwise `name` is absent. Leaves the schedule in the draft if it exists, and may overwrite `table->other`. */
 struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name)
 {
     struct lock_table *table = derivation->table;

@@ -13,7 +13,8 @@
 
 /* ---- one part ---- */
 
-/* Returns a host that declares plain JOB without an agent and is not stale, or an absent slice if there is none. */
+/* Returns a host that uses plain JOB without an agent, as a script does, and whose declaration of the timetable is not
+ * stale. The result is an absent slice if there is no such host. */
 static struct slice plain_declarer(const struct schedule_image *image)
 {
     for (size_t i = 0; image->has_timetable && i < image->timetable.n_declarers; i++) {
@@ -25,7 +26,8 @@ static struct slice plain_declarer(const struct schedule_image *image)
     return slice_of(NULL);
 }
 
-/* Returns the host of the part in the draft. Plain JOB may have several hosts, and the result is then the first one. */
+/* Returns the host of the part in the draft. Plain JOB may have several hosts, and the result is then one of them, or
+ * the job's id if none is known. */
 struct slice part_host(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -59,7 +61,7 @@ static bool part_has_skipped(struct schedule_draft *draft)
     return false;
 }
 
-/* Whether a host uses the schedule in the draft. Often no host uses plain JOB, which then only holds the job's policy,
+/* Whether a host uses the schedule in the draft. Plain JOB often exists without a host, just to store the job's policy,
  * its enforced timetable, or the history from before the job was rolling. */
 static bool part_has_host(const struct lock_table *table, bool has_skipped)
 {
@@ -125,8 +127,9 @@ enum precedence tally_add(struct part_tally *tally, const struct lock_table *tab
     return precedence;
 }
 
-/* The policy is checked only if no part has a timetable, and the job is `new` or `ok` so far. Returns true if that
- * makes the job `failing`. `status` then has the cause and its time. */
+/* Checks whether the rolling job is overdue by the policy of plain JOB, which is in the draft. The policy counts only
+ * if no part has a timetable, and the job is `new` or `ok` so far. If the job is overdue, this makes `tally` `failing`,
+ * stores the cause and its time in `status`, and returns true. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status)
 {
     status->cause = (struct job_cause){.kind = CAUSE_NONE};

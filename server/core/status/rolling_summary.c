@@ -27,9 +27,9 @@ static void summary_add_differing(struct job_summary *summary, const struct lock
 
 /* ---- the first walk ---- */
 
-/* Whether problem `a` is to be shown rather than `b`. Among parts of the same severity, a host that holds the others
- * back comes first, since their problems follow from its own. Next comes the newest round, and within a round the host
- * that is most to blame. */
+/* Whether problem `a` is to be shown rather than `b`. The higher severity wins. Next, a host that has a halt or is down
+ * wins, because it may be what keeps the other hosts from running. After that the newest round wins, and within a round
+ * the host that is most to blame. */
 static bool rank_is_higher(const struct problem_rank *a, const struct problem_rank *b)
 {
     if (a->severity != b->severity) {
@@ -93,8 +93,8 @@ static void summary_add_cause(struct job_summary *summary, const struct job_stat
     }
 }
 
-/* Rates how important it is to list a part's host. Hosts that hold the others back or are stuck weigh most, then those
- * with another problem in the order of their blame, and healthy hosts least. */
+/* Returns a part's priority for the limited list of hosts that status shows. Hosts that are stuck, are down or have a
+ * halt come first, then those with another problem in the order of their blame, and healthy hosts last. */
 static unsigned part_weight(const struct job_status *status, unsigned flags)
 {
     if ((flags & PART_BLOCKS) != 0 || status->state == JOB_STUCK) {
@@ -103,8 +103,9 @@ static unsigned part_weight(const struct job_status *status, unsigned flags)
     return state_is_problem(status->state) ? 1 + reason_blame(status->history.problem.view.record.reason) : 0;
 }
 
-/* Adds a part to the STATUS_DETAILS parts whose hosts are listed, in the order of their ids. Once the list is full, a
- * part with a higher weight replaces the last of the parts with the lowest weight. */
+/* Offers a part for `summary->shown`, the list of up to STATUS_DETAILS parts whose hosts status shows. The list stays
+ * in the order of the walk. Once it is full, a new part gets in only if its weight exceeds the lowest in the list, and
+ * the last part with that lowest weight is dropped. */
 static void summary_add_shown(struct job_summary *summary, struct slice id, unsigned weight)
 {
     if (summary->n_shown == STATUS_DETAILS) {
@@ -141,8 +142,8 @@ static void summary_add_timetable(struct job_summary *summary, const struct sche
     }
 }
 
-/* Counts the hash of a host's job definition in a second majority vote. A `definition` of 0 is unknown, and has no
- * vote. */
+/* Counts the hash of a host's job definition in a majority vote, which finds `typical_definition`. A `definition` of 0
+ * is unknown, and has no vote. */
 static void summary_add_definition(struct job_summary *summary, uint32_t definition, struct slice group)
 {
     if (definition == 0) {
@@ -233,8 +234,8 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
 
 /* ---- the second walk ---- */
 
-/* Prepares the second walk: chooses the history and the rounds to show. The count of problems includes paused hosts, as
- * it does for a paused job, because a pause is not a recovery. */
+/* Prepares the second walk: chooses the history and the rounds to show. The problems of paused hosts still count
+ * towards `n_problems`, because a pause is not a recovery. */
 static void summary_begin_counting(struct job_summary *summary)
 {
     struct job_history *history = &summary->history;

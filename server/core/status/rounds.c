@@ -28,8 +28,9 @@ static size_t find_record(struct schedule_draft *draft, struct round_key key)
     return key.trigger == 0 ? ledger_find_range(draft, key.planned_s) : LEDGER_NONE;
 }
 
-/* Fills `view` with the draft's firing in the round `key`, and returns false if it has none. Participants get their
- * ticks one after another, so a participant whose next tick will open that firing is shown as waiting. */
+/* Fills `view` with the draft's firing in the round `key`, and returns false if it has none. Ticks reach the
+ * participants one after another, so the firing may be planned here but not yet in the ledger. It is then shown as
+ * open. */
 static bool find_firing(struct schedule_draft *draft, struct round_key key, struct firing_view *view)
 {
     size_t position = find_record(draft, key);
@@ -83,7 +84,8 @@ static bool has_rebooted_in_round(struct schedule_draft *draft, struct round_key
 }
 
 /* Fills `view` with the record that counts as the turn of the draft's host in `round`, and returns false if there is
- * none. With `counts_retries`, the host's newest retry replaces its turn, unless that turn is still running. */
+ * none. With `counts_retries`, the host's newest retry replaces its turn, unless that turn is still running or is
+ * itself a retry. */
 static bool round_find_turn(struct round *round, struct schedule_draft *draft, struct firing_view *view)
 {
     bool has_turn = find_firing(draft, round->key, view);
@@ -123,8 +125,8 @@ static void note_add_run(struct round_note *note, const struct schedule_image *i
     }
 }
 
-/* Whether the host is merely waiting for its turn. The note's reason is that of the host's last refusal, so it may be
- * outdated. */
+/* Whether the host is merely waiting for its turn. This is judged by the reason of the host's last refusal, which may
+ * be outdated. */
 static bool note_awaits_turn(const struct round_note *note)
 {
     return note->result == ROUND_WAITING &&
@@ -306,7 +308,8 @@ static void key_raise(struct round_key *key, const struct firing_image *record)
     }
 }
 
-/* Advances `key` to the draft's newest round before `before`, if that is newer. A zero `before` sets no bound. */
+/* Finds the draft's newest round that is older than `before` (zero: no bound). Stores that round in `key`, unless `key`
+ * already holds a newer one. */
 void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -318,7 +321,7 @@ void round_find_newest(struct schedule_draft *draft, struct round_key before, st
     }
 }
 
-/* Advances `key` to the newest round in which the draft's host is running, if that is newer. */
+/* Stores in `key` the newest round in which the draft's host is running, unless `key` already holds a newer one. */
 void round_find_running(const struct schedule_draft *draft, struct round_key *key)
 {
     for (size_t i = 0; i < draft->image.n_firings; i++) {
@@ -328,7 +331,8 @@ void round_find_running(const struct schedule_draft *draft, struct round_key *ke
     }
 }
 
-/* Advances both keys of `choice` like the two functions above, but ignores retries. */
+/* Updates `choice` with the draft's newest round and its newest running round, as `round_find_newest` and
+ * `round_find_running` do, but ignores retries. */
 void round_find_whole(struct schedule_draft *draft, struct round_choice *choice)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
@@ -357,8 +361,8 @@ static void find_named(struct lock_table *table, struct slice occurrence, struct
 
 /* ---- the reader ---- */
 
-/* Whether the job has rounds to show. A rolling job that was removed from all hosts keeps its rounds, unless it has
- * become a job that is not rolling. */
+/* Whether the job has rounds to show. A rolling job that was removed from all hosts still has them, unless plain JOB
+ * has a timetable, which means that the job has become an ordinary one. */
 static bool job_has_rounds(const struct lock_table *table, struct slice job)
 {
     return job_is_rolling(table, job) ||

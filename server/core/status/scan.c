@@ -21,7 +21,7 @@
 #include "core/store/slab.h"
 
 /* If the wall clock shifts against cluster time by more than this, the cache is dropped. To allow for smaller shifts,
- * each entry ends early by twice this time. */
+ * each entry expires 2 * CLOCK_SHIFT_MS early. */
 #define CLOCK_SHIFT_MS 500
 #define NO_JOB         JOB_STATES
 #define UNTIL_S_MAX    ((1u << STATUS_UNTIL_BITS) - 1)
@@ -78,8 +78,8 @@ static uint32_t participant_fingerprint(const struct lock_table *table)
     return hash | 1; /* never 0; `definition` is shifted so that this bit hides none of its bits */
 }
 
-/* Derives the cache entry for `slot`. Returns the time of the last problem in milliseconds, since the entry stores it
- * only in whole seconds. */
+/* Derives the cache entry for `slot`. Returns the exact time of the schedule's last problem in milliseconds (0: none),
+ * which the entry stores only in whole seconds. */
 static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct status_time now, struct status_entry *entry)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -170,8 +170,9 @@ static bool match_complete(struct status_match *match, const struct status_filte
            slice_compare(match->id, filter->after_id) > 0;
 }
 
-/* Counts the job in `slot`, unless it belongs to a rolling job. Returns true, and fills `match`, if the scan is to
- * return the job. It reads the stored schedule only where it must, since that costs a CPU cache miss. */
+/* Counts the job in `slot`, unless it belongs to a rolling job or doesn't match `scan->search`. Returns true, and fills
+ * `match`, if the scan is to return the job. It avoids reading the stored schedule, since that costs a CPU cache
+ * miss. */
 static bool scan_count(struct lock_table *table, struct status_scan *scan, uint32_t slot, struct status_time now,
                        struct status_match *match)
 {
@@ -288,9 +289,9 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
 
 /* ---- the walks ---- */
 
-/* The API token's permit may limit the scan to several prefixes of ids, and the scan visits one such range after
- * another. This sets `prefix` to the prefix of the ids to visit in the current range. Returns false if the scan's own
- * prefix excludes all ids of this range. */
+/* Sets `prefix` to the prefix of the ids that the scan is to visit next. The API token's permit may allow several
+ * prefixes, which the scan takes one after another (`scan->range`). The result is the longer of the current one and
+ * `scan->prefix`. Returns false if no id can begin with both. */
 static bool scan_range_prefix(const struct status_scan *scan, struct slice *prefix)
 {
     struct slice covered = scan->permit == NULL ? slice_of("") : scan->permit->prefixes[scan->range];

@@ -1,9 +1,9 @@
-/* Detects mistakes in the requests of a job's script. The table stores no refused request, so the mistakes are inferred
- * from the retained runs and the ledger. A mistake is reported until a grant does not show it any more, or the
- * timetable changes.
+/* Detects two mistakes of a script that runs a job: a lock with `release=no` that lasts until the next firing, and a
+ * request that comes too early. The table stores no refused request, so the mistakes are inferred from the retained
+ * runs and the ledger. A mistake is reported until a newer grant is free of it, or the timetable changes.
  *
- * The *ledger* has a schedule's records of *firings*, its planned times. A lock with `release=no` is meant to be
- * left to expire. */
+ * The *ledger* has a schedule's records of *firings*, its planned times. A lock with `release=no` is meant to be left
+ * to expire. */
 #include "base/min_max.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -75,9 +75,10 @@ static bool long_ttl_may_be_harmless(const struct lock_table *table)
     return may_release || newest->may_overlap || (image->has_policy && image->policy.policy.slots > 1);
 }
 
-/* Finds out whether a lock with `release=no` lasts until the next firing. The gaps between a timetable's firings may
- * differ, so the newest TTL is compared with each recent gap that a lock has covered. An expired lock may have been
- * held for longer than its TTL, so it counts only if it has blocked a firing. */
+/* Finds out whether the script's lock with `release=no` is so long that it blocks the next firing. The gaps between a
+ * timetable's firings may differ, so the result has the shortest recent gap that both the lock of that time and the
+ * newest lock are long enough to cover. An expired lock may have been held for longer than its TTL, so it counts only
+ * if it did block a firing. */
 static struct long_lock find_long_lock(struct lock_table *table, const struct granted_firing *firings, size_t n)
 {
     struct schedule_draft *draft = &table->draft;
@@ -110,9 +111,9 @@ struct expiring_lock firing_blocking_lock(struct schedule_draft *draft, const st
 
 /* ---- a script that requests the lock too early, and so gets the previous firing ---- */
 
-/* Whether the script let the service choose the firing, and got this one shortly before the next was due. Firings that
- * are less than an hour apart are ignored, because a script that runs in a loop may request the lock at any moment
- * between them. */
+/* Whether the script let the service choose the firing, and was granted `firing` only shortly before the next one was
+ * due. False for firings that are less than an hour apart, because a script that runs in a loop may request the lock at
+ * any moment between them. */
 static bool is_granted_just_before_next(const struct granted_firing *firing)
 {
     return firing->run->takes_triggers && firing->gap_ms >= HOUR_MS && firing->lead_ms > 0 &&
@@ -120,9 +121,9 @@ static bool is_granted_just_before_next(const struct granted_firing *firing)
 }
 
 /* Returns how long before the next firing the script regularly requests the lock, or 0 if it is not early. A single
- * grant shortly before the next firing may be a manual run, or may follow a pause or an outage. But two grants in a row
- * with the same lead time suggest that cron starts the script too early, unless the second request only waited for the
- * first lock to end. */
+ * grant shortly before the next firing may be a manual run, or may follow a pause or an outage. So it takes two grants
+ * in a row with about the same lead time to conclude that cron starts the script too early. They don't count if the
+ * second grant came right after the first lock ended, since its request may just have waited. */
 static uint64_t find_early_lead_ms(const struct granted_firing *newer, const struct granted_firing *older)
 {
     int64_t tolerance_ms = MIN(newer->gap_ms / 100, PUNCTUALITY_MS);

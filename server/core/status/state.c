@@ -16,7 +16,7 @@
 
 const char *const job_state_names[JOB_STATES] = {"paused", "no_host", "stuck", "failing", "new", "ok"};
 
-/* Offers a cause for the status in `arg`. Of several causes of one state, the status keeps the oldest. */
+/* Stores `cause` in the `job_status` at `arg`, unless the status already has a cause that began no later. */
 static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause cause)
 {
     struct job_status *status = arg;
@@ -26,8 +26,9 @@ static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause 
     }
 }
 
-/* Returns the outage that the table has yet to record, or a zeroed one. The table records an outage only once the nodes
- * agree on the time again. Until then, this node's wall clock measures it. */
+/* Returns the outage that has just ended but is not yet recorded in the table, or a zeroed one. The table records an
+ * outage only once the nodes agree on the time again. Until then, its length is measured with this node's wall
+ * clock. */
 static struct outage unrecorded_outage(const struct derivation *derivation)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
@@ -39,9 +40,9 @@ static struct outage unrecorded_outage(const struct derivation *derivation)
     return (struct outage){.at_ms = downtime->anchor_ms, .lost_ms = lost_ms > 0 ? (uint64_t)lost_ms : 0};
 }
 
-/* No agent can come back while the cluster is down. So a deadline that falls into the latest long outage, or soon after
- * it, is extended until agents have had a full LIMIT_HEARTBEAT_MS after that outage. An outage is long if it lasts for
- * at least LIMIT_HEARTBEAT_MS. */
+/* Returns the cluster time to which an outage extends the deadline `due_wall_ms`, or 0. Agents cannot report while the
+ * cluster is down, so they get a full LIMIT_HEARTBEAT_MS after the outage for any deadline that lies after its start.
+ * Only the latest outage that lasted at least LIMIT_HEARTBEAT_MS counts. */
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
@@ -64,9 +65,9 @@ bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms)
     return derivation_has_reached(derivation, now_ms, due_ms);
 }
 
-/* Whether an agent has declared the timetable but has dropped the job from its list. The time at which the job lost its
- * host then comes from that agent. A change of the agent drops only the cache entries of the jobs that it lists, so the
- * result must not be cached. */
+/* Whether an agent that declared the timetable has since dropped the job from its list. The caller must not cache its
+ * result in that case. The time at which the job lost its host depends on this agent, but a change of an agent
+ * invalidates only the cache entries of the jobs that it still lists. */
 static bool is_being_withdrawn(const struct lock_table *table, const struct schedule_image *image)
 {
     for (size_t i = 0; i < image->timetable.n_declarers; i++) {
@@ -118,8 +119,8 @@ static int compare_durations(const void *left, const void *right)
     return (*a > *b) - (*a < *b);
 }
 
-/* Fills `durations` with those of the retained successful runs, in ascending order, and returns their number. If no
- * successful run is retained, it uses the duration of the ledger's newest success. */
+/* Fills `durations` with the durations of the retained successful runs, in ascending order, and returns their number.
+ * If no successful run is retained, it uses the duration of the ledger's newest success, if known. */
 static size_t sort_successes(const struct schedule_image *image, const struct job_history *history,
                              uint64_t durations[DRAFT_RUNS])
 {
@@ -158,14 +159,14 @@ static int64_t overrun_wall_ms(struct derivation *derivation, const struct grant
 {
     const struct lock_table *table = derivation->table;
     if (overrun->basis == OVERRUN_BY_DEFAULT) {
-        /* Without a timetable there is no default limit, since a lock such as a leader's may be held forever. The
-         * default limit bounds how long a hang can go unreported, so it counts by the wall clock, which an outage does
-         * not stop. */
+        /* The default limit applies only to a job with a timetable, since other locks, such as a leader's, may be held
+         * forever. Its purpose is to bound how long a hang goes unreported, so it is measured by the wall clock, which
+         * keeps running during an outage. */
         int64_t due_wall_ms = run->acquired_wall_ms + STATUS_FIRST_RUN_MS;
         return table->draft.image.has_timetable && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
     }
-    /* The other limits count by the table's time. It advances every second while a lock is held, and stands still
-     * during an outage, when no holder can report. */
+    /* The other limits are measured in the table's time. That clock advances every second while a lock is held, but
+     * stands still during an outage, when no holder can report the end of its run. */
     uint64_t limit_ms = (overrun->basis == OVERRUN_BY_ESTIMATE ? 2 : 3) * overrun->expected_ms + STATUS_OVERRUN_MS;
     bool is_over = derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1);
     return is_over ? run->acquired_wall_ms + (int64_t)limit_ms : 0;
@@ -217,9 +218,10 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
 
 /* ---- failing ---- */
 
-/* Returns the wall-clock time at which the policy became overdue, given that time as cluster time in `overdue_ms`. The
- * table stores no wall-clock time for the creation of a policy. So without a later success, the cluster time is
- * converted, and rounded down to whole seconds to hide the drift between the two clocks. */
+/* Converts `overdue_ms`, the cluster time at which the job became overdue by its policy, to wall-clock time. If the job
+ * has succeeded since the policy was created, the wall-clock time of that success gives an exact result. Otherwise the
+ * result comes from the current offset between the two clocks, and is rounded down to whole seconds to hide their
+ * drift. */
 static int64_t overdue_wall_ms(const struct lock_table *table, uint64_t overdue_ms)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -271,8 +273,8 @@ int64_t participant_absence_wall_ms(struct derivation *derivation)
     return counts && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
 }
 
-/* Whether the schedule is `failing`. If several causes apply, the last one checked is shown, because each is more
- * informative than those before it. */
+/* Whether the schedule is `failing`. If so, sets the cause in `status`. Of several causes, the last one checked is
+ * shown, because each is more informative than those before it. */
 static bool check_failing(struct derivation *derivation, struct job_status *status)
 {
     const struct lock_table *table = derivation->table;
@@ -286,7 +288,8 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
         cause = (struct job_cause){.kind = CAUSE_LAST_PROBLEM, .holder = history->problem.view.record.holder};
         status_add_cause(status, history->since_wall_ms, cause);
     }
-    /* "The host did not return from its reboot" is more informative than "the host is down", so that cause stays. */
+    /* If the last problem is that the host did not return from its reboot, keep that cause. It is more informative than
+     * "the host is down". */
     bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
     int64_t absent_wall_ms = is_explained ? 0 : participant_absence_wall_ms(derivation);
     if (absent_wall_ms != 0) {
@@ -331,8 +334,8 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
 }
 
 /* Makes a `new` job `failing` if it has no future firing and none of its agents can start it, since no missed firing
- * would ever reveal that. An agent declares such a job to report an error in a crontab or job file, if the cluster
- * cannot show the error otherwise. */
+ * would ever reveal the problem. Agents make use of this: they declare such a job to report an error in a crontab or
+ * job file, if the cluster has no other way to show the error. */
 static void check_unplanned_and_unstartable(const struct lock_table *table, struct job_status *status)
 {
     const struct schedule_image *image = &table->draft.image;
