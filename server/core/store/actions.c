@@ -102,8 +102,9 @@ static uint64_t class_count(const struct table_fleet *fleet, enum action_kind ki
 }
 
 /* Returns the action that must be dropped before `image` can be recorded, or NULL if there is room. Actions have two
- * classes, operations and settings. If the subject has LIMIT_SUBJECT_ACTIONS of this class, the oldest of those is
- * dropped. Otherwise, if the class has LIMIT_ACTIONS in total, its oldest is. */
+ * classes, operations and settings, and only those in the class of `image` count here. If the subject of `image` has
+ * LIMIT_SUBJECT_ACTIONS actions, the result is the subject's oldest. Otherwise, if the class has LIMIT_ACTIONS in
+ * total, the result is the oldest of the class. */
 static struct table_action *actions_find_surplus(const struct table_fleet *fleet, const struct action_image *image)
 {
     const struct action_image first = {.kind = image->kind, .subject = image->subject};
@@ -167,8 +168,9 @@ uint64_t ack_ttl_ms(const struct action_image *ack)
     return ack->ttl_ms != 0 ? ack->ttl_ms : LIMIT_ACK_MS;
 }
 
-/* The wall-clock end is not stored, but computed from the acknowledgement's creation time. So it applies even if the
- * nodes had no agreed time at the creation, and may be too early. That is harmless: the problem is only shown again. */
+/* An acknowledgement stores no wall-clock end, so this function adds the TTL to the wall-clock time of its creation. If
+ * the nodes had no agreed time at the creation, that sum may be too early. An early end is harmless: the job's problem
+ * is only shown again. */
 uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack)
 {
     uint64_t ttl_ms = ack_ttl_ms(ack);

@@ -21,9 +21,8 @@ void actions_close(struct lock_table *table);
  * `table->fleet`. */
 struct table_action *actions_next(struct ordered_cursor *at);
 struct ordered_cursor actions_seek_after(const struct lock_table *table, uint64_t number);
-/* Gives the action the next number, and records it. Actions have two classes, operations and settings
- * (`action_is_setting`). If the class has reached its limit for this subject or in total, its oldest such action is
- * dropped. */
+/* Gives the action the next number, and records it. An older action may be dropped to make room. The limits, per
+ * subject and in total, apply separately to changes of settings (`action_is_setting`) and to all other actions. */
 void actions_add(struct lock_table *table, struct action_image image);
 /* Loads an action from a snapshot, or an acknowledgement if the image's number is 0. Returns false if the image is
  * invalid or exceeds a limit. */
@@ -33,8 +32,8 @@ uint64_t actions_check(const struct lock_table *table);
 
 const char *ack_bad_field(const struct action_image *ack); /* the name of the first invalid field, or NULL */
 uint64_t ack_ttl_ms(const struct action_image *ack);
-/* When the acknowledgement ends, in state time (the lock table's monotonic clock). It ends by its TTL or by the wall
- * clock on which a majority of nodes agrees, whichever is earlier. */
+/* Returns when the acknowledgement ends, in state time (the lock table's monotonic clock). It ends when its TTL has
+ * passed in state time, or earlier if a majority of nodes agrees that the TTL has passed on the wall clock. */
 uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack);
 /* Returns the job's acknowledgement, even if it has expired, or NULL if there is none. */
 struct table_action *acks_find(const struct lock_table *table, struct slice job);

@@ -128,8 +128,8 @@ uint64_t agent_count_bytes(const struct agent_image *image)
            image->rejection.len + image->boot_id.len + image->warnings.len + image->rejection_prefixes.len;
 }
 
-/* Updates `lost_wall_ms`, the time since which the list has had no available agent. The value 0 means that an agent is
- * available, so 1 is stored if the wall clock is at or before the Unix epoch. */
+/* Updates the list's `lost_wall_ms`, the time since which the list has had no available agent. The value 0 is reserved
+ * for a list that has an available agent, so a time at or before the Unix epoch is stored as 1. */
 static void date_loss(const struct lock_table *table, struct job_list *list)
 {
     if (list->n_available > 0) {
@@ -213,8 +213,9 @@ struct table_agent *agents_put(struct lock_table *table, const struct agent_imag
     return agent;
 }
 
-/* A participant's pool marks (pools.h) depend on which states its agents are in, but not on how many are in each. So a
- * participant is updated only if no other agent of the host lists it and is in the same state as the removed agent. */
+/* Removes the agent, and updates the index entries (pools.h) of the participants that it lists. An entry depends on
+ * which states the participant's agents are in, but not on how many are in each. So the update is skipped where
+ * `sharers` shows that another agent of the host lists the participant and is in the same state as `agent`. */
 void agents_remove(struct lock_table *table, struct table_agent *agent, const struct job_sharers *sharers)
 {
     unlink_agent(table, agent);

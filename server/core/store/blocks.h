@@ -12,8 +12,9 @@
 #include "base/slice.h"
 #include "core/model/btree.h"
 
-/* The header of every block other than a schedule, such as a group, a freeze or an agent. As in `struct schedule`, it
- * holds the table's epoch at the time of allocation, and later the link in a list of blocks that wait to be freed. */
+/* The header of every block other than a schedule, such as a group, a freeze or an agent. `epoch` is the table's epoch
+ * when the block was allocated, which shows whether a snapshot may read the block. Once the block is discarded,
+ * `next_dead` links it into a list of blocks that wait to be freed. */
 struct table_block {
     union {
         uint64_t epoch;
@@ -23,8 +24,9 @@ struct table_block {
 
 /* ---- groups ---- */
 
-/* The counters of a group. They keep their address for as long as the group exists, whereas the group's block is
- * replaced whenever its slots are set. So the entries of `table_groups.grants` identify their group by this address. */
+/* The counters of a group. They are allocated apart from the group's block, which is replaced whenever the number of
+ * slots is set. The counters thus keep one address for as long as the group exists, and the elements of
+ * `table_groups.grants` use that address to identify their group. */
 struct group_use {
     uint64_t held;      /* live grants that take a slot of the group */
     uint64_t schedules; /* policies and constraints that name the group */
@@ -67,8 +69,8 @@ struct table_freeze {
 };
 
 /* The three sets hold addresses of freezes. `prefixes[n]` counts the freezes whose scope is a prefix of n bytes
- * followed by '*', so the scope "*" has n = 0. A search for the freezes that cover an id tries only the lengths that
- * are in use. */
+ * followed by '*', so the scope "*" has n = 0. A search for the freezes that cover a schedule id skips the prefix
+ * lengths whose count is 0. */
 struct table_freezes {
     struct ordered by_scope;
     struct ordered by_deadline;

@@ -7,7 +7,8 @@
 #include "core/store/table.h"
 
 void heap_close(struct lock_table *table);
-/* Inserts or moves the schedule. A deadline of SCHEDULE_NEVER_MS removes it. */
+/* Inserts the schedule into the heap with the deadline `due`, or moves it if it is there already. A deadline of
+ * SCHEDULE_NEVER_MS removes the schedule from the heap. */
 void heap_set(struct lock_table *table, struct table_handle *handle, struct schedule_due due);
 /* The deadline and fencing token of the entry at `position`. Past the end of the heap, the deadline is
  * SCHEDULE_NEVER_MS. */

@@ -13,9 +13,9 @@ static uint64_t capped(uint64_t ms)
     return ms < LIMIT_NUMBER_MAX ? ms : LIMIT_NUMBER_MAX;
 }
 
-/* Makes room in the list: takes the shortest outage other than the oldest, and adds its length to the outage before it.
- * A duration that began between these two is then not shortened by the later one, so it may end late, but never
- * early. */
+/* Frees one place in the list of outages: removes the shortest outage other than the oldest, and adds its length to the
+ * outage before it. A duration, such as a cool-down, that began between the two outages then does not count the removed
+ * outage as elapsed time. So the merge can make a duration end late, but never early. */
 static void merge_shortest(struct downtime *downtime)
 {
     struct outage *shortest = &downtime->outages[1];
@@ -58,8 +58,8 @@ static void credit_change_of_leader(struct table_image *numbers)
         add_outage(numbers);
     }
     numbers->downtime.has_new_leader = false;
-    /* Move the anchor at once. This log entry may also announce another leader, which must not count the same outage
-     * again. */
+    /* Move the anchor at once. This log entry may also announce another change of leader, and measuring from the old
+     * anchor would then record the same outage twice. */
     set_anchor(numbers);
 }
 

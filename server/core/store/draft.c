@@ -28,13 +28,14 @@ void table_reopen_draft(struct lock_table *table, const struct table_handle *han
     schedule_unpack(table_schedule(table, handle), &table->draft);
 }
 
-/* Any API token with the role `lock` can register an unused name as a notifier (`baton notify`), and that must not hide
- * a job. So the flag `is_notifier` is ignored if the schedule has a timetable, a policy or a rolling job, even one that
- * was added later. (Before feature version 6, only a timetable counts.)
+/* Decides whether the schedule is the lock of a notifier (`baton notify`) rather than a job. Any API token with the
+ * role `lock` can set the flag `is_notifier` on an unused name, and a job must not be hidden that way. So the flag is
+ * ignored if the schedule has a timetable or a policy, or belongs to a rolling job, even if it got those later. (Before
+ * feature version 6, only a timetable overrides the flag.)
  *
- * As an exception, a notifier that has saved its own data (`notifier_state`) remains a notifier when it gets a policy.
- * That data can be forged, however, so the exception does not apply if the policy has `expected_every_ms`. A real
- * notifier holds its lock permanently and reports no successes, so such a policy means that an admin wants the schedule
+ * As an exception, a policy does not override the flag if the notifier has saved its own data (`notifier_state`). That
+ * data can be forged, however, so a policy with `expected_every_ms` overrides the flag even then. A real notifier holds
+ * its lock permanently and reports no successes, so `expected_every_ms` means that an admin wants the schedule
  * monitored as a job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image)
 {
@@ -52,8 +53,9 @@ void table_date_success(const struct lock_table *table, struct schedule_draft *d
     draft->image.last_success_wall_ms = table->numbers.wall_ms;
 }
 
-/* Finds the run's record in the schedule's occurrence memory. Returns NULL if the run has no occurrence, or if that has
- * been forgotten. Before feature version 4, only the newest run of an occurrence finds the record. */
+/* Finds the record of the run's occurrence in the schedule's occurrence memory. Returns NULL if the run has no
+ * occurrence, or if the occurrence has been forgotten. Before feature version 4, it also returns NULL unless `run` is
+ * the occurrence's newest run. */
 static struct occurrence_image *occurrence_of(const struct lock_table *table, struct schedule_draft *draft,
                                               const struct run_image *run)
 {
@@ -66,9 +68,9 @@ static struct occurrence_image *occurrence_of(const struct lock_table *table, st
     return draft_find_history(draft, &key, rules_version).newest;
 }
 
-/* Lowers the occurrence's count of attempts, for a run that has turned out not to count. If an admin has cleared the
- * occurrence memory since that run began, the only attempt in the record may belong to a newer run. So the count is not
- * lowered below 1 if the occurrence has succeeded or its newest run counts. */
+/* Lowers the occurrence's count of attempts by one, because a run has turned out never to have started. The count is
+ * not lowered below 1 if the occurrence has succeeded or its newest run counts. That guards against an admin having
+ * cleared the occurrence memory in the meantime, so that the only recorded attempt belongs to a newer run. */
 static void give_attempt_back(struct schedule_draft *draft, struct occurrence_image *occurrence)
 {
     const struct run_image *newest = draft_find_run(draft, occurrence->run_token);
@@ -133,8 +135,8 @@ void table_end_run(struct lock_table *table, struct schedule_draft *draft, struc
     table_record_outcome(table, draft, run, ended, true);
 }
 
-/* A reboot that begins within this time after the previous one ended extends that one, because the firings that the
- * previous reboot delayed may not have started yet. */
+/* If a host's reboot begins within this time after its previous reboot ended, the two are recorded as one reboot. The
+ * firings that the first reboot delayed may not have started yet. */
 #define REBOOT_GAP_MS 60000
 
 void table_date_reboot(const struct lock_table *table, struct schedule_draft *draft, bool begins)

@@ -1,5 +1,5 @@
-/* event: reports changes of the table to the listener of lock_table_observe. An event borrows the slices of its view,
- * so call these functions while the view is valid. Private to core. */
+/* event: reports changes of the table to the listener that was set with `lock_table_observe`. An event does not copy
+ * the texts of the view that is passed in, so the view must still be valid at the call. Private to core. */
 #ifndef BATON_CORE_STORE_EVENT_H
 #define BATON_CORE_STORE_EVENT_H
 

@@ -96,10 +96,10 @@ size_t agents_count_of(const struct lock_table *table, struct slice host);
 /* Returns "host" or "agent" if that name is empty or too long, or else NULL. */
 const char *agent_names_bad_field(struct slice host, struct slice name);
 /* Stores an agent, replacing `before` (NULL: the agent is new). The agent's job list must exist already, and the slices
- * of `image` may point into `before`. If the previous job list loses its last agent, it is removed. */
+ * of `image` may point into `before`. If the job list of `before` is left without an agent, that list is removed. */
 struct table_agent *agents_put(struct lock_table *table, const struct agent_image *image, struct table_agent *before);
-/* Adds an agent from a snapshot. Unlike `agents_put`, it leaves the job list's `lost_wall_ms` and the index in pools.h
- * unchanged. */
+/* Adds an agent from a snapshot. Unlike `agents_put`, it updates neither the job list's `lost_wall_ms` nor the index of
+ * participants (pools.h). */
 struct table_agent *agents_load(struct lock_table *table, const struct agent_image *image);
 /* Describes which jobs of an agent are also listed by other agents of the same host. `states[i]` is a bit mask for the
  * agent's i-th job. It has one bit for each `enum agent_state`, which is set if another agent in that state lists the
@@ -112,8 +112,8 @@ void agents_remove(struct lock_table *table, struct table_agent *agent, const st
 uint64_t agent_count_bytes(const struct agent_image *image);
 /* Updates the job lists of the host's agents, and the status cache, when a drain of the host begins or ends. */
 void agents_follow_drain(struct lock_table *table, struct slice host, bool is_drained);
-/* The number of a host's agents that list a schedule, for each state. `agents_tally` leaves out the agent whose name is
- * `except`, which may be absent. */
+/* How many of a host's agents list a given schedule, counted by the agents' state. `agents_tally` does not count the
+ * agent named `except`; pass an absent slice to count all. */
 struct agent_tally {
     size_t n_up;
     size_t n_down;
@@ -138,8 +138,9 @@ uint64_t drains_next_ms(const struct lock_table *table);              /* the ear
 /* Whether any drain has a wall-clock end at or before the agreed time `wall_ms`. */
 bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms);
 void drains_end_due(struct lock_table *table);
-/* Gives a wall-clock end to each drain that was created under a feature version without such ends, unless the drain is
- * endless. The end is the drain's deadline, converted with the state time and wall-clock time in `clocks`. */
+/* Sets the wall-clock end of the existing drains when the table is upgraded to the feature version that has such ends.
+ * Each deadline is converted with the state time and the wall-clock time in `clocks`. An endless drain gets no end, and
+ * no drain does if `clocks` has no agreed time. */
 void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 
 /* ---- nodes.c ---- */
@@ -156,8 +157,8 @@ void nodes_clear(struct lock_table *table);
 /* Calls `visit` for every item, in the order of a snapshot. */
 void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const struct fleet_item *item), void *arg);
 void fleet_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
-/* Whether every job list has an agent, and has a `lost_wall_ms` of 0 exactly if one of its agents is available, which
- * means up and on a host that is not drained. */
+/* Checks two invariants of every job list: it has an agent, and its `lost_wall_ms` is 0 if and only if one of its
+ * agents is up on a host that is not drained. */
 bool fleet_is_whole(const struct lock_table *table);
 /* Aborts if the fleet items are inconsistent. Returns the bytes that they add to `state_bytes`. */
 uint64_t fleet_check(const struct lock_table *table);

@@ -94,8 +94,8 @@ static bool is_prefix_scope(struct slice scope)
     return scope.base[scope.len - 1] == '*';
 }
 
-/* Schedule ids contain no '*'. A scope with a '*' before its last byte would therefore match nothing, and is rejected
- * as a mistake. */
+/* Whether the scope has a valid length, and has no '*' before its last byte. Schedule ids contain no '*', so a scope
+ * with an earlier '*' would match nothing, and is rejected as a mistake. */
 static bool scope_is_sound(struct slice scope)
 {
     return scope.len >= 1 && scope.len <= LIMIT_NAME_BYTES && memchr(scope.base, '*', scope.len - 1) == NULL;
@@ -219,8 +219,8 @@ bool freeze_image_is_sound(const struct freeze_image *image, const struct table_
            table_wall_is_sound(image->created_wall_ms) && wall_end_is_sound(numbers, image->end_wall_ms);
 }
 
-/* A freeze of "*" counts as 0 bytes, so that it fits even when `state_bytes` is at its limit. A restore from a backup
- * depends on that, because it must freeze all schedules. */
+/* Returns the bytes that the freeze adds to `state_bytes`. A freeze of "*" counts as 0 bytes, because a restore from a
+ * backup must be able to freeze all schedules even when `state_bytes` is at its limit. */
 uint64_t freeze_image_count_bytes(const struct freeze_image *image)
 {
     if (slice_equal(image->scope, slice_of("*"))) {

@@ -11,18 +11,20 @@
 void freezes_open(struct lock_table *table);
 void freezes_close(struct lock_table *table);
 struct table_freeze *freezes_find(const struct lock_table *table, struct slice scope); /* NULL if there is none */
-/* Finds the freeze that covers a schedule, or returns NULL. It looks for a scope that covers the schedule's id, and
- * failing that, if the id is JOB@HOST of a rolling job, for one that covers JOB. Among several matches it returns the
- * freeze that ends last, and in a tie the one with the widest scope. */
+/* Finds the freeze whose scope covers the schedule's id, or returns NULL. If no scope covers the id, and the schedule
+ * is JOB@HOST of a rolling job, the search is repeated for JOB. Among several matches, the result is the freeze that
+ * ends last, and in a tie the freeze with the widest scope. */
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id);
 /* Returns the freeze of "*" that a restore has set, or NULL if there is none. */
 const struct table_freeze *freezes_find_of_restore(const struct lock_table *table);
 /* Stores the freeze, replacing any with the same scope. */
 void freezes_put(struct lock_table *table, const struct freeze_image *image);
 void freezes_remove(struct lock_table *table, struct table_freeze *freeze);
-/* Stores a freeze that must not be refused: that of a restore or of a planned pause. If its scope has a freeze already,
- * that is replaced, but its deadline and TTL are kept if it would have ended later. Otherwise, if there are
- * LIMIT_FREEZES, the freeze with the earliest deadline is removed to make room. */
+/* Stores a freeze that must not be refused, for a restore or for a planned pause.
+ * - If the scope is frozen already, the new freeze replaces the old. If the old freeze would have ended later, the new
+ *   freeze takes over its deadline and TTL.
+ * - If the scope is not frozen and there are LIMIT_FREEZES freezes, the freeze with the earliest deadline is removed to
+ *   make room. */
 void freezes_force(struct lock_table *table, const struct freeze_image *image);
 /* Removes the freezes that have reached their deadline or, if there is an agreed time, their wall-clock end. Emits
  * their events. */
@@ -30,10 +32,12 @@ void freezes_end_due(struct lock_table *table);
 uint64_t freezes_next_ms(const struct lock_table *table); /* the earliest deadline, or SCHEDULE_NEVER_MS */
 /* Whether any freeze has a wall-clock end at or before the agreed time `wall_ms`. */
 bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms);
-/* Gives a wall-clock end to each freeze that was created under a feature version without such ends, except the freeze
- * of a restore. The end is the freeze's deadline, converted with the state time and wall-clock time in `clocks`. */
+/* Sets the wall-clock end of the existing freezes when the table is upgraded to the feature version that has such ends.
+ * Each deadline is converted with the state time and the wall-clock time in `clocks`. The freeze of a restore gets no
+ * end, and no freeze does if `clocks` has no agreed time. */
 void freezes_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
-/* The state time at which the freeze ends: its deadline or its wall-clock end, whichever is earlier. */
+/* Returns the state time at which the freeze ends. That is its deadline, or its wall-clock end if that is earlier and
+ * there is an agreed time. */
 uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze);
 bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms); /* false if `freeze` is NULL */
 bool freeze_image_is_of_restore(const struct freeze_image *image);

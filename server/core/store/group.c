@@ -1,11 +1,11 @@
-/* Stores the groups, whose slots several schedules share. Only a group's name, its number of slots and `is_implicit`
- * are saved. Its grants, and the policies and constraints that name it, are derived from the schedules. index.c and
- * pools.c update that derived data when they update their own indexes.
+/* Stores the groups, whose slots several schedules share. A schedule joins a group through its *policy*, which an admin
+ * sets, or its *constraints*, which a client sends.
+ *
+ * A snapshot saves a group's name, its number of slots, and whether constraints have created it (`is_implicit`). The
+ * group's grants and its count of schedules are derived from the schedules; index.c and pools.c keep them up to date.
  *
  * A grant stays in the group under which it was granted. A group can be deleted only when no policy or constraints name
- * it and no grant takes one of its slots, so a reference to a group never dangles.
- *
- * A schedule's *policy* is set by an admin, and its *constraints* are sent by a client. Either may name a group. */
+ * it and no grant takes one of its slots, so a reference to a group never dangles. */
 #include "core/store/group.h"
 
 #include <assert.h>
@@ -385,8 +385,9 @@ static int compare_uses(const void *left, const void *right)
     return ((uintptr_t)*a > (uintptr_t)*b) - ((uintptr_t)*a < (uintptr_t)*b);
 }
 
-/* Fills `uses` with one element for each policy and each set of constraints that names a group, and returns their
- * number. The result is sorted, so that the elements of one group are adjacent. */
+/* Fills `uses` with one element for each policy, and for each schedule's constraints, that names a group. The element
+ * points to that group's counters. The array is sorted, so that the elements of one group are adjacent. Returns the
+ * number of elements. */
 static size_t collect_policies(const struct lock_table *table, const struct group_use **uses)
 {
     static_assert(sizeof(struct schedule_glance) < 16u * 1024u, "it is small enough for the stack");

@@ -26,15 +26,17 @@ void groups_take_snapshot(const struct lock_table *table, struct lock_table_snap
 uint64_t groups_check(const struct lock_table *table);
 /* Whether all groups exist that the schedule's policy, constraints and grants name. */
 bool groups_are_there(const struct lock_table *table, const struct schedule_image *image);
-/* Whether the group of one of the schedule's grants already has a grant with the same fencing token. For a schedule
- * that is being loaded, that reveals a duplicate token. */
+/* Detects a duplicate fencing token in a schedule that is being loaded, before its grants are added to their groups.
+ * Returns true if the group of one of these grants already has a grant with the same token. */
 bool groups_have_grants(const struct lock_table *table, const struct schedule_image *image);
-/* Whether each group in which the schedule has a grant has at most LIMIT_GROUP_SLOTS grants. */
+/* Whether the groups that the schedule's grants use have at most LIMIT_GROUP_SLOTS grants each. */
 bool groups_are_within_limits(const struct lock_table *table, const struct schedule_image *image);
 
-/* A grant's use of a group. The indexes call the three functions below to keep the groups' counters up to date when a
- * schedule's grants, policy or constraints change. An absent group name is ignored; any other must name an existing
- * group. An implicit group (one that constraints have created) is removed with its last use. */
+/* Identifies one grant in a group; `slot` is the number of the grant's schedule in the lock table.
+ *
+ * The three functions below update the groups' counters when a schedule's grants, policy or constraints change. They
+ * ignore an absent group name, and any other must name an existing group. A group that constraints have created
+ * (`is_implicit`) is removed once no grant or schedule refers to it. */
 struct group_share {
     struct slice group;
     uint64_t token;
@@ -48,8 +50,8 @@ void outcome_set_group(struct outcome *outcome, const struct table_group *group)
 /* Appends a grant to the outcome's holders, without its metadata. `token` identifies a grant of the schedule that is
  * unpacked in `table->other`. */
 void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table, uint64_t token);
-/* Puts the group and its oldest LIMIT_GROUP_HOLDERS grants into the outcome, without their metadata. The views are
- * stored in `table->outcome_holders`. */
+/* Puts the group into the outcome, and lists up to LIMIT_GROUP_HOLDERS of its grants as the outcome's holders, oldest
+ * first and without their metadata. The list is stored in `table->outcome_holders`. */
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group);
 
 #endif

@@ -1,6 +1,6 @@
-/* The indexes over the schedules, which `struct table_index` in table.h lists. This file also maintains the groups'
- * counters. When a schedule is stored, it compares the old version with the new one, and updates the indexes that
- * differ. Usually only the live grants differ, and the old ones are read from the head of the packed block.
+/* Maintains the indexes over the schedules (`struct table_index` in table.h) and the groups' counters. When a schedule
+ * is stored, `index_change` compares its old version with the new one, and updates the indexes that are affected.
+ * Usually only the live grants differ, and the old grants can be read without unpacking the old version.
  *
  * A schedule's *slot* is its number in the lock table. A timetable's `due_s` is when the leader next has to open or
  * close one of its firings. */
@@ -179,8 +179,9 @@ struct change {
     bool is_unpacked; /* the old version has been unpacked into `table->other` */
 };
 
-/* Returns the holder of a grant that this change ends. The grant's run is nearly always still in the new version. Only
- * if many grants end at once can it have been dropped already, and then the old version is unpacked to find it. */
+/* Returns the holder of a grant that this change ends. The holder is stored in the grant's run, which the schedule's
+ * new version nearly always still has. If many grants end at once, the run may have been dropped, and the old version
+ * is unpacked to find it. */
 static struct slice former_holder_of(struct change *change, uint64_t token)
 {
     struct schedule_draft *before = &change->table->other;
@@ -339,8 +340,9 @@ uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice i
 {
     const struct table_handle *handle = table_find(table, id);
     const struct schedule *schedule = handle == NULL ? NULL : table_schedule(table, handle);
-    /* One look-up in an index is rated as the work of unpacking this many bytes. Finding a schedule's freezes takes one
-     * look-up for each prefix length that some freeze's scope has. */
+    /* Costs are measured in bytes to unpack, and one look-up in an index counts as `lookup_cost` bytes. Finding the
+     * schedule's freezes takes one look-up for each prefix length in use, so about as many as the id has bytes or the
+     * table has freezes, whichever is less. */
     const uint64_t lookup_cost = 512;
     uint64_t lookups = table->freezes.by_scope.count < id.len ? table->freezes.by_scope.count : id.len;
     return lookups * lookup_cost + (schedule == NULL ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);

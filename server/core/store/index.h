@@ -25,7 +25,7 @@ void index_add(struct lock_table *table, const struct table_handle *handle, cons
 void index_change(struct lock_table *table, const struct table_handle *handle, const struct schedule_image *image);
 void index_remove(struct lock_table *table, const struct table_handle *handle);
 /* The two parts of `index_add`, which `index_load` calls separately. `index_add_schedule` updates the groups' counters
- * and every index but the holder index. `index_add_holding` adds one holder of a schedule to that index. */
+ * and every index but the holder index. `index_add_holding` adds one holder of a schedule to the holder index. */
 void index_add_schedule(struct lock_table *table, const struct table_handle *handle,
                         const struct schedule_image *image);
 void index_add_holding(struct lock_table *table, uint64_t holder_hash, uint32_t slot);
@@ -41,8 +41,8 @@ struct table_handle *table_next_due(const struct lock_table *table, uint64_t *po
 /* Counts the elements of `set` whose schedule id begins with one of `prefixes`. The set must be searchable by schedule
  * id. The prefixes have the form "db.*web.*", and must not overlap. */
 uint64_t ids_count_under(const struct ordered *set, struct slice prefixes);
-/* Whether `max_schedules` schedules already have ids that begin with one of `prefixes`, so that a new one would exceed
- * an API token's quota (see `struct acquire_command`). Always false if `prefixes` is absent. */
+/* Whether a new schedule would exceed an API token's quota (see `struct acquire_command`). That is so if at least
+ * `max_schedules` schedule ids begin with one of the token's `prefixes`. Always false if `prefixes` is absent. */
 bool table_quota_is_reached(const struct lock_table *table, struct slice prefixes, uint64_t max_schedules);
 
 /* Iterates over all schedules in the order of their ids. Both functions return NULL at the end. Any change of the table

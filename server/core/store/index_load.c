@@ -37,8 +37,8 @@ static int compare_schedules(const void *left, const void *right)
     return slice_compare(schedule_id(a->schedule), schedule_id(b->schedule));
 }
 
-/* If the saved table was filled in the order of ids, its schedules are loaded in that order, and the sort is
- * skipped. */
+/* Sorts the schedules by id, unless they are in order already. They are if the saved table was filled in the order of
+ * ids. */
 static void sort_schedules(struct loaded_schedule *schedules, size_t n)
 {
     for (size_t i = 1; i < n; i++) {

@@ -61,10 +61,9 @@ static void take_fewer_failures(const struct lock_table *table, struct constrain
     }
 }
 
-/* A schedule without its own group or parents takes them from a participant in the job's POOL_GROUPED or
- * POOL_DEPENDENT. This function returns the key under which to search those pools. Key 1 selects only the participants
- * that an agent lists, and applies from feature version 6 on while an undrained participant has an agent that is up.
- * Key 0 selects all participants. */
+/* Returns the key under which `job_constraints` searches POOL_GROUPED and POOL_DEPENDENT, for a participant from which
+ * a schedule can inherit its group or parents. Key 0 selects all participants, and key 1 only those that an agent
+ * lists. The result is 1 from feature version 6 on, if an undrained participant has an agent that is up. */
 static uint64_t key_of_binding(const struct lock_table *table, struct slice job)
 {
     const struct pool_mark *first = pool_first(table, pool_of(POOL_UNDRAINED, job), 0);
@@ -85,8 +84,8 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
     if (in_force.halts) {
         take_fewer_failures(table, &in_force, own);
     }
-    /* If no participant has `halts` but `own` does, take the flag without its `max_failures`. With that tolerance, this
-     * schedule could start during a halt that blocks the participants. */
+    /* If only `own` has `halts`, the result gets the flag, but its `max_failures` stays 0. Taking `own->max_failures`
+     * as well could let this schedule start during a halt that blocks the participants. */
     in_force.halts |= own->halts;
     uint64_t pause_ms = job_longest_turn_pause_ms(table, pool_of(POOL_TURN_PAUSE_LENGTH, job));
     uint64_t key = key_of_binding(table, job);

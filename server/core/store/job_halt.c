@@ -1,4 +1,4 @@
-/* Finds the failed or absent host that *halts* a job, which keeps the job's other hosts from starting (job_halt.h). A
+/* Decides whether a job is *halted*: whether failed or absent hosts keep its other hosts from starting (job_halt.h). A
  * *participant* is a host of a rolling job; it is *absent* if its agents are down or have stopped, unless it is drained
  * or rebooting. A *pool* is an indexed set of schedules, with a *mark* for each (pools.h). */
 #include "core/store/job_halt.h"
@@ -58,16 +58,17 @@ static const struct pool_mark *find_in_version_5(const struct lock_table *table,
 
 /* ---- since feature version 6 ---- */
 
-/* Whether the participant of the host `holder` is absent but has not failed. A host that requests a lock is evidently
- * up, so the caller does not count its own absence against it. */
+/* Whether the host `holder` is an absent participant of the job, and has not also failed. `holder` is requesting a lock
+ * and so is evidently up. The caller therefore leaves it out when counting absent hosts. */
 static bool is_only_absent(const struct lock_table *table, struct slice job, struct slice holder)
 {
     const struct pool_entry *entry = slice_is_present(holder) ? pools_find_participant(table, job, holder) : NULL;
     return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0;
 }
 
-/* Whether the job ignores failures because its participants have `on_error: continue`. A job without participants has
- * no `on_error` at all, so the failures of its former participants still count. */
+/* Whether failed hosts do not halt the job, because its participants have `on_error: continue`. Always false before
+ * feature version 7. Also false for a job without participants, which has no `on_error` at all, so that the failures of
+ * its former participants still count. */
 static bool continues_on_error(const struct lock_table *table, struct slice job, const struct constraints *in_force)
 {
     return table->numbers.rules_version >= RULES_VERSION_CONTINUE && !in_force->halts &&
@@ -106,8 +107,8 @@ bool job_tolerates_failure(const struct lock_table *table, struct slice job, str
     return pool_count(table, pool_of(POOL_OUT, job), 0) + (is_counted ? 0 : 1) <= job_max_failures(table, &in_force);
 }
 
-/* Returns the mark of a failed or absent host of `job` that blocks `holder`, or NULL. A host that has itself failed is
- * never blocked, because two failed hosts would otherwise block each other forever. */
+/* Returns the mark of a failed or absent host of `job` that keeps the host `holder` from starting, or NULL. The result
+ * is NULL if `holder` has itself failed, because two failed hosts would otherwise block each other forever. */
 static const struct pool_mark *find_in_job(const struct lock_table *table, struct slice job,
                                            const struct constraints *in_force, struct slice holder)
 {
@@ -120,9 +121,9 @@ static const struct pool_mark *find_in_job(const struct lock_table *table, struc
                : find_absent(table, pool_of(POOL_ABSENT, job), holder);
 }
 
-/* Returns the first mark in a group's pool that belongs to a halted job other than `own_job`, and to a host other than
- * `holder`, or NULL. The marks of one job are mostly adjacent, so `cleared` remembers the last job that was not
- * halted. */
+/* Searches `pool`, a group's failed or absent hosts, for a host other than `holder` whose job is halted and is not
+ * `own_job`. Returns the first such host's mark, or NULL. The marks of one job are mostly adjacent, so `cleared`
+ * remembers the last job that was found not to be halted, to avoid testing that job again. */
 static const struct pool_mark *find_in_group(const struct lock_table *table, struct pool pool, struct slice own_job,
                                              struct slice holder)
 {

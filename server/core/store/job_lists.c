@@ -39,7 +39,8 @@ static int compare_listings(const void *unused, uint64_t a, uint64_t b)
     return order != 0 ? order : compare_hashes(unused, (uintptr_t)listing_at(a)->list, (uintptr_t)listing_at(b)->list);
 }
 
-/* Never returns 0: an id sorts before all listings of that id, so a seek stops at the first of them. */
+/* Compares a schedule id with a listing, and never returns 0. The id sorts before all listings of that id, so a seek
+ * stops at the first of them. */
 static int compare_id_probe(const void *unused, const void *id, uint64_t address)
 {
     (void)unused;

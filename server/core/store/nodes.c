@@ -1,5 +1,5 @@
-/* Stores the boot id and the host of each node of the cluster. There are few nodes, so they don't count towards
- * `state_bytes`, and can be stored even when that has reached its limit. */
+/* Stores the boot id and the host of each node of the cluster. There are few nodes, so they don't count towards the
+ * size of the replicated state (`state_bytes`), and can be stored even when the state is full. */
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"

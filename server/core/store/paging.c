@@ -1,7 +1,7 @@
 /* Pagination of lists. A page begins with a seek in an index, to the query's prefix or to the end of the previous page,
- * whichever is later. It continues in the order of ids, and ends at the limit or at the last id with the prefix. So a
- * page costs one look-up plus the items that it shows. An item that exists throughout is neither repeated nor skipped,
- * even if the table changes between two pages. */
+ * whichever is later. The page continues in the order of ids, and ends at the query's limit or at the last id with the
+ * prefix. So a page costs one look-up plus the items that it shows. Even if the table changes between two pages, an
+ * item that exists during the whole listing is neither repeated nor skipped. */
 #include "core/store/paging.h"
 
 #include "core/store/index.h"

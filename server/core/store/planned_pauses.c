@@ -12,7 +12,8 @@
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
-#define DRIFT_MS 2000 /* how far the agreed wall clock may fall behind cluster time when the leader changes */
+/* The allowance for the agreed wall clock falling behind cluster time when the leader changes. */
+#define DRIFT_MS 2000
 
 struct pause_block {
     struct table_block block;
@@ -38,8 +39,9 @@ static uint64_t count_bytes(const struct planned_pause *pause)
     return freeze_image_count_bytes(&freeze) * (pause->has_begun ? 1 : 2);
 }
 
-/* The creation time of the plan's freeze, 1 ms before the start. Nodes and agents skip a host's run of a rolling job
- * only if the freeze is older than the firing, and a firing exactly at the start of the pause must be skipped too. */
+/* Returns the creation time to give the plan's freeze: 1 ms before the plan's start. Nodes and agents skip a firing of
+ * a rolling job only if the freeze is older than the firing. The 1 ms makes them also skip a firing that is due exactly
+ * at the start of the pause. */
 static int64_t created_ms(const struct planned_pause *pause)
 {
     return pause->start_s * 1000 - 1;
@@ -156,15 +158,17 @@ static const struct planned_pause *store(struct lock_table *table, const struct 
 
 /* ---- the start of a pause ---- */
 
-/* Whether the scope's existing freeze, `before`, ended more than DRIFT_MS before the plan's start. After an outage, a
- * single log entry can both end that freeze and begin the plan, although the scope was not paused between the two. */
+/* Whether the scope was unpaused for a while between its existing freeze, `before`, and the plan: the freeze's
+ * wall-clock end lies more than DRIFT_MS before the plan's start. Such an old freeze can still be stored after an
+ * outage, when a single log entry both begins the plan and ends the freeze. */
 static bool has_gap_before(const struct planned_pause *pause, const struct table_freeze *before)
 {
     return before->end_wall_ms != WALL_END_NONE && before->end_wall_ms < pause->start_s * 1000 - DRIFT_MS;
 }
 
-/* Marks the plan as begun, and freezes its scope for the time that is left. The plan must not be over. If the scope is
- * frozen already, that freeze is extended, unless it lasts at least as long as the plan. */
+/* Marks the plan as begun, and freezes its scope until the plan's end, which must be in the future. If the scope is
+ * frozen already, the existing freeze is extended, or is left alone if it lasts at least as long as the plan. An
+ * existing freeze that ended well before the plan's start (`has_gap_before`) is replaced instead. */
 static void begin(struct lock_table *table, const struct planned_pause *pause, int64_t created_wall_ms)
 {
     struct planned_pause begun = *pause;
@@ -183,8 +187,8 @@ static void begin(struct lock_table *table, const struct planned_pause *pause, i
             return;
         }
         image.created_wall_ms = before->created_wall_ms;
-        /* If the freeze that is extended was set by a restore from a backup, keep the actor that marks it as such. Only
-         * that kind of freeze blocks forced triggers. */
+        /* If a restore from a backup set the freeze that is being extended, keep its actor. The actor identifies the
+         * freeze of a restore, which is the only kind that also blocks forced triggers. */
         if (before == freezes_find_of_restore(table)) {
             image.actor = slice_of(REVIVAL_ACTOR);
         }
@@ -209,9 +213,10 @@ bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms)
     return table->fleet.pauses.count > 0 && first_due(table, wall_ms) != NULL;
 }
 
-/* Finds a plan that starts within DRIFT_MS and whose scope has a freeze that ends in the current entry, or returns
- * NULL. Such a plan begins early. A freeze can end by cluster time, whereas a plan starts by the wall clock, so
- * consecutive pauses could otherwise have a gap. `freezes` is the set `by_deadline` or `by_wall_end`. */
+/* Finds a plan that should begin slightly early, or returns NULL. A plan qualifies if the current log entry ends its
+ * scope's freeze, and the plan starts within DRIFT_MS. A freeze can end by cluster time, whereas a plan starts by the
+ * wall clock, so back-to-back pauses could otherwise have a gap. `freezes` is the set to search, `by_deadline` or
+ * `by_wall_end`. */
 static const struct planned_pause *find_successor(const struct lock_table *table, const struct ordered *freezes)
 {
     struct ordered_cursor at = ordered_first(freezes);
@@ -262,8 +267,9 @@ static const struct planned_pause *find_begun_from(const struct lock_table *tabl
     return pause;
 }
 
-/* Resets the plans to pending, and lets `planned_pauses_advance` begin them. Without an agreed wall clock they stay
- * pending, and block grants through `planned_pauses_find_blocking`. */
+/* Marks the scope's begun plans as not begun, so that `planned_pauses_advance` creates their freeze again. While there
+ * is no agreed wall clock, no plan begins, and the plans block grants through `planned_pauses_find_blocking`
+ * instead. */
 void planned_pauses_begin_again(struct lock_table *table, struct slice scope)
 {
     for (const struct planned_pause *pause = find_begun_from(table, scope, 0); pause != NULL;) {

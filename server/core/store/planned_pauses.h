@@ -1,11 +1,14 @@
-/* planned_pauses: pauses of jobs that are to begin at a later time. Such a *plan* is identified by its scope (a
- * schedule id, or a prefix followed by '*') and its start. A *freeze* is a pause that is in effect, and the *agreed*
- * wall clock is that of a majority of voters.
+/* planned_pauses: stores the *plans*, which are pauses of jobs that are to begin at a later time. A plan is identified
+ * by its scope (a schedule id, or a prefix followed by '*') and its start. A *freeze* is a pause that is in effect, and
+ * the *agreed* wall clock is that of a majority of voters.
  *
- * The first log entry whose agreed wall clock has reached the start creates an ordinary freeze for the time that is
- * left, or extends the scope's freeze. The plan is normally kept until its end, so that submitting the same plan again
- * cannot undo an admin's resume. Creating the freeze never fails, because a plan reserves the bytes for it and one of
- * the LIMIT_FREEZES places. Each plan is an immutable block, and is saved in snapshots as a `struct fleet_item`. */
+ * A plan begins with the first log entry whose agreed wall clock has reached the plan's start. That entry creates an
+ * ordinary freeze until the plan's end, or extends the scope's freeze. Creating the freeze never fails, because the
+ * plan has reserved the bytes and one of the LIMIT_FREEZES places.
+ *
+ * A plan is normally kept until its end, even if an admin lifts the freeze early, so that submitting the same plan
+ * again cannot bring the freeze back. Each plan is an immutable block, and is saved in snapshots as a `struct
+ * fleet_item`. */
 #ifndef BATON_CORE_STORE_PLANNED_PAUSES_H
 #define BATON_CORE_STORE_PLANNED_PAUSES_H
 
@@ -18,8 +21,8 @@ const struct planned_pause *planned_pauses_find(const struct lock_table *table, 
                                                 int64_t start_s); /* NULL if there is none */
 struct freeze_view planned_pause_view(const struct lock_table *table, const struct planned_pause *pause);
 
-/* Whether LIMIT_FREEZES allows a freeze or a plan for this scope. Each scope with a freeze or a plan takes one place,
- * so the result is true if this scope has a place already, or if one is free. */
+/* Whether there is room for a freeze or a plan with this scope. At most LIMIT_FREEZES different scopes may have a
+ * freeze or a plan. So the result is true if this scope is among them already, or if there are fewer. */
 bool planned_pauses_admit_scope(const struct lock_table *table, struct slice scope);
 
 /* Stores the plan, replacing any with the same scope and start, and begins it at once if it is due by the agreed wall
@@ -27,11 +30,13 @@ bool planned_pauses_admit_scope(const struct lock_table *table, struct slice sco
 bool planned_pauses_put(struct lock_table *table, const struct planned_pause *pause);
 void planned_pauses_remove(struct lock_table *table, const struct planned_pause *pause);
 
-/* Recreates the freeze for those plans of the scope that have already begun. Call it after deleting the freeze of a
- * restore: a scope has only one freeze, so that deletion would otherwise end these pauses as well. */
+/* Recreates the freeze for those plans of the scope that have already begun. Call it after deleting the freeze that a
+ * restore from a backup has set. A scope has only one freeze, so that deletion would otherwise end these plans' pauses
+ * as well. */
 void planned_pauses_begin_again(struct lock_table *table, struct slice scope);
-/* Drops the scope's plans that have begun, if the scope has no freeze, which means that an admin has resumed it. A
- * restore calls this before it sets its own freeze, so that `planned_pauses_begin_again` cannot undo that resume. */
+/* If the scope has no freeze, drops its plans that have begun, since an admin must have lifted their freeze. A restore
+ * from a backup calls this before it sets its own freeze, so that `planned_pauses_begin_again` does not bring the
+ * lifted pauses back later. */
 void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope);
 
 /* Whether a log entry with the agreed time `wall_ms` would begin a plan, or drop one that is over. */
@@ -41,9 +46,10 @@ bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms);
  * before `freezes_end_due`, so that a plan can continue a freeze that is ending. */
 void planned_pauses_advance(struct lock_table *table);
 
-/* Finds a plan that must block the schedule although it has not begun, or returns NULL. The plan's period must contain
- * either the estimated wall-clock time, which matters while the nodes have no agreed time, or the firing's `instant_s`
- * (0: none), which matters if a host requests the lock early. */
+/* Finds a plan that covers the schedule and must block an acquire although the plan has not begun, or returns NULL. A
+ * plan blocks if its period contains either of two times:
+ * - the estimated wall-clock time, because no plan begins while the nodes have no agreed time;
+ * - `instant_s`, the planned time of the requested firing (0: none), because a host may request the lock early. */
 const struct planned_pause *planned_pauses_find_blocking(const struct lock_table *table, struct slice schedule_id,
                                                          int64_t instant_s);
 

@@ -1,9 +1,10 @@
-/* Computes a schedule's marks, which determine the pools that it is in (see pools.h). The marks depend only on the
- * schedule and on its host's agents, drain and reboot. They do not depend on the time or on the feature version.
+/* Computes a schedule's *marks*. A *pool* is an indexed set of schedules, and a mark puts a schedule into one pool (see
+ * pools.h). The marks depend only on the schedule and on its host's agents, drain and reboot. They do not depend on the
+ * time or on the feature version.
  *
- * A *pool* is an indexed set of schedules. A *rolling job* runs on every host. A *participant* is one of its hosts,
- * with the schedule JOB@HOST. A *round* is one firing of that job, and a *turn* is one participant's part of a round. A
- * schedule's *ledger* records what became of each firing. */
+ * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. A *round* is one
+ * firing of a rolling job, and a *turn* is one participant's part of a round. A schedule's *ledger* records what became
+ * of each firing. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,18 +87,19 @@ static void mark_progress(struct marking *marking)
 
 /* ---- marks for rounds ---- */
 
-/* Whether a participant whose open firing has this reason is not expected to request the lock for its turn for now.
- * That is so if its host has reported that it won't run the firing (a *decline*) or could not start it, or was refused
- * because of a pause or a reboot. */
+/* Whether the other hosts should not wait for a participant to take its turn. `reason` is why the participant's firing
+ * has not started so far. The result is true if the host has reported that it won't run the firing or could not start
+ * it, or if it was refused the lock because of a pause or a reboot. */
 static bool stands_aside(enum firing_reason reason)
 {
     return firing_reason_is_decline(reason) || reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_REBOOTING ||
            reason == FIRING_REASON_COULD_NOT_START;
 }
 
-/* Adds the marks for the participant's turn in the round of `record`. Returns whether that turn is running, or is still
- * to come on a host that is neither drained nor absent. A trigger for this participant alone is not a round, so it gets
- * no marks here. */
+/* Adds the marks for the participant's turn in the firing `record`. Returns true if the turn is running, or if it is
+ * still to come and the host is neither drained nor absent (its agents are down or have stopped). A firing that was
+ * triggered for this participant alone (`is_solo`) is not a round, so it gets no marks, but the result is computed in
+ * the same way. */
 static bool mark_turn(struct marking *marking, const struct firing_image *record)
 {
     const struct schedule_image *image = &marking->draft->image;

@@ -21,28 +21,29 @@
 #include "core/model/verdict.h"
 #include "core/store/table.h"
 
-/* The comment on a kind names the schedules in the pool, and then the value and the key of their marks. Both are 0
- * unless stated. Where the value is subtracted from a limit, the purpose is to sort the largest number first.
+/* The comment on each kind says which schedules are in the pool, and then gives the value and the key of their marks.
+ * Value and key are 0 unless stated. A value of the form LIMIT − x makes the largest x sort first.
  *
  * A participant is *absent* if agents of its host list it, none of them is up, and the host is neither drained nor
- * rebooting. It is *present* if it is neither absent nor drained. A *placeholder*, which is a job's last participant
- * after its host was forgotten, counts as a participant. */
+ * rebooting. A participant is *present* if it is neither absent nor drained. When the host of a job's last participant
+ * is forgotten, the participant can remain as a *placeholder*, which still counts as a participant. */
 enum pool_kind {
     /* ---- pools named after a job ---- */
     POOL_NAMED, /* schedules whose constraints name the job: current and former participants */
     POOL_PARTICIPANT,
     POOL_JOINED,    /* participants; value: `joined_wall_ms` */
     POOL_UNDRAINED, /* undrained participants; value: 0 if an agent that lists it is up, else 1 */
-    /* Participants, and former ones with a grant. Value: `parallel`. Key: 1 if that is a percentage. */
+    /* Participants, and former ones with a grant. Value: `parallel`. Key: 1 if `parallel` is a percentage. */
     POOL_PARALLEL,
     POOL_TURN_PAUSE_LENGTH, /* participants with a turn pause; value: LIMIT_TTL_MS − `pause_ms` */
-    POOL_HALTING,           /* participants with `halts`; value: `max_failures`; key: 1 if that is a percentage */
+    POOL_HALTING,           /* participants with `halts`; value: `max_failures`; key: 1 for a percentage */
     POOL_GROUPED,           /* participants with a group; those that an agent lists are also under key 1 */
     POOL_DEPENDENT,         /* participants with parents; those that an agent lists are also under key 1 */
     POOL_TIMED,             /* participants with a timetable */
-    /* Participants, and former ones with a grant. Value: the instant of the newest planned firing and whether it has
-     * succeeded (`pool_progress`), from which a dependent job learns whether it may start. Key 1 has the value for a
-     * dependent job that was triggered, and key 0 that for a planned one. */
+    /* Participants, and former ones with a grant. A job that runs after this job reads the pool to learn whether it may
+     * start. The value combines the time of the schedule's newest planned firing with the verdict on that firing
+     * (`pool_progress`). Each schedule has two marks: key 0 is for a planned firing of the dependent job, and key 1 for
+     * a triggered firing. */
     POOL_PROGRESS,
     /* The schedules of POOL_PROGRESS that were triggered since their newest planned firing. Value: LIMIT_NUMBER_MAX −
      * the number of the newest trigger. */
@@ -55,20 +56,21 @@ enum pool_kind {
     POOL_REBOOTING, /* participants whose host is rebooting; value: 1 if undrained and without a grant, else 0 */
     POOL_GRANT,     /* one mark per live grant of a JOB@HOST schedule; value: the fencing token */
     POOL_TURN_PAUSE_END, /* schedules with a turn pause after a run; value: its end, which may have passed */
-    POOL_CURSOR,         /* present participants with a timetable; value: its `next_s` */
+    POOL_CURSOR,         /* present participants with a timetable; value: the timetable's `next_s` */
     POOL_STAGED,         /* participants that declare a stage */
     POOL_EPOCH,          /* participants with a stage report; value: LIMIT_NUMBER_MAX − the report's epoch */
     POOL_FAULT,          /* participants with a stage that have failed or are absent; value: the stage */
     POOL_SUCCESS,        /* participants with a stage and a success; value: `last_success_wall_ms`; key: the stage */
 
     /* ---- pools named after a job, with a round (`firing_round`) as the key ---- */
-    /* Participants with a stage whose turn is running, or who are present and whose turn is still to come. Value: the
-     * stage. Key 0 stands for any round. */
+    /* Participants that have a stage and have not finished their turn: the turn is running, or it is still to come and
+     * the participant is present. Value: the stage. Under key 0 are the participants with an unfinished turn in any
+     * round, not counting firings that are far ahead of the wall clock (`is_ahead`). */
     POOL_UNFINISHED,
-    /* Present participants that report their stage and whose turn is still to come. Value: the report's epoch, or 0 if
-     * a new report is due. */
+    /* Present participants that report their stage at run time (STAGING_REPORTED), and whose turn is still to come.
+     * Value: the `epoch` of the last report, or 0 if no report is valid for this round. */
     POOL_REPORT,
-    POOL_SKIPPED, /* participants that last skipped this round because the whole job was paused */
+    POOL_SKIPPED, /* participants whose `skipped_round_s` is this round, skipped in a pause of the whole job */
     POOL_WAITING, /* participants that are expected to request their turn; value: `pool_rank` */
 
     /* ---- pools named after a group ---- */
@@ -139,8 +141,8 @@ static inline uint64_t pool_progress(int64_t instant_s, enum parent_verdict verd
     return (uint64_t)instant_s * PARENT_VERDICTS + verdict;
 }
 
-/* A participant's position in the order of a round, where the lowest goes first: by stage, and then by the time of its
- * last start. */
+/* Returns the number by which a participant is ordered within a round; the lowest goes first. Participants are ordered
+ * by stage, and within a stage the participant whose last attempt began longest ago goes first. */
 uint64_t pool_rank(const struct schedule_image *image, uint32_t stage);
 uint64_t pool_rank_of_stage(uint32_t stage); /* the rank of a participant of this stage that has never started */
 /* Whether the participant has a halt, or its last finished attempt failed and no resume has waived that failure. */
@@ -156,8 +158,8 @@ static inline bool pools_are_empty(const struct lock_table *table)
 
 void pools_open(struct lock_table *table);
 void pools_close(struct lock_table *table);
-/* Updates the entry of the schedule in `slot` after `draft` was stored there. Overwrites `table->other` if the change
- * begins or ends a reboot. */
+/* Updates the entry of the schedule in `slot`. Call it after storing `draft` in that slot. Overwrites `table->other` if
+ * the change begins or ends a reboot. */
 void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft *draft);
 void pools_remove(struct lock_table *table, struct slice schedule_id);
 /* Recomputes the entries of a host's participants, after its agents, its drain or its reboot have changed. Overwrites
@@ -185,8 +187,9 @@ struct pool_cursor pool_seek(const struct lock_table *table, struct pool pool, u
 const struct pool_mark *pool_next(struct pool_cursor *cursor);
 const struct pool_mark *pool_first(const struct lock_table *table, struct pool pool, uint64_t least_value);
 uint64_t pool_count(const struct lock_table *table, struct pool pool, uint64_t least_value);
-/* Finds the first mark of the kind `pool.kind` whose name is `pool.name` or sorts after it, or returns NULL. With
- * `is_exclusive`, the marks of `pool` itself are skipped. */
+/* Steps from one pool to the next of the same kind. Returns the first mark of `pool`, or if `pool` is empty or
+ * `is_exclusive` is set, the first mark of the next pool in the order of name and key. Returns NULL if the kind has no
+ * further mark. */
 const struct pool_mark *pools_first_from(const struct lock_table *table, struct pool pool, bool is_exclusive);
 
 /* Iterates by schedule id over a pool whose marks all have the value 0. The table may change during the iteration. To

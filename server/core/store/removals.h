@@ -1,10 +1,10 @@
-/* removals: remembers up to LIMIT_REMOVALS jobs that were withdrawn by the last agent that had them; `record_removal`
- * decides which. Such a *removal* is deleted when the job is declared again, or when an admin removes the job or
- * deletes its policy.
+/* removals: remembers up to LIMIT_REMOVALS jobs that no host runs any more, because the last agent that had the job has
+ * withdrawn it. `record_removal` has the exact conditions. A job's *removal* record is deleted when the job is declared
+ * again, or when an admin removes the job or deletes its policy.
  *
  * Removals are kept apart from the schedules, because a job that never ran leaves no schedule behind. They don't count
- * towards `state_bytes`, so they are recorded even when that has reached its limit. Each is an immutable block, and is
- * saved in snapshots as a `struct fleet_item`. */
+ * towards the size of the replicated state (`state_bytes`), so they are recorded even when the state is full. Each is
+ * an immutable block, and is saved in snapshots as a `struct fleet_item`. */
 #ifndef BATON_CORE_STORE_REMOVALS_H
 #define BATON_CORE_STORE_REMOVALS_H
 

@@ -91,9 +91,10 @@ bool forgetting_has(const struct lock_table *table, const struct table_handle *h
     return ordered_find(&table->forgetting, &waiting, &waiting);
 }
 
-/* Trims the schedule's *ledger*, its record of what became of each firing, because a command is never refused for the
- * size of a ledger. A ledger may grow only into the room that is left below the limit for `state_bytes` after the rest
- * of its schedule. Once half of that limit is used, it grows only up to LIMIT_FIRINGS_ASSURED records. */
+/* Drops old records from the schedule's *ledger*, its history of firings, until the ledger fits. A command is never
+ * refused for the size of a ledger, so this is what keeps ledgers within the limit for `state_bytes`. A ledger may keep
+ * its previous size, but may grow only into free room. Once half of the limit is used, a ledger does not grow beyond
+ * LIMIT_FIRINGS_ASSURED records. */
 static void trim_ledger(const struct lock_table *table, const struct table_handle *handle, struct schedule_draft *draft)
 {
     const struct ledger_size before = draft->ledger_before;

@@ -20,8 +20,8 @@ uint64_t forgetting_next_ms(const struct lock_table *table);           /* when t
 size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, size_t most);
 bool forgetting_has(const struct lock_table *table, const struct table_handle *handle, uint64_t forget_ms);
 
-/* Commands store a draft or delete a schedule with these. They wrap table_commit and table_remove (slab.h), and keep
- * the set of idle schedules up to date. */
+/* Commands call `table_keep` to store a draft, and `table_drop` to delete a schedule. These functions wrap
+ * `table_commit` and `table_remove` (slab.h), and keep the set of idle schedules up to date. */
 void table_keep(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
 void table_drop(struct lock_table *table, struct table_handle *handle);
 /* Stores the draft, or deletes the schedule if the draft holds nothing worth keeping. Call it after removing something

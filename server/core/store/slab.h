@@ -25,8 +25,8 @@ static inline struct schedule *table_schedule(const struct lock_table *table, co
 }
 
 /* Packs `draft` and stores it as the schedule `handle` (NULL: a new schedule), and updates the indexes and the deadline
- * heap. This is a change in memory, unrelated to a Raft commit. Afterwards the draft's slices point into the table,
- * until its next change. The caller maintains table->held. */
+ * heap. This is a change in memory, unrelated to a Raft commit. Afterwards the draft's slices point into the table's
+ * memory, and are valid until the table's next change. The caller must update `table->held`, the number of grants. */
 struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
 /* Stores `draft` as a new schedule, and adds it to the indexes and the deadline heap, but not to the index in
  * pools.h. */
@@ -38,8 +38,9 @@ void table_remove(struct lock_table *table, struct table_handle *handle);
  * allocate. */
 void table_reserve_snapshot(struct lock_table *table);
 void table_sweep(struct lock_table *table, size_t budget);
-/* Allocate and discard a block that begins with a `struct table_block`. Discard a block once nothing but a snapshot
- * refers to it. It is freed at once, or after the snapshot's release if the snapshot may read it. */
+/* These allocate and discard a block that begins with a `struct table_block`. Discard a block when the table has
+ * stopped referring to it. If the current snapshot may still read the block, it is freed after the snapshot's release,
+ * and otherwise at once. */
 void *table_block_new(const struct lock_table *table, size_t size);
 void table_block_discard(struct lock_table *table, struct table_block *block);
 /* Moves everything in `doomed` to `dead`, and leaves `doomed` empty. */

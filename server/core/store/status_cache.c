@@ -4,9 +4,9 @@
 #include "core/store/fleet.h"
 #include "core/store/index.h"
 
-/* A change of an agent or its host drops the cache entry of each job that the agent lists. After this many such drops
- * since the last read, the whole cache is cleared instead, which takes constant time. That bounds the work in apply
- * when many hosts change at once. */
+/* When an agent or its host changes, the cache entry of each job that the agent lists is dropped. If more than this
+ * many entries are dropped that way between two reads of the cache, the whole cache is cleared instead, which takes
+ * constant time. That bounds the work of applying a log entry that changes many hosts. */
 #define DROPS_MAX (2 * (size_t)LIMIT_AGENT_JOBS)
 
 void status_cache_drop_slot(struct status_cache *cache, uint32_t slot)

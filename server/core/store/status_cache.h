@@ -30,7 +30,7 @@ struct status_cache {
     int64_t offset_ms;     /* wall clock minus cluster time; the cache is cleared when that shifts */
     uint64_t outage_ms;    /* when the last recorded outage began; the cache is cleared when that changes */
     uint64_t n_reads;
-    size_t n_dropped; /* entries dropped for changes of hosts since the last read */
+    size_t n_dropped; /* drops caused by changes of agents or hosts since the cache was last read */
 };
 
 struct table_agent;

@@ -22,9 +22,9 @@
  * Snapshots are copy-on-write. Taking one copies the list of chunks (125 KiB for a million schedules) and the addresses
  * of the other blocks, and increments `epoch`. Another thread may then be reading any chunk or block with an older
  * epoch. So a chunk is copied before its first change, and replaced memory goes to the `doomed` lists instead of
- * free(). Releasing the snapshot moves it to the `dead` lists, of which each later entry frees a bounded part, so that
- * neither step stalls the loop. Taking a snapshot normally allocates nothing, and chunks are small, because a large
- * allocation makes glibc consolidate all its free small blocks, which has taken 80 ms.
+ * free(). When the snapshot is released, that memory moves to the `dead` lists, and each later log entry frees a
+ * bounded part of it, so that neither step stalls the loop. Taking a snapshot normally allocates nothing, and chunks
+ * are small, because a large allocation makes glibc consolidate all its free small blocks, which has taken 80 ms.
  *
  * A *group* is a set of lock slots that several schedules share, and a *freeze* is an admin's pause of jobs. An
  * *outcome* is a command's result. *State time* is the table's monotonic clock, which log entries advance. */
@@ -42,9 +42,9 @@
 #define TABLE_NO_SLOT          UINT32_MAX
 #define TABLE_NOT_DUE          UINT32_MAX
 #define TABLE_SWEEP            256u /* how many dead blocks each log entry frees */
-/* How many blocks on the `dead` lists are freed each time that a block, and perhaps its chunk, is put on the `doomed`
- * lists. So the memory that one snapshot leaves behind is freed before the next snapshot has held back as much, even if
- * the log entries are few and large. */
+/* How many blocks are freed from the `dead` lists each time that a block is put on the `doomed` lists. One change can
+ * doom two blocks, a schedule and its chunk, so freeing is faster. The memory that the previous snapshot left behind is
+ * thus freed before the current snapshot has held back as much, even if the log entries are few and large. */
 #define TABLE_SWEEP_PER_DOOMED 4u
 
 /* Times are clamped to these values, so that adding a duration cannot overflow. */
@@ -127,8 +127,8 @@ struct table_index {
     struct ordered due;
     struct ordered holdings;
     uint32_t *recent; /* a cache of `by_id`, indexed by the hash of an id; holds slot + 1, and may be stale */
-    /* Seeds the hash of holders' names with the table's address, so that clients can't choose colliding names. It
-     * affects no result. */
+    /* The seed for hashing holders' names. It is the table's address, so that clients can't choose colliding names. The
+     * seed differs between nodes, but affects no result. */
     uint64_t holder_seed;
 };
 
@@ -145,8 +145,8 @@ struct table_listener {
     uint32_t next_number;
 };
 
-/* Copies of texts that an outcome shows but that the table does not store, usually because the command has deleted
- * them. */
+/* Copies of texts that an outcome shows but that the table does not store, usually because the command has just deleted
+ * the item that the texts belong to. */
 struct table_deleted {
     uint8_t id[LIMIT_NAME_BYTES]; /* a schedule id, a group's name or a freeze's scope */
     uint8_t text[LIMIT_REASON_BYTES];
@@ -154,8 +154,9 @@ struct table_deleted {
     struct buffer schedule;         /* a copy of the packed schedule whose timetable was deleted */
 };
 
-/* A `struct table_batch` holds the outcomes of one batch of renewals. Their texts are copied into it, because a later
- * renewal in the batch may change the same schedule. These sizes bound the texts of one grant and of one run. */
+/* A `struct table_batch` holds the outcomes of one batch of renewals. The outcomes' texts are copied into the struct,
+ * because a later renewal in the batch may replace the schedule that they point into. These two macros give the most
+ * bytes of text that one grant and one run can have. */
 #define BATCH_GRANT_BYTES (2u * LIMIT_NAME_BYTES + LIMIT_OCCURRENCE_BYTES)
 #define BATCH_RUN_BYTES   (BATCH_GRANT_BYTES + LIMIT_NAME_BYTES + 2u * LIMIT_REASON_BYTES)
 struct table_batch {

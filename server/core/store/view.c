@@ -239,9 +239,9 @@ static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
     return sorted[(n * percent + 99) / 100 - 1];
 }
 
-/* Counts the failed and expired runs since the last success, and finds the latest expiry. A run that is still running,
- * or was abandoned, revoked or released as `ended`, is no failure. Nor does it end the count, unless a success was
- * reported for it late. */
+/* Counts the runs since the last success that failed or expired, and finds the time of the latest expiry among all kept
+ * runs. A success is whatever `run_is_success` accepts, which includes a success that was reported late. All other
+ * runs, such as running, abandoned or revoked ones, are neither counted nor end the count. */
 static void count_failures(const struct schedule_image *image, struct schedule_statistics *statistics)
 {
     for (size_t i = image->n_runs; i-- > 0 && !run_is_success(&image->runs[i]);) {

@@ -17,8 +17,8 @@ void outcome_set_run(struct outcome *outcome, const struct schedule_draft *draft
 void outcome_set_grant(struct outcome *outcome, const struct lock_table *table, struct schedule_draft *draft,
                        const struct grant_image *grant);
 void outcome_set_holders(struct outcome *outcome, struct lock_table *table, struct schedule_draft *draft);
-/* Refuses the command with OUTCOME_LOCK_LOST. The outcome shows `run`, which is NULL if that run is not kept any more.
- * If the schedule has live grants, it also shows one holder: that of the grant that ends first. */
+/* Refuses the command with OUTCOME_LOCK_LOST. The outcome shows `run`, the run whose lock was lost; pass NULL if the
+ * schedule has not kept it. If the schedule has live grants, the outcome also shows the grant that ends first. */
 void outcome_refuse_lost(struct outcome *outcome, struct lock_table *table, struct schedule_draft *draft,
                          const struct run_image *run);
 void outcome_refuse_field(struct outcome *outcome, const char *field);
