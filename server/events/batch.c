@@ -9,8 +9,9 @@
 
 /* ---- filters ---- */
 
-/* The topic of an event about a host, which is filtered by one of the host's jobs. If the host has no job, the event
- * matches no prefix, and needs a permit that covers everything. */
+/* Returns the topic of an event about a host. Filters treat the event as if its name were `job`, one of the host's
+ * jobs. If the host has no job, the event matches no prefix of schedule ids, and needs a permit that covers
+ * everything. */
 static struct event_topic host_subject(struct slice job)
 {
     bool has_job = slice_is_present(job);

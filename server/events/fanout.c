@@ -10,8 +10,8 @@
 #include "events/subscribers_private.h"
 
 enum {
-    CATCH_UP_BYTES = 256 * 1024, /* rendered in one iteration, for all subscribers that catch up */
-    TURN_LOOKS = 8192,           /* events examined in one iteration for catching up, and as many for a round */
+    CATCH_UP_BYTES = 256 * 1024, /* rendered in one fanout_turn, for all subscribers that catch up */
+    TURN_LOOKS = 8192,           /* events examined in one fanout_turn for catching up, and as many for a round */
     REST_MAX_MS = 100,
 };
 _Static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
@@ -24,8 +24,8 @@ static bool subscriber_has_room(const struct subscriber *subscriber)
 
 /* ---- rounds for live subscribers ---- */
 
-/* Returns the event types that any live subscriber wants. Only these are rendered, because most events are renewals,
- * and few subscribers want those. */
+/* Returns the event types that at least one live subscriber wants. A round renders only events of these types. That
+ * saves much work, because most events are renewals, and few subscribers want renewals. */
 static uint32_t types_wanted(const struct subscribers *subscribers)
 {
     uint32_t types = 0;
@@ -77,8 +77,9 @@ static void end_overtaken(struct subscribers *subscribers)
     }
 }
 
-/* Sends `reset` to all subscribers after a snapshot has replaced the lock table. All become live, and continue with the
- * oldest event in the ring, which was emptied at the replacement. */
+/* Sends `reset` to all subscribers after a snapshot has replaced the lock table. The ring was emptied at that moment,
+ * so all subscribers become live and continue with the first event that was recorded afterwards and is still in the
+ * ring. */
 static void tell_reset(struct subscribers *subscribers)
 {
     struct subscriber *subscriber;
@@ -222,8 +223,8 @@ static void subscriber_catch_up(struct subscriber *subscriber, struct catch_up_b
     }
 }
 
-/* Serves the subscribers that are behind, round-robin, until this iteration's budget is used up. Returns true if any of
- * them has more events to get, and room for them. */
+/* Serves the subscribers that are behind, round-robin and each at most once, until the budget for this call is used up.
+ * Returns true if one of them has more events to get, and room for them in its stream. */
 static bool catch_up(struct subscribers *subscribers)
 {
     struct catch_up_budget budget = {.bytes = CATCH_UP_BYTES, .looks = TURN_LOOKS};
@@ -244,7 +245,7 @@ static bool catch_up(struct subscribers *subscribers)
     return more;
 }
 
-/* ---- one iteration of the event loop ---- */
+/* ---- the posted callback ---- */
 
 void fanout_turn(struct post *post)
 {

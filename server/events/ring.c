@@ -53,8 +53,9 @@ enum {
     LENGTH_NONE = UINT16_MAX, /* the stored length of an absent string */
 };
 
-/* The byte range of struct event that holds the numbers of one kind of event. The range may include slices, which
- * event_slices also lists, so that their bytes are stored too. */
+/* The byte range of struct event that holds the numeric fields of one kind of event. A record stores a copy of this
+ * range. If the range includes a slice, event_slices must list that slice too, because the copy has only its pointer
+ * and not its bytes. */
 struct span {
     size_t begin;
     size_t end;
@@ -260,9 +261,9 @@ static bool id_is_before(struct event_ring_id a, struct event_ring_id b)
     return a.index < b.index || (a.index == b.index && a.number < b.number);
 }
 
-/* Records `id` as the newest event id, and checks that ids increase. `ring->gone` is the id after which the ring has
- * every event. The first event after the ring was opened or cleared sets it to the last possible id of the previous log
- * entry. */
+/* Records `id` as the newest event id, and checks that ids increase. For the first event since the ring was opened or
+ * cleared, this also initializes `ring->gone`, the id after which the ring has every event. Its initial value is the
+ * last possible id of the previous log entry. */
 static void note_id(struct event_ring *ring, struct event_ring_id id)
 {
     if (ring->knows_gone) {

@@ -1,8 +1,9 @@
 /* ring: a ring buffer of this node's most recent events, from which subscribers catch up or resume after a reconnect.
  *
- * Events are recorded during apply, so they are only copied then, and rendered when a subscriber reads them. Each event
- * has a *place*, its sequence number in this ring, and an id (log index and number), which is the same on every node.
- * Both only increase. The ring has no events from before the snapshot that this process last loaded. */
+ * Events are recorded while the Raft log is applied. To keep that fast, the ring only copies them, and they are
+ * rendered when a subscriber reads them. Each event has a *place*, its sequence number in this ring, and an id (log
+ * index and number), which is the same on every node. Places and ids only increase. The ring has no events from before
+ * the snapshot that this process last loaded. */
 #ifndef BATON_EVENTS_RING_H
 #define BATON_EVENTS_RING_H
 

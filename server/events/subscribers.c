@@ -179,8 +179,8 @@ void subscribers_admin(struct subscribers *subscribers, const struct api_request
     subscribers_wake(subscribers);
 }
 
-/* Queues the text that the caller has just appended to `aside` as one piece, for all live subscribers that want this
- * `type`. */
+/* Turns the text that the caller has just appended to `aside`, the batch of local events, into one event of that batch.
+ * The next round sends it to the live subscribers that want `type`, or to all of them if `type` is 0. */
 static void subscribers_tell_all(struct subscribers *subscribers, uint32_t type)
 {
     struct event_topic everybody = {.type = type};
@@ -249,9 +249,9 @@ static void subscriber_closed(void *arg)
     }
 }
 
-/* Sets the place at which a new subscriber starts: after its last event id if it sent one, and otherwise
- * `wanted->recent` events before the end of the ring. Returns false if it can't resume from that id, so that it needs a
- * `reset`. */
+/* Sets the place at which a new subscriber starts: after the last event id that the client has sent, or without an id,
+ * up to `wanted->recent` events before the end of the ring. Returns false if the stream can't resume from the client's
+ * id. The subscriber then starts at the end of the ring, and needs a `reset`. */
 static bool subscriber_find_place(struct subscriber *subscriber, const struct api_events *wanted)
 {
     const struct subscribers *subscribers = subscriber->subscribers;

@@ -40,10 +40,11 @@ void subscribers_close(struct subscribers *subscribers);                        
 
 /* ---- publishing ---- */
 
-/* Copies the event into the ring. It is called during apply, so rendering and sending happen later. */
+/* Copies the event into the ring. This is called while the replica applies the log, so rendering and sending are left
+ * for later. */
 void subscribers_record(struct subscribers *subscribers, const struct event *event);
-/* Call this when a snapshot has replaced the lock table, so that events were missed. Empties the ring, and sends
- * `reset` to every subscriber. */
+/* Empties the ring, and sends `reset` to every subscriber to tell it that it has missed events. Call this when a
+ * snapshot has replaced the lock table, because the log entries that the snapshot covers produce no events. */
 void subscribers_skip(struct subscribers *subscribers);
 /* Publishes an acquire that this node has refused. The event is dropped if too many local events are queued. */
 void subscribers_refused(struct subscribers *subscribers, const struct api_request *request,
@@ -66,13 +67,15 @@ struct subscriber_begin {
     struct token *token; /* limits the events to its prefixes; referenced until the stream closes; may be NULL */
     uint64_t generation; /* the first part of each event id; the same for all subscribers */
 };
-/* Starts a stream. The client gets a comment line, then past events, and then new events. The past events are those
- * after its last id (or `reset` if those are lost), or without an id, up to `wanted->recent` of the newest. The caller
- * must ensure that there are fewer than LIMIT_EVENT_READERS subscribers. */
+/* Starts a stream. The client gets a comment line, then past events, and then new events. If the client has sent the id
+ * of its last event, it gets the events after that id, or `reset` if the ring may lack some of them. Otherwise the
+ * stream starts up to `wanted->recent` events before the end of the ring. The caller must ensure that there are fewer
+ * than LIMIT_EVENT_READERS subscribers. */
 void subscribers_add(struct subscribers *subscribers, const struct subscriber_begin *begin);
 /* Ends every stream after its unsent data. */
 void subscribers_end(struct subscribers *subscribers);
-/* Ends the streams that have no API token, or one that is no longer current. */
+/* Ends the streams that were opened without an API token, or whose token has expired or is not in the current tokens
+ * file. Call this when the set of tokens changes. */
 void subscribers_end_strangers(struct subscribers *subscribers);
 
 /* ---- statistics ---- */

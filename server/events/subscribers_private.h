@@ -5,8 +5,8 @@
  *
  * New events reach the live subscribers in *rounds*. A round renders one batch, and writes it to a few subscribers in
  * each iteration of the event loop. Events that arrive meanwhile wait for the next round. If there are many
- * subscribers, a round is followed by a rest as long as the round took, up to 100 ms. They then normally take at most
- * half of the loop's time, and get larger batches.
+ * subscribers, a round is followed by a rest as long as the round took, up to 100 ms. The rounds then normally take at
+ * most half of the loop's time, and their batches are larger.
  *
  * A *place* is an event's sequence number in the ring, and `told` is the place after the newest round's batch. A
  * subscriber's own place may be further on, if it was added or caught up during a round. It gets no event twice.
