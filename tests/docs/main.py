@@ -17,6 +17,7 @@ import pages
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*.md", "openapi/examples/README.md"]
+PASTED = [ROOT / "docs/tutorial.md", ROOT / "docs/guides/curl.md"]  # these pages must do their own waiting
 AT_ONCE = 8  # most of them wait for something
 PAGE_SECONDS = 180  # a page takes half a minute; the rest is for a busy machine
 FIRING_HOURS = range(4)  # the examples fire on the hour, from midnight to 03:00, by UTC or by local time
@@ -70,13 +71,13 @@ def is_firing_near(now):
     return now < hour + 1 and any(at.tm_hour in FIRING_HOURS and at.tm_min == 0 for at in (time.gmtime(hour), time.localtime(hour)))
 
 
-def run(steps):
+def run(steps, is_pasted):
     """Results of the commands that came to an end, in order. Commands with a timetable must all get the same firing."""
     while any("cron" in command.text.lower() for _, command in steps) and is_firing_near(time.time()):
         time.sleep(1)
     asked = "".join(json.dumps({"text": command.text, "printed": "\n".join(command.printed)}) + "\n" for _, command in steps)
     process = subprocess.Popen(
-        [HERE / "sandbox.sh", "/usr/bin/python3", "-B", HERE / "session.py"],
+        [HERE / "sandbox.sh", "/usr/bin/python3", "-B", HERE / "session.py", *(["--pasted"] if is_pasted else [])],
         stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
     )  # fmt: skip
     try:
@@ -106,7 +107,7 @@ def test(page, update):
             steps += [(block, command) for command in block.commands()]
         elif block.language != "text":
             failures.append(Failure(block.line, "neither run nor tested: it needs a note above (tests/docs/pages.py)"))
-    results = run(steps) if steps else []
+    results = run(steps, page in PASTED) if steps else []
     results += [None] * (len(steps) - len(results))
     changes = []
     for (block, command), result in zip(steps, results):

@@ -1,6 +1,7 @@
-"""Types commands into a terminal, inside of a sandbox: session.py <COMMANDS >RESULTS, both JSON by lines.
+"""Types commands into a terminal, inside of a sandbox: session.py [--pasted] <COMMANDS >RESULTS, both JSON by lines.
 
 A command is {"text", "printed"}, as the page has it; a result is {"printed", "status"}.
+With --pasted, each command follows the previous one at once, as when a reader pastes them all.
 """
 
 import fcntl
@@ -157,7 +158,8 @@ def main():
     for line in sys.stdin:
         command = json.loads(line)
         print(json.dumps(terminal.run(command["text"], command["printed"])), flush=True)
-        settle(known)
+        if "--pasted" not in sys.argv:
+            settle(known)
 
 
 main()
