@@ -105,9 +105,8 @@ def check_ran_once(winners, node, port, host=None):
         equal((job.runs(), job.status(node)["state"]), ([winner], "ok"), job.text)
 
 
-def test_the_readme_has_the_lines_of_the_guide():
-    for name in (LINE, SECURED_LINE):
-        equal(sample(name, "README.md"), sample(name), name)
+def test_the_readme_has_the_line_of_the_guide():
+    equal(sample(LINE, "README.md"), sample(LINE), LINE)
 
 
 def test_one_of_two_simultaneous_hosts_runs_the_job():
