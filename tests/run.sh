@@ -40,12 +40,12 @@ steps() {
     step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE '^(slow|long)$'
     step e2e-quick ordinary build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
 
-    step unit unit build 'unit tests and scenarios' run_ctest release -LE '^(contract|sim|slow|long)$'
+    step unit unit build 'unit tests and the short scenarios' run_ctest release -LE '^(contract|sim|slow|long)$'
     step model unit build 'the lock table against a reference model, briefly' run_ctest release -L '^contract$' -LE '^long$'
     step sim unit build 'simulated clusters under faults, briefly' run_ctest release -L '^sim$' -LE '^long$'
     step e2e ordinary build 'the ordinary end-to-end tests of real processes' tests/e2e/run.sh "$batond" --ordinary --unseen "$unseen"
 
-    step unit-long unit build 'the slow unit tests, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$' -LE '^older$'
+    step unit-long unit build 'the slow unit tests and scenarios, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$' -LE '^older$'
     step model-older unit build 'the reference model with the feature versions before the last release' run_ctest release -L '^older$'
     step releases releases build 'builds the released versions that tests run' build_releases
     step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
@@ -120,8 +120,8 @@ sanitized_third() {
 # A tier is one to three lists of steps that run side by side. The background list only computes, and runs at a lower priority,
 # so that it uses the time in which the others wait. The README's tier keeps that priority near normal, to finish on a busy machine too.
 QUICK='build includes modules limits unit-quick e2e-quick'
-DEFAULT='build e2e model sim' # the last unit tests mostly wait, which leaves CPU time for these two
-DEFAULT_BACKGROUND='unit'
+DEFAULT='build e2e'
+DEFAULT_BACKGROUND='model sim unit' # the many short unit tests come last, because they can use every CPU
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
 EXTRA_BESIDE='format shell spelling includes modules limits runner deps other-systems lint lint-self-test openapi openapi-types licenses alerts
