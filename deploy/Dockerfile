@@ -62,7 +62,7 @@ COPY --from=build /NOTICES /usr/local/share/doc/baton/NOTICES
 COPY deploy/healthcheck.sh /usr/local/bin/healthcheck.sh
 COPY LICENSE docs/reference/licenses.md /usr/local/share/doc/baton/
 
-ARG VERSION=0.8.0
+ARG VERSION=0.9.0
 # The commit that it is built from: --build-arg REVISION="$(git rev-parse HEAD)"
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="baton" \

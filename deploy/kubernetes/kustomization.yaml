@@ -10,4 +10,4 @@ resources:
 images:
   - name: localhost/baton
     newName: localhost/baton
-    newTag: 0.8.0
+    newTag: 0.9.0
