@@ -45,9 +45,9 @@ def executable(text):
 class Job:
     """A schedule that one of the samples guards. Its command writes the host's name to a journal, and then runs `ending`."""
 
-    def __init__(self, node, sample_name, cron=None, ending="true", expires_soon=True):
+    def __init__(self, node, sample_name, cron=None, ending="true", expires_soon=True, page=GUIDE):
         self.id, self.cron, self.ending = unique("nightly"), cron or daily()[0], ending
-        self.text = sample(sample_name)
+        self.text = sample(sample_name, page)
         self.journal = pathlib.Path(harness.ROOT, f"{self.id}.journal")
         self.journal.touch()
         if expires_soon and "release=no" in self.text:

@@ -20,6 +20,7 @@ from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
+from upgrade_curl import CurlHosts
 from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs, host_states, upgrade_agent
 
 MARKS = (marks.unsanitized, marks.takes(30), marks.old_release)
@@ -267,10 +268,14 @@ def start_released(cluster: Cluster, version: str) -> int:
     return rules
 
 
+def next_to_upgrade(cluster: Cluster, old: list[harness.Node], leader_first: bool) -> harness.Node:
+    leader = cluster.leader()
+    return next((node for node in old if (node is leader) == leader_first), old[0])
+
+
 def upgrade_nodes(cluster: Cluster, jobs: Jobs, leader_first: bool) -> None:
     while old := [node for node in cluster.nodes if node.binary]:
-        leader = cluster.leader()
-        change(cluster, next((node for node in old if (node is leader) == leader_first), old[0]), None)
+        change(cluster, next_to_upgrade(cluster, old, leader_first), None)
         jobs.wait_progress()
     cluster.wait_rules()
 
@@ -368,3 +373,33 @@ def test_jobs_of_0_4_0_run_once_with_the_leader_last() -> str:
 @marks.long
 def test_jobs_of_0_3_0_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=True)
+
+
+def upgrade_with_curl(version: str, leader_first: bool) -> str:
+    """Upgrades the nodes while hosts run the README's crontab line. A firing comes due while each node is down, and another after its return."""
+    with Cluster(key=True, default_timing=True) as cluster:
+        rules = start_released(cluster, version)
+        with contextlib.closing(CurlHosts(cluster)) as hosts:
+            equal(hosts.next_firing(), [], "hosts with errors before the upgrade")
+            while old := [node for node in cluster.nodes if node.binary]:
+                equal({rules_of(node) for node in cluster.nodes}, {rules}, "the feature version while an old node remains")
+                node = next_to_upgrade(cluster, old, leader_first)
+                equal(node.stop(30), 0, f"{node.name}'s exit code")
+                equal(hosts.next_firing(), [node.name], f"hosts with errors while {node.name} is down")
+                node.binary = None
+                node.start()
+                cluster.wait_ready()
+                equal(hosts.next_firing(), [], f"hosts with errors after the upgrade of {node.name}")
+            cluster.wait_rules()
+            equal(hosts.next_firing(), [], "hosts with errors under the new feature version")
+            return hosts.audit(cluster.nodes[0])
+
+
+@marks.long
+def test_the_curl_line_runs_each_firing_once_from_0_8_0_with_the_leader_first() -> str:
+    return upgrade_with_curl("0.8.0", leader_first=True)
+
+
+@marks.long
+def test_the_curl_line_runs_each_firing_once_from_0_8_0_with_the_leader_last() -> str:
+    return upgrade_with_curl("0.8.0", leader_first=False)
