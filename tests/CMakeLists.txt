@@ -5,7 +5,7 @@ endif()
 
 # Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and run in `tests/run.sh extra`.
 set(SLOW_TESTS contract_fixed contract_rules_3 replica_snapshot sim_fixed sim_fixed_short test_time_cron test_base_time test_client_install
-               test_codec_frame test_core_capacity test_storage_crash test_storage_damage)
+               test_agent_load_size test_codec_frame test_core_capacity test_core_ledger_hostile test_core_load test_storage_crash test_storage_damage)
 
 # baton_add_test(NAME COMMAND … [LABELS …]): one ctest test. The label `long` moves it from `tests/run.sh` to `tests/run.sh extra`.
 function(baton_add_test name)

@@ -118,7 +118,7 @@ sanitized_third() {
 }
 
 # A tier is one to three lists of steps that run side by side. The background list only computes, and runs at a lower priority,
-# so that it uses the time in which the others wait. The README's tier keeps that priority near normal, to finish on a busy machine too.
+# so that it uses the time in which the others wait. The README's tier keeps the normal priority, so that both of its lists end together.
 QUICK='build includes modules limits unit-quick e2e-quick'
 DEFAULT='build e2e'
 DEFAULT_BACKGROUND='model sim unit' # the many short unit tests come last, because they can use every CPU
@@ -151,7 +151,7 @@ case $* in
 -h | --help) usage; exit ;;
 --background*) results=$BATON_TEST_RESULTS; shift; run_background "$@"; exit ;;
 quick) chosen=$QUICK installs=false ;;
-'') alone=build chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND niceness=5 ;;
+'') alone=build chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND ;;
 extra) alone=$EXTRA_ALONE chosen=$EXTRA beside=$EXTRA_BESIDE meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
 slow) alone=build chosen=$SLOW meanwhile=$SLOW_BACKGROUND niceness=19 ;;
 *) require_steps "$@" && chosen=$* ;;

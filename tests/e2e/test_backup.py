@@ -153,6 +153,7 @@ def test_what_is_not_whole_is_not_restored():
     restore(path, other)
 
 
+@marks.takes(10)
 def test_one_of_three_goes_on_alone():
     with Cluster() as cluster:
         cluster.start()

@@ -21,6 +21,7 @@ def test_restarting_one_node_after_the_other():
 
 
 @marks.unsanitized
+@marks.takes(15)
 def test_kill_9_of_any_one_of_three_loses_nothing():
     with Cluster() as cluster:
         cluster.start()

@@ -68,6 +68,7 @@ def test_the_openapi_file_lists_the_fields_of_each_form():
         equal(re.search(r"accepts (.*?)\.", refusal)[1].split(", "), list(operation.form["properties"]), operation.name)
 
 
+@marks.takes(10)
 def test_the_holder_of_a_client_on_loopback_is_the_node():
     for node in leader_and_follower():
         equal(node.acquire(unique("anonymous"), holder=None).json["holder"], node.name, "in JSON")

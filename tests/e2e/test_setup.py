@@ -122,6 +122,7 @@ class Host:
         equal((self.files(), self.etc.exists()), before, "the files after a refusal")
 
 
+@marks.takes(10)
 def test_nodes_form_a_cluster_and_another_joins() -> None:
     issuer = Issuer("n1", "n2")
     with Host() as n1, Host() as n2, Host() as n3:

@@ -260,6 +260,7 @@ def test_a_page_of_jobs_is_bounded() -> None:
         equal((ids_of(page) + ids_of(rest), rest["next"]), ([f"wordy-{number:03}" for number in range(25)], None), "two pages")
 
 
+@marks.takes(10)
 def test_the_rounds_of_a_job_are_bounded() -> None:
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]

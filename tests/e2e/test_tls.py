@@ -185,6 +185,7 @@ class Guarded(Cluster):
         authority.guard(self)
 
 
+@marks.takes(10)
 def test_a_cluster_behind_tls():
     authority = Authority()
     with Guarded(authority) as cluster:

@@ -4,4 +4,4 @@ set(headers ${PROJECT_SOURCE_DIR}/client ${PROJECT_BINARY_DIR}/server/codec/wire
 add_test(NAME planted_mistakes_apply COMMAND_EXPAND_LISTS
     COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/plant.py --check ${CMAKE_C_COMPILER} -std=gnu11 -D_GNU_SOURCE
             -Wall -Wextra $<IF:$<BOOL:${BATON_WERROR}>,-Werror,-Wno-error> -Wshadow "-I$<JOIN:${headers},;-I>")
-set_tests_properties(planted_mistakes_apply PROPERTIES LABELS planted TIMEOUT 600)
+set_tests_properties(planted_mistakes_apply PROPERTIES LABELS "planted;long" TIMEOUT 600)

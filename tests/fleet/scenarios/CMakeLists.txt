@@ -11,14 +11,14 @@ if(CMAKE_C_FLAGS MATCHES "--coverage")
     target_compile_definitions(test_fleet_scenarios PRIVATE HAS_COVERAGE)
 endif()
 
-# These need more than about 3 s of CPU each, and run in `tests/run.sh extra`, so that `tests/run.sh` stays under 7 minutes.
-set(long_subjects acks advice backlog broken_files calendar clocks conditions edits host_report hosts legacy_ids majority morning nodes notifier
-    obstacles overlap parents planned_pauses problems reboot_firings reboot_wait reports rolling rounds turns)
+# Together the scenarios need minutes of CPU. So that `tests/run.sh` stays under 7 minutes, it has only these subjects, and
+# `tests/run.sh extra` has the others.
+set(short_subjects causes lost_turns maintenance notifier_reads outages run script_mistakes scripts standby stop warnings)
 
 foreach(subject IN LISTS subjects)
-    set(labels "")
-    if(subject IN_LIST long_subjects)
-        set(labels long)
+    set(labels long)
+    if(subject IN_LIST short_subjects)
+        set(labels "")
     endif()
     baton_add_test(fleet_scenarios_${subject} COMMAND test_fleet_scenarios ${subject}. LABELS ${labels})
 endforeach()
