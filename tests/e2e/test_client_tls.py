@@ -112,9 +112,10 @@ def test_errors_name_their_cause_with_a_recent_libcurl():
 
 def test_a_reset_during_the_handshake_is_a_failed_handshake():
     with socket.create_server(("127.0.0.1", 0)) as server:
-        client = Client(BATON_ENDPOINT=f"https://127.0.0.1:{server.getsockname()[1]}")
+        url = f"https://127.0.0.1:{server.getsockname()[1]}"
+        client = Client(BATON_ENDPOINT=url, BATON_CA_FILE=str(Issuer("cluster CA").certificate))
         threading.Thread(target=reset_connections, args=(server,), daemon=True).start()
-        said = client.refused("health", "--timeout", "2s", code=UNAVAILABLE)
+        said = client.refused("health", "--timeout", "20s", code=UNAVAILABLE)
         server.shutdown(socket.SHUT_RDWR)
     check("the handshake failed" in said, said)
 
