@@ -108,8 +108,9 @@ static bool is_marker_shared(const struct timetable_image *timetable, struct sli
 }
 
 /* Decides whether a declaration replaces the stored definition if the two differ only in the DST marker (from feature
- * version 5 on). An enforced timetable stays as it is. Otherwise, regardless of `keeps_existing`, a declaration with
- * the marker adds it, and a declaration without the marker removes it unless another host may still use it. */
+ * version 5 on). Hosts with and without the marker share one timetable. An enforced timetable stays as it is.
+ * Otherwise, regardless of `keeps_existing`, a declaration with the marker adds it, and a declaration without the
+ * marker removes it unless another host may still use it. */
 static enum declaration_status judge_marker(const struct timetable_image *timetable, struct slice holder)
 {
     bool stays = timetable->definition.is_enforced ||

@@ -490,8 +490,8 @@ bool timetable_depends_on_agents(const struct lock_table *table, const struct sc
 
 /* Returns when `host` dropped the schedule from its agents' job lists, estimated as the newest logged heartbeat of
  * these agents. Returns 1 (long ago) if the host has no agent or still lists the job. An agent drops a job shortly
- * before it withdraws the timetable, so for a moment the host is still a declarer although it no longer runs the
- * job. */
+ * before it withdraws the timetable, so for a moment the host is still a declarer. Meanwhile, the job counts as having
+ * lost the host at the returned time. */
 static int64_t dropped_wall_ms(const struct lock_table *table, struct slice host, struct slice schedule_id)
 {
     int64_t wall_ms = 1;

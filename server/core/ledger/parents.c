@@ -54,8 +54,8 @@ static bool index_applies(const struct lock_table *table, struct slice job, cons
 }
 
 /* Returns the verdict of a parent that is a rolling job: of its participants' verdicts, the one that comes first in
- * `enum parent_verdict`. The index POOL_PROGRESS has each participant's verdict on its newest firing. If
- * `index_applies` and that is the queried firing, the participant need not be unpacked. */
+ * `enum parent_verdict`. The index POOL_PROGRESS has each participant's verdict on its newest firing. A participant
+ * need not be unpacked if its newest firing is the queried one and `index_applies` is true. */
 static struct judgement judge_participants(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     const struct pool progress = {POOL_PROGRESS, job, query.trigger != 0};
@@ -100,9 +100,9 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
 }
 
 /* Whether the child came due during the pause that kept its parent `paused_id` from running. Before feature version 6,
- * that is always assumed. It is true if a pause that is still in force began no later than the child's firing. A pause
- * that has ended leaves no trace in the table, so two other signs count too: the child's own record shows a pause, or
- * the child and the parent were due at the same instant. */
+ * that is always assumed. Otherwise the result is true if a pause that is still in force began no later than the
+ * child's firing. A pause that has ended leaves no trace in the table, so two other signs count too: the child's own
+ * record shows a pause, or the child and the parent were due at the same instant. */
 static bool pause_excuses(const struct lock_table *table, const struct child_firing *child, int64_t instant_s,
                           struct slice paused_id)
 {

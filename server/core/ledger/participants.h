@@ -9,10 +9,10 @@
  * or without a holder changes the schedule's constraints. The constraints of an acquire then apply only to that
  * acquire, unless they make the schedule join a job.
  *
- * *Constraints* are the keys of a rolling job, `group` and `after`, as a client sends them. A *rolling job* runs on
- * every host, and each host is a *participant* with its own schedule JOB@HOST. An *enforced* timetable is one that
- * only an admin may replace. A *declarer* is a host that has sent the schedule's timetable. The *draft* is the
- * schedule that is currently unpacked. */
+ * *Constraints* are the job keys `group` and `after`, and the keys that configure a rolling job. A *rolling job* runs
+ * on every host, and each host is a *participant* with its own schedule JOB@HOST. An *enforced* timetable is one that
+ * only an admin may replace. A *declarer* is a host that has sent the schedule's timetable. The *draft* is the schedule
+ * that is currently unpacked. */
 #ifndef BATON_CORE_LEDGER_PARTICIPANTS_H
 #define BATON_CORE_LEDGER_PARTICIPANTS_H
 

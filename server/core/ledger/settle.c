@@ -186,10 +186,11 @@ static bool outage_outlasted_window(const struct firing_image *record, const str
     return outage_ms >= OUTAGE_MIN_MS && run->acquired_wall_ms + outage_ms >= record->window_end_ms;
 }
 
-/* Updates the reason why the firing has not started, after its grant was abandoned or has lapsed. The new reason is the
- * holder's decline, `could_not_start` or `service_down`, and precedence.h decides whether it replaces the current one.
- * A holder that releases with `reason=returned` only withdraws its request, so from feature version 5 on, the record
- * then keeps the reason for a miss that it already has. */
+/* Updates the reason why the firing has not started, after its grant was abandoned or has lapsed. If the holder has
+ * declined the firing, its reason is offered to the record (see precedence.h), and otherwise `could_not_start` or
+ * `service_down`. A holder that releases with `reason=returned` only withdraws its request, so no reason is offered
+ * then. But before feature version 5, or if the record has no reason for a miss yet, everything other than a decline
+ * counts as a failed start. */
 static void explain_abandonment(struct lock_table *table, struct firing_image *record, const struct run_image *run)
 {
     const struct run_report report = run != NULL ? run->report : (struct run_report){0};

@@ -14,11 +14,11 @@
  *   firing, so it waits for the lower stages in any round, not only in its own. From feature version 7 on, it waits
  *   only for participants that have not succeeded in the round that it continues.
  *
- * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and the others wait for its
- * report (`stages_find_hold`). A report that differs from that participant's last one begins a new *epoch* of the job,
- * which makes the reports of all other participants outdated. An acquire with an outdated report is refused with
- * OUTCOME_STAGE_REPORT_DUE, and the participant's next acquire counts as a new report. So the stage in a request that
- * has waited in the leader's queue is never mistaken for a new report.
+ * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and the others don't start until it
+ * has reported for the round (`stages_find_hold`). A report that differs from that participant's last one begins a new
+ * *epoch* of the job, which makes the reports of all other participants outdated. An acquire with an outdated report is
+ * refused with OUTCOME_STAGE_REPORT_DUE, and the participant's next acquire counts as a new report. So the stage in a
+ * request that has waited in the leader's queue is never mistaken for a new report.
  *
  * Order. Within a stage, the participant whose last start is oldest goes first, and the leader sorts its wait queue
  * that way. The table only keeps slots free for participants that go first but have not sent their acquire yet. To do
