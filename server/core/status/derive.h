@@ -2,8 +2,8 @@
  * table's draft, the schedule that is currently unpacked. Further descriptions are at the functions' definitions.
  * The *parts* of a rolling job are its participants, the schedules JOB@HOST, and *plain JOB*, the schedule with the
  * job's own id, while a host uses it. A *round* is one firing of such a job, and a *turn* is one host's part of a
- * round. A *halt* keeps the other hosts from starting after one has failed. A *retry* is a firing's next attempt,
- * *notes* are warnings, and a *trigger* is an extra firing. */
+ * round. A *halt* keeps the other hosts from starting after one has failed. A *retry* is a firing's next attempt, but
+ * in `retry_facts` a *trigger* (an extra firing). *Notes* are warnings. */
 #ifndef BATON_CORE_STATUS_DERIVE_H
 #define BATON_CORE_STATUS_DERIVE_H
 
@@ -99,7 +99,7 @@ struct late_retry firing_find_late_retry(struct derivation *derivation, const st
 
 /* ---- lost.c ---- */
 
-/* Returns the time at which the agents gave up the open firing; 0: they may still request it, or it is not open. */
+/* Returns since when the open firing counts as lost; 0: hosts may still request it, or it is not open. */
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
 /* Whether agents that could not start this open firing keep trying until the job's `window` ends. */
 bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record);
@@ -213,7 +213,7 @@ static inline unsigned part_severity(enum precedence precedence, enum job_state 
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
-/* Makes the job `failing` if it is overdue by the policy of plain JOB, the draft. Call it after adding all parts. */
+/* Makes the job `failing` if the policy in the draft (plain JOB's) makes it overdue. Call it after adding all parts. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* ignores a pause of the whole job */
 

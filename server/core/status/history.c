@@ -140,8 +140,8 @@ static bool other_declarers_have_tried(const struct start_attempts *attempts)
 }
 
 /* Returns the time since which the firing counts as one that no host can start, or 0 if it does not. That requires a
- * host that has failed to start the firing, or reports that it cannot. The result then stays 0 while one of these hosts
- * has yet to try, but for at most STATUS_START_MS after the first failed start:
+ * host that has failed to start the firing, or reports that it cannot. The result then stays 0 while one of the
+ * following hosts has yet to try, but for at most STATUS_START_MS after the first failed start:
  * - an undrained host whose agent lists the job, is up or rebooting, and has not reported that it cannot start the job;
  * - a named declarer that is not an agent and is not stale.
  *

@@ -171,8 +171,8 @@ static bool match_complete(struct status_match *match, const struct status_filte
 }
 
 /* Counts the job in `slot`, unless it belongs to a rolling job or doesn't match `scan->search`. Returns true, and fills
- * `match`, if the scan is to return the job. It avoids reading the stored schedule, since that costs a CPU cache
- * miss. */
+ * `match`, if the scan is to return the job. It reads the stored schedule only where it must, since that costs a CPU
+ * cache miss. */
 static bool scan_count(struct lock_table *table, struct status_scan *scan, uint32_t slot, struct status_time now,
                        struct status_match *match)
 {

@@ -42,7 +42,8 @@ static struct outage unrecorded_outage(const struct derivation *derivation)
 
 /* Returns the cluster time to which an outage extends the deadline `due_wall_ms`, or 0. Agents cannot report while the
  * cluster is down, so they get a full LIMIT_HEARTBEAT_MS after the outage for any deadline that lies after its start.
- * Only the latest outage that lasted at least LIMIT_HEARTBEAT_MS counts. */
+ * Only the latest outage that lasted at least LIMIT_HEARTBEAT_MS counts. The result may be earlier than the deadline,
+ * so callers must check both. */
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
@@ -219,9 +220,9 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
 /* ---- failing ---- */
 
 /* Converts `overdue_ms`, the cluster time at which the job became overdue by its policy, to wall-clock time. If the job
- * has succeeded since the policy was created, the wall-clock time of that success gives an exact result. Otherwise the
- * result comes from the current offset between the two clocks, and is rounded down to whole seconds to hide their
- * drift. */
+ * has succeeded since the policy was created, the wall-clock time of that success gives an exact result. But the table
+ * stores no wall-clock time for the creation of a policy. So without such a success, the result comes from the current
+ * offset between the two clocks, and is rounded down to whole seconds to hide their drift. */
 static int64_t overdue_wall_ms(const struct lock_table *table, uint64_t overdue_ms)
 {
     const struct schedule_image *image = &table->draft.image;
