@@ -185,7 +185,7 @@ static bool is_same_request(const struct acquire_command *command, const struct 
 }
 
 /* True if a kept run has the idempotency key, which decides the request. A decline is never a repeat, since it must not
- * be granted. Nor is a provisional request whose earlier grant has ended unconfirmed. */
+ * be granted. A provisional request whose earlier grant has ended unconfirmed is not a repeat either. */
 static bool acquire_is_repeat(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
@@ -359,7 +359,8 @@ static bool is_named_by_service(const struct acquire_command *command, const str
 }
 
 /* Checks the occurrence `key`. If the time zone's rules have changed, the same firing may already have been granted
- * under another instant. That instant is then checked instead. */
+ * under another instant. The acquire is then treated as a request for that instant, both in the checks and in a
+ * grant. */
 static bool acquire_refuses_instant(struct acquisition *acquisition, const struct occurrence_key *key)
 {
     const struct acquire_command *command = acquisition->command;

@@ -2,8 +2,8 @@
  *
  * The *ledger* is a schedule's record of what became of each firing. A tick opens a ledger record for each due instant,
  * records a *gap* of older ones as one range of misses, and moves the timetable's cursor, the first instant that no
- * tick has opened. It also closes the waiting records whose window ended at least FIRING_GRACE_MS ago, and the oldest
- * ones beyond LIMIT_OPEN_FIRINGS.
+ * tick has opened. It also closes open records that have no live grant: those whose window ended at least
+ * FIRING_GRACE_MS ago, and the oldest planned ones while more than LIMIT_OPEN_FIRINGS are open.
  *
  * The schedule's floor is the newest instant that it has forgotten, so an instant at or below the floor may have run.
  * Such an instant gets a record only if its occurrence is remembered, and a gap that begins there gets no range.
