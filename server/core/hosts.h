@@ -38,8 +38,8 @@ void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
                             bool (*visit)(void *arg, const struct host_view *host), void *arg);
 /* Returns the host on which the batond node `node` runs, or an absent slice if that is unknown. A host with the same
  * name as the node is preferred, and the result is then the slice `node` itself. Otherwise the result is the host that
- * reports the same boot id as the node, provided that there is exactly one, and that it isn't named like another
- * node. */
+ * was matched to the node as the only one with the node's boot id, unless that host is named like another node. The
+ * match lasts even if the host reports a new boot id (commands/node.c). */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node);
 /* True if a job is rebooting the node's host. */
 bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node);

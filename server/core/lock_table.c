@@ -3,8 +3,9 @@
  * unpacks its schedule into the table's draft, decides, and stores the draft with table_keep if anything has changed.
  * Only a bug or a lack of memory can make either step fail, and both abort the process (law 8).
  *
- * A *schedule* is everything that is stored under one lock name. The *state time* is the latest leader's time that an
- * applied entry has carried. The laws are listed in ARCHITECTURE.md. */
+ * A *schedule* is everything that is stored under one lock name. The *state time* is the table's clock: each entry
+ * carries the leader's cluster time, and the state time is the largest one that has been applied. The laws are listed
+ * in ARCHITECTURE.md. */
 #include "core/lock_table.h"
 
 #include <stdlib.h>

@@ -43,7 +43,8 @@ static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
  *
  * Pauses and drains from before feature version 8 have only a deadline in state time, the table's own clock. That clock
  * has stood still since the save, so they would last longer by the age of the saved state. To prevent that, they get
- * the wall-clock end that they showed when the state was saved. */
+ * the wall-clock end that they showed when the state was saved, computed from the state's best estimate of the wall
+ * clock. */
 static void raise_feature_version(struct lock_table *table)
 {
     bool has_wall_ends = table->numbers.rules_version >= RULES_VERSION_WALL_END;

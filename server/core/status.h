@@ -255,7 +255,8 @@ struct job_notes {
     struct slow_run slow_run;
     int64_t closed_s; /* the first future firing that is already closed; 0: none */
     struct long_lock long_lock;
-    /* The job's script keeps requesting firings this long before they are due; 0: it does not. */
+    /* The job's script keeps requesting the lock this long before a firing is due, and so gets the previous firing.
+     * 0: it does not. */
     uint64_t early_lead_ms;
 };
 
