@@ -21,8 +21,9 @@ void actions_close(struct lock_table *table);
  * `table->fleet`. */
 struct table_action *actions_next(struct ordered_cursor *at);
 struct ordered_cursor actions_seek_after(const struct lock_table *table, uint64_t number);
-/* Gives the action the next number, and records it. An older action may be dropped to make room. The limits, per
- * subject and in total, apply separately to changes of settings (`action_is_setting`) and to all other actions. */
+/* Gives the action the next number, and records it. The number of actions is limited per subject and in total. If a
+ * limit is reached, the oldest action under that limit is dropped. Changes of settings (`action_is_setting`) and all
+ * other actions are counted separately. */
 void actions_add(struct lock_table *table, struct action_image image);
 /* Loads an action from a snapshot, or an acknowledgement if the image's number is 0. Returns false if the image is
  * invalid or exceeds a limit. */

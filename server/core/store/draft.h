@@ -55,8 +55,8 @@ bool table_has_room(const struct lock_table *table, struct table_growth growth);
 /* Whether there is room to store the table's draft in place of the schedule `handle` (NULL: as a new schedule). A draft
  * that is no larger than the stored schedule always fits. With `no_growth`, a larger one never does. */
 bool table_draft_fits(const struct lock_table *table, const struct table_handle *handle, bool no_growth);
-/* Whether the state can grow by `bytes`, counting its reserved part as free. This is the capacity check for items other
- * than schedules, such as groups and freezes. It is also used for two additions to a schedule: the message of a
+/* Whether the state can grow by `bytes`, counting its reserved part as free. This is the capacity check for most items
+ * other than schedules, such as groups and freezes. It is also used for two additions to a schedule: the message of a
  * release, and the record that an admin has stopped an occurrence. */
 bool table_has_room_for(const struct lock_table *table, uint64_t bytes);
 

@@ -138,9 +138,9 @@ uint64_t drains_next_ms(const struct lock_table *table);              /* the ear
 /* Whether any drain has a wall-clock end at or before the agreed time `wall_ms`. */
 bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms);
 void drains_end_due(struct lock_table *table);
-/* Sets the wall-clock end of the existing drains when the table is upgraded to the feature version that has such ends.
- * Each deadline is converted with the state time and the wall-clock time in `clocks`. An endless drain gets no end, and
- * no drain does if `clocks` has no agreed time. */
+/* Sets the wall-clock end of the existing drains when the table is upgraded to the feature version that has such ends,
+ * or is restored from a backup of an earlier version. Each deadline is converted with the state time and the wall-clock
+ * time in `clocks`. An endless drain gets no end, and no drain does if `clocks` has no agreed time. */
 void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 
 /* ---- nodes.c ---- */

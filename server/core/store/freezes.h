@@ -32,9 +32,9 @@ void freezes_end_due(struct lock_table *table);
 uint64_t freezes_next_ms(const struct lock_table *table); /* the earliest deadline, or SCHEDULE_NEVER_MS */
 /* Whether any freeze has a wall-clock end at or before the agreed time `wall_ms`. */
 bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms);
-/* Sets the wall-clock end of the existing freezes when the table is upgraded to the feature version that has such ends.
- * Each deadline is converted with the state time and the wall-clock time in `clocks`. The freeze of a restore gets no
- * end, and no freeze does if `clocks` has no agreed time. */
+/* Sets the wall-clock end of the existing freezes when the table is upgraded to the feature version that has such ends,
+ * or is restored from a backup of an earlier version. Each deadline is converted with the state time and the wall-clock
+ * time in `clocks`. The freeze of a restore gets no end, and no freeze does if `clocks` has no agreed time. */
 void freezes_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 /* Returns the state time at which the freeze ends. That is its deadline, or its wall-clock end if that is earlier and
  * there is an agreed time. */

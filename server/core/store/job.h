@@ -18,8 +18,9 @@
  * - Where the job's hosts disagree, the strictest value wins: the lowest `parallel`, the longest turn pause, `halts` if
  *   any host has it, and the lowest `max_failures` among the hosts with `halts`. A former participant counts for
  *   `parallel` while it has a grant.
- * - If `own` has no group, or no parents, they are inherited from a participant. `key_of_binding` decides which
- *   participants qualify, and the first by id is used.
+ * - If `own` has no group, or no parents, they are inherited from the first participant, by id, that has them. From
+ *   feature version 6 on, while an undrained participant has an agent that is up, only the participants that an agent
+ *   lists qualify for this.
  * - The stage and `reboots` are always those of `own`. */
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own);
 /* These two return `parallel` and `max_failures` as a number of hosts. A percentage refers to the job's undrained

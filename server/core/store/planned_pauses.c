@@ -159,8 +159,8 @@ static const struct planned_pause *store(struct lock_table *table, const struct 
 /* ---- the start of a pause ---- */
 
 /* Whether the scope was unpaused for a while between its existing freeze, `before`, and the plan: the freeze's
- * wall-clock end lies more than DRIFT_MS before the plan's start. Such an old freeze can still be stored after an
- * outage, when a single log entry both begins the plan and ends the freeze. */
+ * wall-clock end lies more than DRIFT_MS before the plan's start. The table can still hold such a freeze after an
+ * outage, because the first log entry afterwards begins the plan before it ends the freeze. */
 static bool has_gap_before(const struct planned_pause *pause, const struct table_freeze *before)
 {
     return before->end_wall_ms != WALL_END_NONE && before->end_wall_ms < pause->start_s * 1000 - DRIFT_MS;

@@ -46,8 +46,8 @@ bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms);
  * before `freezes_end_due`, so that a plan can continue a freeze that is ending. */
 void planned_pauses_advance(struct lock_table *table);
 
-/* Finds a plan that covers the schedule and must block an acquire although the plan has not begun, or returns NULL. A
- * plan blocks if its period contains either of two times:
+/* Finds a plan that covers the schedule and must block an acquire or a reboot although the plan has not begun, or
+ * returns NULL. A plan blocks if its period contains either of two times:
  * - the estimated wall-clock time, because no plan begins while the nodes have no agreed time;
  * - `instant_s`, the planned time of the requested firing (0: none), because a host may request the lock early. */
 const struct planned_pause *planned_pauses_find_blocking(const struct lock_table *table, struct slice schedule_id,

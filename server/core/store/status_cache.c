@@ -6,7 +6,7 @@
 
 /* When an agent or its host changes, the cache entry of each job that the agent lists is dropped. If more than this
  * many entries are dropped that way between two reads of the cache, the whole cache is cleared instead, which takes
- * constant time. That bounds the work of applying a log entry that changes many hosts. */
+ * constant time. That bounds the work of applying log entries when many hosts change at once. */
 #define DROPS_MAX (2 * (size_t)LIMIT_AGENT_JOBS)
 
 void status_cache_drop_slot(struct status_cache *cache, uint32_t slot)

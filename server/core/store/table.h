@@ -42,9 +42,10 @@
 #define TABLE_NO_SLOT          UINT32_MAX
 #define TABLE_NOT_DUE          UINT32_MAX
 #define TABLE_SWEEP            256u /* how many dead blocks each log entry frees */
-/* How many blocks are freed from the `dead` lists each time that a block is put on the `doomed` lists. One change can
- * doom two blocks, a schedule and its chunk, so freeing is faster. The memory that the previous snapshot left behind is
- * thus freed before the current snapshot has held back as much, even if the log entries are few and large. */
+/* How many blocks are freed from the `dead` lists each time that a schedule or a `struct table_block` is put on the
+ * `doomed` lists. A schedule's chunk may be doomed along with the schedule, so up to two blocks are doomed for every
+ * four that are freed. The memory that the previous snapshot left behind is thus freed before the current snapshot has
+ * held back as much, even if the log entries are few and large. */
 #define TABLE_SWEEP_PER_DOOMED 4u
 
 /* Times are clamped to these values, so that adding a duration cannot overflow. */

@@ -240,8 +240,9 @@ static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
 }
 
 /* Counts the runs since the last success that failed or expired, and finds the time of the latest expiry among all kept
- * runs. A success is whatever `run_is_success` accepts, which includes a success that was reported late. All other
- * runs, such as running, abandoned or revoked ones, are neither counted nor end the count. */
+ * runs. A success is whatever `run_is_success` accepts, which includes a success that was reported late. An expired run
+ * is counted only if it counts as an attempt (`run_counts`). All other runs, such as those that are running or were
+ * abandoned, revoked or released as `ended`, are skipped. */
 static void count_failures(const struct schedule_image *image, struct schedule_statistics *statistics)
 {
     for (size_t i = image->n_runs; i-- > 0 && !run_is_success(&image->runs[i]);) {
