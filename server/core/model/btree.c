@@ -21,8 +21,8 @@
 
 #define PAGE_LEN_MAX    60u
 #define PAGE_LEN_MIN    20u /* the root may have fewer entries */
-/* A full page moves entries to a sibling only if the sibling has at most this many. The move then frees several
- * entries. */
+/* A full page moves entries to a sibling only if the sibling has at most this many. The full page then gains room for
+ * several entries. */
 #define PAGE_LEN_GIVEN  52u
 #define PAGE_LEN_MERGED 45u /* two pages are merged only if they have at most this many entries together */
 #define HEIGHT_MAX      15u /* PAGE_LEN_MIN to this power exceeds the number of 64-bit values */

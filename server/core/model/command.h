@@ -40,7 +40,7 @@ enum run_outcome {
      * feature version 4.
      *
      * The expiry of a lock with `lets_expire` also gives this outcome, but with other rules (run_result.h): the run is
-     * presumed to have succeeded, and if its holder later reports a failure, the occurrence may run again. */
+     * presumed to have succeeded until its holder reports otherwise. A reported failure still uses up the attempt. */
     RUN_ENDED,
 };
 #define RUN_OUTCOME_NONE (-1) /* in `late_outcome`: nothing was reported after the run had ended */
@@ -214,9 +214,9 @@ struct release_command {
     /* The details that the holder reports, which are stored with the run. The message is kept only if there is room,
      * and for at most LIMIT_RUNS_PER_SCHEDULE runs. Since feature version 4.
      *
-     * A release can arrive after its run has expired, been revoked or lapsed unconfirmed. The release is then refused
-     * as LOCK_LOST, but its outcome is stored as the run's *late outcome*, and the occurrence's attempts are recounted
-     * (run_counts). The late outcomes `succeeded` and `ended` are special:
+     * A release can arrive after its grant has expired, has lapsed unconfirmed, or has lost its slot to a revocation.
+     * The release is then refused as LOCK_LOST, but its outcome is stored as the run's *late outcome*, and the
+     * occurrence's attempts are recounted (run_counts). The late outcomes `succeeded` and `ended` are special:
      * - Only they are accepted for a lapsed run.
      * - Only they can replace an earlier late outcome, and nothing replaces them.
      * - They close the occurrence even if it has been granted again. If the new grant is unconfirmed, it is
@@ -284,8 +284,8 @@ struct delete_group_command {
 };
 
 /* Sets a freeze, which refuses new grants in its scope until it ends. It replaces an earlier freeze with the same
- * scope. No freeze blocks the lock of a `baton notify` process. A forced trigger ignores all freezes except the freeze
- * that a restore from a backup sets. */
+ * scope, unless a restore from a backup has set that freeze and it ends later. No freeze blocks the lock of a `baton
+ * notify` process. A forced trigger ignores all freezes except that of a restore. */
 struct put_freeze_command {
     struct slice scope; /* "*", a schedule id, or a prefix followed by '*' */
     struct slice actor;
@@ -372,10 +372,11 @@ struct delete_timetable_command {
  * `instants_s` lists the firings that have come due. The *gap* consists of older instants, which are normally recorded
  * as one range of misses. See commands/tick.c.
  *
- * The tick does nothing unless the wall clock is agreed and the times ascend: from `expected_next_s` through the gap
- * and `instants_s` to `next_s`. If the timetable has no `window_ms`, a firing's window ends at the tick's next instant,
- * or at `next_s`. A tick with neither a gap nor instants opens no firing. Any tick may delete a schedule that no host
- * has requested for LIMIT_FORGET_MS. The outcome is always DONE, with `repeated` if nothing changed. */
+ * The wall clock must be agreed, the gap, `instants_s` and `next_s` must be in ascending order, and neither the gap nor
+ * an instant may precede `expected_next_s`. Otherwise the tick does nothing. If the timetable has no `window_ms`, a
+ * firing's window ends at the tick's next instant, or at `next_s`. A tick with neither a gap nor instants only closes
+ * records and moves the cursor, and may move the cursor back (ledger/cursor.h). Any tick may delete a schedule that no
+ * host has requested for LIMIT_FORGET_MS. The outcome is always DONE, with `repeated` if nothing changed. */
 struct tick_command {
     struct slice schedule_id;
     uint64_t hash;           /* `timetable_plan.hash` as the leader saw it */
@@ -413,7 +414,8 @@ struct trigger_command {
 struct resume_command {
     struct slice schedule_id;
     /* The host whose halt is to end; absent: all halts of the job end. If the named host holds a lock, a later failure
-     * of that run causes no halt either. Since feature version 6. */
+     * of that run causes no halt either. This field needs feature version 6. A resume ends only the halts that failed
+     * runs have left, not a halt by a host that is down. */
     struct slice host;
 };
 

@@ -8,9 +8,9 @@
  *
  * docs/internals/rolling.md says which file enforces which rule.
  *
- * A *round* is one firing of a rolling job, and a *turn* is one host's part of a round. A *halt* keeps the job's
- * other hosts from starting, because one has failed or is down. *State time* is the lock table's monotonic clock, by
- * which locks expire. */
+ * A *round* is one firing of a rolling job, and a *turn* is one host's part of a round. A *halt* keeps the job's other
+ * hosts from starting, because one has failed or is down. Only a failure is stored as a halt (`struct halt_image`).
+ * *State time* is the lock table's monotonic clock, by which locks expire. */
 #ifndef BATON_CORE_MODEL_CONSTRAINTS_H
 #define BATON_CORE_MODEL_CONSTRAINTS_H
 

@@ -4,8 +4,8 @@
  *
  * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
  * *trigger* is an extra firing that an admin opens. A *declarer* is a host that has sent a schedule's timetable. A
- * *late outcome* is one that the holder reports after its run has ended. A *halt* keeps a rolling job's other hosts
- * from starting, because one has failed or is down. */
+ * *late outcome* is one that the holder reports after its run has ended. A *halt* records a failed run, which may keep
+ * a rolling job's other hosts from starting. */
 #ifndef BATON_CORE_MODEL_EVENT_H
 #define BATON_CORE_MODEL_EVENT_H
 

@@ -1,8 +1,8 @@
 /* feature_version: names each behaviour of the state machine that depends on the feature version (`rules_version`).
  *
  * The feature version is part of the replicated state. The code that applies log entries compares it with the names
- * below, and never uses the build's newest version, so that different builds in one cluster compute the same state. The
- * leader raises it with a COMMAND_RULES entry once the members support a higher one.
+ * below, and never uses the build's newest version, so that different builds in one cluster compute the same state (law
+ * 1 in ARCHITECTURE.md). The leader raises it with a COMMAND_RULES entry once the members support a higher one.
  *
  * Each comment says what holds at that version and above, in outline: the code that tests the name has the exact
  * conditions. The meaning of a released version never changes, because logs that were written under it are replayed.
@@ -123,8 +123,8 @@
 #define RULES_VERSION_CALENDAR           7u
 /* When the last agent of a job withdraws it, the table records that the job was removed. */
 #define RULES_VERSION_REMOVALS           7u
-/* If a known agent fails to start, its heartbeat updates only the stored error in its configuration. Whether the agent
- * counts as up, stopped or down does not change. */
+/* If a known agent fails to start, its heartbeat updates only `rejection`, the configuration error that the table
+ * stores for the agent. Whether the agent counts as up, stopped or down does not change. */
 #define RULES_VERSION_FAILED_START       7u
 /* A participant and its firings record the reboots that took place. */
 #define RULES_VERSION_REBOOT_HISTORY     7u

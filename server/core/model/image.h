@@ -3,8 +3,8 @@
  * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
  * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time.
  * *State time* is the lock table's monotonic clock, by which locks expire. It follows the leader's *cluster time*,
- * which log entries carry. The wall clock is *agreed* if a majority of voters has the same time. A *rolling job*
- * runs on every host. A *halt* keeps the job's other hosts from starting, because one has failed or is down. */
+ * which log entries carry. The wall clock is *agreed* if a majority of voters has the same time. A *rolling job* runs
+ * on every host. A *halt* records a failed run, which may keep the job's other hosts from starting. */
 #ifndef BATON_CORE_MODEL_IMAGE_H
 #define BATON_CORE_MODEL_IMAGE_H
 

@@ -4,8 +4,8 @@
  * message. Each function here returns the structured field if that is set, and parses the message otherwise. The
  * wordings that it looks for are those of released programs, so they must stay even if a message is reworded.
  *
- * A `refusal_note` records why an acquire was refused. A *rejection* is a problem with its configuration that an
- * agent reports. */
+ * A `refusal_note` records why an acquire was refused. A *rejection* is an agent's report of a problem with its
+ * configuration. */
 #ifndef BATON_CORE_MODEL_LEGACY_TEXT_H
 #define BATON_CORE_MODEL_LEGACY_TEXT_H
 

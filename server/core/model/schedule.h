@@ -10,9 +10,9 @@
  * or reference count, and a held lock takes little memory.
  *
  * An *occurrence* is the name of a firing, usually its planned time. The *floor* is the newest past instant that was
- * dropped from the remembered occurrences. The *ledger* is a schedule's record of what became of each firing. A
- * *tick* is the leader's command that opens and closes firings. A *halt* keeps a rolling job's other hosts from
- * starting, because one has failed or is down. */
+ * dropped from the remembered occurrences. The *ledger* is a schedule's record of what became of each firing. A *tick*
+ * is the leader's command that opens and closes firings. A *halt* records a failed run, which may keep a rolling job's
+ * other hosts from starting. */
 #ifndef BATON_CORE_MODEL_SCHEDULE_H
 #define BATON_CORE_MODEL_SCHEDULE_H
 
