@@ -15,11 +15,11 @@
 
 struct timer; /* owned by the implementation */
 
-/* A deferred callback. Once posted, it runs once: after the loop has handled the current I/O events, or before it next
- * polls for I/O, whichever comes first. replica uses one to batch an iteration's commands into one log entry. The
- * caller owns the struct, which must stay valid until `run` is called or the post is cancelled. Posting it while it is
- * queued has no effect. `run` may post it again, which can't starve I/O, although the next call may come before the
- * next poll. Zero-initialize it, then set `run` and `data`. */
+/* A deferred callback. The loop runs posted callbacks in rounds: in batond, after it has handled the I/O events, and
+ * again before it polls for more. A posted callback runs once, in the next round that begins. replica uses a post to
+ * batch an iteration's commands into one log entry. The caller owns the struct, which must stay valid until `run` is
+ * called or the post is cancelled. Posting it while it is queued has no effect. `run` may post it again for the
+ * following round, which can't starve I/O. Zero-initialize it, then set `run` and `data`. */
 struct post {
     void (*run)(struct post *post);
     void *data;
