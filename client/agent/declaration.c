@@ -42,12 +42,13 @@ static json_t *source_render(const struct config_job *job)
     return job->line > 0 ? json_sprintf("%s:%d", path, job->line) : json_string(path);
 }
 
-/* Adds two time limits to `details`, which tell the service when it can stop expecting requests for a firing. Both
- * count from the firing's planned time, and 0 means until the end of the firing's window.
- * - `first_request_within_ms` is how late a host may make its first request. It is 0 if the job catches up on missed
- *   firings.
- * - `last_request_within_ms` is how long a refused host keeps trying. It is 0 if the job's hosts keep trying for the
- *   whole window, even while the job is paused. */
+/* Adds two time limits to `details`, which tell the service when it can stop expecting requests for a firing. 0 means
+ * until the end of the firing's window.
+ * - `first_request_within_ms` is how long after the planned time a host may make its first request. It is 0 if the job
+ *   catches up on missed firings.
+ * - `last_request_within_ms` is how long hosts keep trying after a refusal that they don't wait out. It is 0 if the
+ *   job's hosts keep trying for the whole window, even while the job is paused. The service knows which refusals are
+ *   always waited out, and from when the limit counts (core/ledger/last_request.c). */
 static bool details_add_request_limits(json_t *details, const struct config_job *job)
 {
     const struct firing_rules rules = pending_rules(job);

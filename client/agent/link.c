@@ -156,8 +156,8 @@ static bool is_in_time(const struct link_request *request)
 }
 
 /* Whether an acquire that got status 400 in a batch must be sent again as a request of its own. The cause may be an old
- * node that rejects a field that it does not know. The code for single requests handles and explains that case, and
- * sending them singly keeps one acquire from failing the rest of the batch. */
+ * node that rejects a field that it does not know. The code for single requests handles and explains that case for each
+ * acquire separately, so one acquire does not make the rest of the batch fail. */
 static bool needs_single_route(const struct acquire_item *item)
 {
     return item->reply.result.http_status == 400 &&

@@ -39,8 +39,9 @@ void link_configure(struct link *link, struct baton *client, const struct baton_
 void link_ask(struct link *link, struct link_request *request);
 
 /* Releases a grant that `request` has received but that will not be used. `token` is the grant's fencing token. The
- * release is sent through `client`, which the link takes over; if `client` is NULL, nothing is sent. During an outage,
- * the link retries until `item.repeat_until_ns` or `link_cancel`. */
+ * release is sent through `client`, which the link takes over. Nothing is sent if `client` is NULL, or if no thread can
+ * be started. Otherwise the link tries at least once, and during an outage it retries until `item.repeat_until_ns` or
+ * `link_cancel`. */
 void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token);
 
 /* While `is_suspended` is set, a new request never becomes a waiter, but is batched like the others. The `room` of

@@ -1,6 +1,7 @@
-/* The agent's event loop. Each iteration waits for an event, reads the clocks, the signals and the children's events,
- * and then lets each module do its work. Work that may block on a disk normally runs as a task on another thread
- * (tasks/task.h). */
+/* The agent's event loop. It wakes for a signal, a step of the clock, a monitoring request, an event from a child
+ * process, a notice from the sync thread (sync/sync.h), a response to a lock request (link.h), the end of a task, or a
+ * timeout. Each iteration reads the clocks, the signals and the children's events, and then lets each module do its
+ * work. Work that may block on a disk normally runs as a task on another thread (tasks/task.h). */
 #include <poll.h>
 #include <signal.h>
 #include <sys/param.h>

@@ -407,9 +407,9 @@ void request_compare(const struct agent *agent, struct pending *pending)
     if (pending->config == NULL || job == NULL) {
         return;
     }
-    /* A `baton run` that has not started its command after START_MS is presumably sleeping through the job's retry
-     * delay, because the service does not enforce that delay. Abort the start, so that the firing starts over with the
-     * reloaded job. */
+    /* The service normally enforces the job's retry delay. If this host's timetable is not the one in force there,
+     * `baton run` sleeps through that delay itself. A `baton run` that has not started its command after START_MS is
+     * presumably doing that. Abort the start, so that the firing starts over with the reloaded job. */
     if (pending->child.pid != 0) {
         if (pending->firing.state == FIRING_STARTING && agent->now.boot_ms > pending->child.launched_ms + START_MS) {
             pending_tell(pending, FIRING_EDITED, &agent->now);

@@ -170,13 +170,15 @@ static const char *check_entry(const struct stat *status, bool may_be_users)
 }
 
 /* For a root agent: decides whether the file, which belongs to `uid`, is a *user's own crontab*, whose jobs get only
- * that user's rights. If so, sets file->owner. Returns why the file is refused, or NULL.
- *
- * A file is such a crontab if it is in cron's spool, is named after its owner, or belongs to a known user and is one of
- * several paths on the command line. Root's crontab is not, and a file in the spool or a directory is refused if its
- * owner is neither root nor the user that it is named after. Any other file that the command line names runs with
- * root's rights, unless the lookup of its owner times out. The operator vouches for the file by naming it, and
- * checkouts and bind mounts rarely belong to root. */
+ * that user's rights. If so, sets file->owner. Returns why the file is refused, or NULL. The first matching rule
+ * applies:
+ * - Root's file runs with root's rights, unless it is in cron's spool under another name than "root".
+ * - A file that is named after its owner is that user's own crontab. So is a file of root in the spool, which counts
+ *   for the user that it is named after.
+ * - The file is refused if the lookup of its owner times out, or if it is in the spool or was found in a directory.
+ * - One of several paths on the command line is its owner's own crontab, if the owner has an account.
+ * - Any other file runs with root's rights. The operator vouches for the file by naming it on the command line, and
+ *   checkouts and bind mounts rarely belong to root. */
 static const char *find_owner(struct config_files *files, struct config_file *file, uid_t uid)
 {
     char real[PATH_MAX];

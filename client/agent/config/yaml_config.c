@@ -1,9 +1,12 @@
 /* Reads the main YAML file and the files that it includes into one configuration.
  *
  * An error in an included file ends the load. With `is_tolerant`, config.c then repeats the load with that file's last
- * valid text, if any, and two errors only omit the one job, because a change in another file can cause them: another
- * file has taken the job's name, or the *parent* (a job in its `after`) whose timetable it inherits is missing. See
- * is_edited for an exception to the second. */
+ * valid text, if there is any.
+ *
+ * With `is_tolerant`, two errors omit only the affected job, because a change in another file can cause them:
+ * - Another file has taken the job's name.
+ * - The job inherits its timetable from a *parent* (a job in its `after`), and that parent is missing. is_edited
+ *   describes an exception. */
 #include <glob.h>
 #include <jansson.h>
 #include <stdio.h>

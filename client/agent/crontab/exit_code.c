@@ -1,5 +1,6 @@
-/* Finds shell lines whose exit code misreports the job's success (see exit_code.h). This is no complete shell parser.
- * It splits a line at the shell's operators, and looks for a few known patterns. */
+/* Finds shell lines whose exit code misreports the job's success (see exit_code.h). This is not a complete shell
+ * parser. It splits a line at the shell's operators, and looks for a few known patterns. A line that matches none of
+ * them gets no warning. */
 #include "agent/crontab/exit_code.h"
 
 #include <regex.h>
