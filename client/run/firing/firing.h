@@ -103,8 +103,8 @@ enum firing_event {
     FIRING_STARTED,      /* the agent's `baton run` has started the command, or resumes a stored turn */
     FIRING_ENDED,        /* the command of the agent's `baton run` has ended */
     FIRING_FAILED,       /* this host's attempt has failed; `attempts_left` attempts remain */
-    /* The grant was given back, because an earlier process on this host has tried the firing and another host has not.
-     * This host must let the other host go first. */
+    /* An earlier process on this host has failed the firing, and ended before it had let other hosts go first. Another
+     * host has not tried yet, so the grant was given back. */
     FIRING_FAILED_EARLIER,
     FIRING_HANDED_BACK,  /* the lock was given back, and this host may ask again */
     FIRING_ERROR,        /* a local error, such as a process that was killed or could not be started */
@@ -166,8 +166,8 @@ struct firing {
     /* Fields that `firing_decide` maintains. An agent that has just started also initializes them from the firing's
      * record in the ledger. */
     bool is_attempted; /* some host has made an attempt at this firing */
-    /* The firing was last held up by a constraint or by the job's `limit`. A drain, an outage or another error leaves
-     * this unchanged. */
+    /* The firing was last held up by a constraint or by the job's `limit`. An outage or another error leaves this
+     * unchanged, and in an agent so does a drain. */
     bool awaits_turn;
 
     /* Fields that belong to `firing_decide`: after its first call, the caller must not write them. They may all start

@@ -134,7 +134,8 @@ static void handle_outage(struct step *step, const struct baton_result *result)
     firing->is_settled = left_ms == 0;
     firing->queues = firing->queues && !step->rules->is_agent;
     step_back_off(step, 0, until_ms);
-    /* If the service has sent a retry delay (`remaining_ms`), wait at least that long, but not beyond `until_ms`. */
+    /* If the service has said when to ask again (`remaining_ms`), wait at least that long, but not beyond
+     * `until_ms`. */
     firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, left_ms));
 }
 

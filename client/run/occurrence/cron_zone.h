@@ -13,11 +13,12 @@
  * failure, returns false with a message in `why`. */
 bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, size_t why_size);
 
-/* Makes `timetable`, which was parsed from `text`, follow cron's rule for daylight saving time. This applies only if a
- * cron daemon is an ancestor of this process, the minute or hour field begins with a wildcard, the expression doesn't
- * follow that rule already, and a clock change affects the current or the next firing. The function then returns true,
- * and writes the expression with "DST=cron" to `marked`, for declaring to the service. Otherwise it returns false and
- * changes nothing. */
+/* Makes `timetable`, which was parsed from `text`, follow cron's rule for daylight saving time, if all of this holds:
+ * - A cron daemon is an ancestor of this process.
+ * - The minute or hour field begins with a wildcard, and the expression doesn't follow cron's rule already.
+ * - A clock change affects the current or the next firing.
+ * The function then returns true, and writes the expression with "DST=cron" to `marked`, for declaring to the service.
+ * Otherwise it returns false and changes nothing. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES]);
 

@@ -28,7 +28,7 @@ struct relay_options {
     /* True if the command keeps running after `relay_close`, as `on_failure` does. The relay then keeps waiting for the
      * end of an incomplete line, instead of treating that line as the last one. */
     bool is_detached;
-    struct mail *mail; /* gets the output too, and is sent at the end unless it is empty or cancelled; NULL: none */
+    struct mail *mail; /* gets the output too; sent after the command ends, unless empty or cancelled; NULL: none */
     int archive;       /* a descriptor from `archive_begin` that gets the output too; 0: none */
     const char *schedule;
     const char *occurrence;  /* NULL: none */

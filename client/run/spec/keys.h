@@ -1,5 +1,5 @@
-/* keys: the table of job keys, which are the settings that a job can have. The code for these purposes iterates
- * over it:
+/* keys: the table of job keys, which are the settings that a job can have. The following code iterates over
+ * the table:
  *
  *     reading YAML, crontab comments and --set                    agent/config/keys.c
  *     options and --help of `baton run`; the agent's arguments    command_line.h
