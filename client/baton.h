@@ -83,7 +83,8 @@ enum baton_status {
     BATON_OK = 0,   /* the call succeeded */
     BATON_HELD = 1, /* the lock is already held; `holder` in the result names the holder */
     /* The service refused the request. `code` in the result is the reason, such as "occurrence_done" (this firing has
-     * already succeeded) or "frozen" (the job is paused, or held back by the constraint in `blocked_by`). */
+     * already succeeded) or "frozen" (an operator has paused the job or drained this host, or the constraint in
+     * `blocked_by` holds the job back). */
     BATON_REFUSED = 2,
     /* No node responded in time, or no response settled the request; `text` in the result says why. If an acquire
      * returns this, the job must not run. */
@@ -123,9 +124,9 @@ struct baton_result {
     char holder[BATON_NAME_MAX + 1]; /* with BATON_HELD: the holder of the lock */
     char text[1024];                 /* an error message for people; always set unless the status is BATON_OK */
     uint64_t minimum_ms;             /* with the code "ttl_too_short": the smallest TTL that is accepted */
-    /* How long the cause of the refusal still lasts: the other holder's lock, an operator's pause, a cool-down (a wait
-     * that the service imposes after a run), or the delay in a Retry-After header. 0 if unknown. Ignore it if `code` is
-     * "frozen" and `blocked_by` is set. */
+    /* How long the cause of the refusal still lasts: the other holder's lock, an operator's pause, a cool-down (the
+     * minimum time between two starts, or the delay before a retry), or the delay in a Retry-After header. 0 if
+     * unknown. Ignore it if `code` is "frozen" and `blocked_by` is set. */
     uint64_t remaining_ms;
     uint64_t facts;         /* bits of `enum baton_fact` */
     uint64_t attempts_left; /* with BATON_ATTEMPTS_KNOWN: the attempts that remain if the current one fails */
@@ -368,8 +369,9 @@ enum baton_outcome {
 };
 
 /* Releases the lock, and reports how the job ended. `lock` is freed whatever the status, and must not be used again.
- * - BATON_REFUSED with the code "lock_lost": the lock had already ended. A reported success still counts, as long as
- *   the service retains the run in its history.
+ * - BATON_REFUSED with the code "lock_lost": the lock had already ended. A reported success still counts. If the run
+ *   has dropped out of the service's history, the success counts only if the service still remembers the occurrence and
+ *   has not granted it again.
  * - BATON_UNAVAILABLE: the release may not have arrived, in which case the lock expires at the end of its TTL. */
 BATON_PUBLIC enum baton_status baton_release(struct baton_lock *lock, enum baton_outcome outcome,
                                              struct baton_result *result);
