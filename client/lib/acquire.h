@@ -49,7 +49,8 @@ uint64_t acquire_poll_delay_ms(uint64_t waited_ms);
 
 enum confirmation {
     CONFIRMATION_DONE,
-    CONFIRMATION_LAPSED, /* the provisional grant had ended, and counts as no run; `reply->lock` is freed */
+    /* The provisional grant had ended, without using one of the job's attempts. `reply->lock` is freed. */
+    CONFIRMATION_LAPSED,
     /* The job must not start, but the renewal may have taken effect. The caller should release `reply->lock` as
      * abandoned. */
     CONFIRMATION_FAILED,

@@ -1,7 +1,7 @@
 /* Validates a `struct baton_request`, and builds the JSON body of its acquire.
  *
- * An occurrence is the name of one scheduled run of a job, usually its planned time (an instant). A feature version is
- * the level of behaviour that all nodes of the cluster support. */
+ * A firing is a time at which a job is due, and an occurrence is its name, usually that time (an instant). A feature
+ * version is the level of behaviour that all nodes of the cluster support. */
 #include "lib/acquire_body.h"
 
 #include <string.h>

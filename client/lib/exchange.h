@@ -48,8 +48,10 @@ struct exchange {
     /* If not 0, sends "Expect: 100-continue", and waits at most this long for the interim response before it sends the
      * body. */
     uint64_t continue_ms;
-    uint64_t lookup_ms; /* the time limit for DNS, if there is a fallback; 0: EXCHANGE_LOOKUP_MS */
-    bool may_defer;     /* a failed DNS lookup ends the exchange, so that the caller tries other endpoints first */
+    /* A DNS lookup that takes longer counts as failed; 0: EXCHANGE_LOOKUP_MS. The limit applies only with `may_defer`,
+     * or if the endpoint has known addresses. */
+    uint64_t lookup_ms;
+    bool may_defer; /* a failed DNS lookup ends the exchange, so that the caller tries other endpoints first */
     bool is_acquire;
     bool needs_new_connection;
     bool closes_connection;

@@ -1,11 +1,11 @@
 /* baton_keep and baton_observe. A keeper is a thread with a client of its own, which renews one lock while its job runs
- * and reports the lock's events. For baton_observe, it only reports. The lock's deadline is the time until which the
- * job may rely on it.
+ * and reports the lock's events. For baton_observe, the keeper only reports. The deadline is the time until which the
+ * job may rely on the lock.
  *
- * It renews after a third of the lock's time, with jitter so that clients don't all renew at once. After a failure it
- * retries soon, at every endpoint, until the deadline. The last event is BATON_LOST, BATON_OVER, or BATON_REVOKED if
- * the revocation was forced. After any other BATON_REVOKED, BATON_OVER follows if the lock is still not released at its
- * deadline. */
+ * The keeper renews after a third of the lock's time, with jitter so that clients don't all renew at once. After a
+ * failure it retries soon, at every endpoint, until the deadline. The last event is BATON_LOST, BATON_OVER, or
+ * BATON_REVOKED if the revocation was forced. After any other BATON_REVOKED, BATON_OVER follows if the lock is still
+ * not released at its deadline. */
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>

@@ -78,8 +78,9 @@ void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchang
 const char *retry_endpoint_error(struct retry_plan *plan);
 
 /* Whether to give up before the timeout, because every endpoint is misconfigured. That takes enough attempts to get
- * past one bad node behind a load balancer. It is never true for a call with `is_for_held_lock` or `is_one_round`,
- * after a sign of an outage, or in these cases:
+ * past one bad node behind a load balancer. The result is false in these cases:
+ * - The call has `is_for_held_lock` or `is_one_round`.
+ * - An attempt has failed as in an ordinary outage.
  * - A host name doesn't resolve. It may belong to a pod that is being replaced.
  * - The client has reached the service before. Some proxies respond with 404 while the service restarts.
  * - The call is an acquire that got such a 404, or that waits. A warning is logged instead. */

@@ -13,9 +13,9 @@
 bool trust_only(CURL *easy, const char *ca_file) __attribute__((warn_unused_result));
 
 /* Makes the transfer trust the system's CAs; call it before any trust_only. In a statically linked program, these are
- * the bundle in SSL_CERT_FILE and the directory in SSL_CERT_DIR. Where a variable is unset, libcurl's compiled-in path
- * is used if it is readable, and for the bundle otherwise the distribution's. A program that uses the host's libcurl
- * keeps that library's defaults. */
+ * the bundle in SSL_CERT_FILE and the directory in SSL_CERT_DIR. If either variable is unset, libcurl's compiled-in
+ * path takes its place, provided that it is readable. The last choice for the bundle is the distribution's file. A
+ * program that uses the host's libcurl keeps that library's defaults. */
 void trust_system(CURL *easy);
 
 struct trust_failure {
