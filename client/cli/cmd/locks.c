@@ -163,8 +163,8 @@ static const struct show_field revoked_fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-/* Whether the revoked `run` may be attempted again. That requires an occurrence, which names the firing (the planned
- * execution) at which the run was an attempt. If the service has a record of that firing, any state but "failed" means
+/* Whether the revoked `run` may be attempted again. Only a run with an occurrence may. The occurrence names the run's
+ * firing, the time at which the job was due. If the service has a record of that firing, any state but "failed" means
  * yes. Without a record, the number of this attempt is compared with the "max_attempts" of the job's policy. */
 static bool is_retried(const struct request *request, const char *id, const json_t *run)
 {

@@ -27,9 +27,9 @@ struct forecast;
 struct forecast *forecast_open(const struct forecast_options *options);
 
 /* Adds `job`, an item of GET /status, to the forecast. A job without a timetable is ignored. For a rolling job, which
- * runs on each of its hosts, `least_turns` is the number of hosts that must run one after another because of its
- * group's slots, even if the job's `parallel` allows more at once. Returns false, with the reason in `why`, if the
- * job's timetable cannot be evaluated on this host. */
+ * runs on each of its hosts, `least_turns` is the minimum number of batches in which the hosts run. The group's slots
+ * impose that minimum, even if the job's `parallel` allows more hosts at once. Returns false, with the reason in `why`,
+ * if the job's timetable cannot be evaluated on this host. */
 bool forecast_add(struct forecast *forecast, const json_t *job, int64_t least_turns, char *why, size_t why_size);
 
 /* Returns the next firing as a new object, or NULL if none is left. Add all jobs before the first call. */

@@ -7,8 +7,8 @@
 
 /* Reads the job's hosts and pauses, and predicts the round. `job` is the response to GET /status/JOB, and `slots` maps
  * a concurrency group's name to its number of slots. If the job has no next firing, the prediction is for a `baton
- * trigger` at `now_s`. Returns a new object, or NULL after reporting that the job's hosts can't be read. Any later
- * error only sets `request->code`. */
+ * trigger` at `now_s`. Returns a new object, or NULL after reporting that the job's hosts can't be read. If a later
+ * request fails, the error is reported and sets `request->code`, but an object is still returned. */
 json_t *next_round_read(struct request *request, const json_t *job, const json_t *slots, int64_t now_s);
 
 /* For a rolling job in a concurrency group, returns the minimum number of turns that must run one after another. That
