@@ -37,8 +37,8 @@ size_t body_text_limit(enum body_format format);
 const char *body_content_type(enum body_format format);
 
 /* Returns the malloc'd request body for `text`. `format` must not be BODY_WORKFLOW. The message reports `total`
- * changes, such as a job's failure or recovery. `changes` is a JSON array with the first of them, and is consumed. Only
- * BODY_SLACK uses the array, so it may otherwise be NULL. */
+ * changes, such as a job's failure or recovery. `changes` is a JSON array that lists these changes, or only the first
+ * few, and is consumed. Only BODY_SLACK uses the array, so it may otherwise be NULL. */
 char *body_render(enum body_format format, const char *text, json_t *changes, size_t total);
 
 /* Merges two JSON objects, given as malloc'd text, and frees both. Returns the result as malloc'd text. */
