@@ -33,9 +33,9 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size);
 
 /* Switches a timetable that was parsed from `text` to the rule of Debian's cron for clock changes (see cron.h), and
- * writes `text` with the marker "DST=cron" to `marked`. Returns false and leaves the timetable unchanged if it already
- * has that rule, if no clock change from `after_s` to `until_s` affects a time that it matches, or if `marked` is too
- * small. */
+ * writes `text` with the marker "DST=cron" to `marked`. Returns false and leaves the timetable unchanged if `marked` is
+ * too small, or if the switch would change no firing. That is so if the timetable already behaves as under that rule,
+ * or if no clock change from `after_s` to `until_s` affects a time that it matches. */
 bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t after_s, int64_t until_s,
                         char marked[TIMETABLE_MARKED_BYTES]);
 
