@@ -177,7 +177,8 @@ struct api_events {
 };
 
 /* The timetable in the body of an acquire, as the client wrote it. The service validates it before adding it to the
- * command. A PUT of a timetable stores its `replace` and `calendar` here, but the timetable itself in its command. */
+ * command. A PUT of a timetable stores only its fields `replace` and `calendar` here; the timetable itself goes
+ * directly into the command. */
 struct api_inline_timetable {
     bool is_given;
     bool has_replace;

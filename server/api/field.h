@@ -124,8 +124,8 @@ struct slice string_of(const json_t *value); /* absent unless the value is a str
 void request_set(struct api_request *request, size_t at, const void *value, size_t size);
 void request_set_number(struct api_request *request, const struct field_row *row, uint64_t number);
 
-/* Each of these validates and stores one value, or renders an error response and returns false. take_acquisitions
- * accepts an invalid item, and stores the error as that item's result. */
+/* Each of these validates and stores one value, or renders an error response, which normally names the field, and
+ * returns false. An invalid item doesn't make take_acquisitions fail: the error is stored as that item's result. */
 bool take_value(const struct given *given) MUST_CHECK;
 bool take_metadata(const struct given *given) MUST_CHECK;
 bool take_occurrence(const struct given *given, struct slice text) MUST_CHECK;

@@ -48,8 +48,8 @@ const char *declaration_detail(enum declaration_status status);
 /* Appends the message of declaration_detail. If a cluster-wide limit was the cause, appends a message that names the
  * limit instead. */
 void declaration_write_detail(const struct outcome *outcome, struct buffer *detail);
-/* Writes the fields about the firing into the response to an acquire, whether it was granted or refused with 409. Some
- * of them are written only if `request->wants_notes` is set. */
+/* Writes the fields about the firing into the response to an acquire, whether it was granted or refused with 409. It is
+ * also called for a successful renewal. Some of the fields are written only if `request->wants_notes` is set. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 /* Writes the fields `phase` and `phase_since`, or nothing for PHASE_NONE. */
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms);
