@@ -392,9 +392,10 @@ void frame_encode(const struct frame *frame, struct buffer *body);
 /* Decodes and validates the body of a frame. The decoded frame points into `body`, and into `arena`, whose limit the
  * caller sets (frame_memory_factor). Log entries and chunks are not copied, and may have any alignment.
  *
- * Returns ERROR_INVALID unless the bytes are exactly one well-formed body of this kind. Lengths, counts and names are
- * checked here. The contents of log entries, snapshot chunks and a Raft configuration are not, and some ranges within a
- * command are left to the lock table. An unknown field is an error, except in a hello. */
+ * Returns ERROR_INVALID unless the bytes are exactly one well-formed body of this kind. Lengths, counts, names and the
+ * frame's own enumerations are checked here, so the caller need not check them. The contents of log entries, snapshot
+ * chunks and a Raft configuration are not checked, and some ranges within a command are left to the lock table. An
+ * unknown field is an error, except in a hello. */
 enum error frame_decode(enum frame_kind kind, struct slice body, struct arena *arena, struct frame *frame,
                         struct error_text *text) MUST_CHECK;
 
