@@ -74,8 +74,9 @@ void event_batch_clear(struct event_batch *batch); /* keeps the memory */
 void event_batch_add(struct event_batch *batch, const struct event_topic *topic, uint64_t place);
 /* Appends all pieces of `other`. The batch must have room for them. */
 void event_batch_append(struct event_batch *batch, const struct event_batch *other);
-/* Writes to `exchange` the events that pass `filter` and whose place is at least `place`. Local events pass the test of
- * the place. Adjacent events go out in a single write. Returns false if the stream was cut or has ended. */
+/* Writes to `exchange` the events that pass `filter` and whose place is at least `place`. Local events have no place,
+ * so only `filter` applies to them. Adjacent events go out in a single write. Returns false if the stream was cut or
+ * has ended. */
 bool event_batch_write(const struct event_batch *batch, const struct event_filter *filter, uint64_t place,
                        struct exchange *exchange) MUST_CHECK;
 
