@@ -36,9 +36,10 @@ enum next_attempt job_next_attempt(const struct job_status *job);
 /* Whether a run is under way that may end the job's problem. */
 bool job_is_being_retried(const struct job_status *job);
 
-/* Whether the job is failing, and can only be retried by running its script by hand, because that script, and no agent,
- * takes its lock over HTTP. The script has to be granted a firing for that. False for a rolling job, while a retry is
- * running, and for a miss that has another remedy, such as one for a full group. */
+/* Whether the job is failing and has no agent that could retry it, because a script takes its lock over HTTP. For a
+ * retry, somebody has to run that script by hand, and the script has to be granted a firing. Returns false for a
+ * rolling job, and while a retry is running. Also returns false if the firing was missed for a reason that has another
+ * remedy, such as a full group. */
 bool job_awaits_script(const struct job_status *job);
 
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)
