@@ -3,11 +3,11 @@
  * that it has stored. No crash or log truncation lowers either. A process that starts below the watermark of an earlier
  * process of the same member was therefore rolled back.
  *
- * If both builds support WATERMARK_VERSION, a member sends each other member its own watermark, and the one that it
- * keeps for the recipient. That frame is the first on the stream (the connection to the member), so a rolled-back
- * node learns of the rollback before it gets any Raft message from a member that knows. It then stops taking part in
- * Raft, and exits once the others have had time to receive its own frame. They report it as rolled back until it is
- * replaced or has its data again.
+ * Each member sends every other member a frame with its own watermark, and the one that it keeps for the recipient,
+ * provided that the builds of both support WATERMARK_VERSION. That frame is the first on the stream (the connection to
+ * the member), so a rolled-back node learns of the rollback before it gets any Raft message from a member that knows.
+ * It then stops taking part in Raft, and exits once the others have had time to receive its own frame. They report it
+ * as rolled back until it is replaced or has its data again.
  *
  * The leader also notices when a member rejects entries that it has acknowledged in this term. That covers uncommitted
  * entries, and members whose build sends no watermarks. */

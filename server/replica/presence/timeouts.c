@@ -1,8 +1,8 @@
 /* timeouts: marks agents as down when their heartbeats stop, and forgets those that stay away. An agent is a `baton
  * agent` process, which runs a host's jobs. The leader checks all agents in a "pass", which it splits into bounded
- * steps. Each pass works out the earliest time at which an agent may be due for either, and the next pass starts
- * then. But passes start at most once a second, and, while the leader can handle requests, at least every
- * PASS_LATEST_NS. Only one entry with time-outs is in flight, so the table always reflects the earlier ones. */
+ * steps. Each pass works out the earliest time at which an agent may have to be marked as down or forgotten, and the
+ * next pass starts then. But passes start at most once a second, and, while the leader can handle requests, at least
+ * every PASS_LATEST_NS. Only one entry with time-outs is in flight, so the table always reflects the earlier ones. */
 #include "replica/presence/timeouts.h"
 
 #include <string.h>
@@ -13,8 +13,8 @@
 #define PASS_EVERY_NS  (1000u * NS_PER_MS)
 #define PASS_LATEST_NS (5000u * NS_PER_MS)
 #define STALL_NS       (2000u * NS_PER_MS)
-/* A step ends after the host at which its work reaches this many units. Each host and each agent that is checked
- * costs one unit, and so does each job of an agent that is to be forgotten. */
+/* The limit on the work of one step, in units. A step that reaches it still finishes its current host. Each host and
+ * each agent that is checked costs one unit, and so does each job of an agent that is to be forgotten. */
 #define STEP_WORK      1024u
 
 struct step {

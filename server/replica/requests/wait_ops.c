@@ -1,11 +1,12 @@
 /* wait_ops: the life cycle of an acquire with a wait.
  *
- * The leader queues a waiter for each such acquire, whether submitted here or forwarded. If no others are waiting,
- * the waiter is proposed at once, like any other acquire. Otherwise it is normally parked, which means that it waits
- * in its job's queue. A parked waiter is normally proposed when it could be granted, when waiting can't help it, or
- * when its wait ends. If the outcome is a temporary refusal and time remains, wait_ops_outcome parks the waiter
- * again, unless that was its last try, it is cancelled, or this node is closing or has lost leadership. Any other
- * outcome is the response. A proposed waiter is in a batch, this process's record of a log entry.
+ * The leader queues a waiter for each such acquire, whether submitted here or forwarded. If no others are waiting, the
+ * waiter is proposed at once, like any other acquire. Otherwise it is normally parked, which means that it waits in its
+ * job's queue. A parked waiter is normally proposed when it could be granted, when waiting can't help it, or when its
+ * wait ends. If the outcome is a temporary refusal and time remains, wait_ops_outcome parks the waiter again. Any other
+ * outcome is the response, and so is a temporary refusal on the waiter's last try. A waiter that is cancelled isn't
+ * parked again either, nor is any waiter while this node is closing or has lost leadership: its wait ends without an
+ * outcome. A proposed waiter is in a batch, this process's record of a log entry.
  *
  * A follower forwards the acquire like any other operation, but finds it again through a hash table, because thousands
  * may be outstanding. wait_cancel.c handles a client, stream or leader that goes away. */

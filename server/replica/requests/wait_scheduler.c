@@ -11,11 +11,11 @@
  * those already called. So a release probes about one waiter even if ten thousand wait. A turn makes at most
  * LIMIT_WAITER_LOOKS probes, and leaves the rest to the next turn.
  *
- * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor (the instant up to which
- * nothing may run), the window of a running firing ends, a host goes down, another job's reboot or pause ends, one
- * of a job's several groups gets a free slot, or constraints change in a schedule without a timetable. So a periodic
- * timer also probes a few waiters in rotation: participants of rolling jobs, waiters with an occurrence, and those
- * that have met such an obstacle.
+ * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor (the instant up to which it
+ * refuses forgotten occurrences), the window of a running firing ends, a host goes down, another job's reboot or pause
+ * ends, one of a job's several groups gets a free slot, or constraints change in a schedule without a timetable. So a
+ * periodic timer also probes a few waiters in rotation: participants of rolling jobs, waiters with an occurrence, and
+ * those that have met such an obstacle.
  *
  * A rolling job runs on each of its hosts, the "participants". A round is one of its firings, in which the hosts go
  * in ordered stages, and a turn pause is a delay between two hosts. A group is a set of jobs that share slots. */

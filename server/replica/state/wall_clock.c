@@ -1,9 +1,9 @@
 /* wall_clock: samples the members' wall clocks, and derives the agreed time from them.
  *
- * Each member requests the time of the others once a second, and when a stream opens, if both builds support that.
- * The remote clock was read at some point during the round trip, so a sample is an interval of that width, which
- * then advances with this node's monotonic clock. A slow response is dropped. So are all samples if the local wall
- * clock jumps relative to the monotonic clock, as it does after a suspend.
+ * Each member requests the time of the others once a second, and when a stream opens. Members whose build is too old
+ * for that are left out. The remote clock was read at some point during the round trip, so a sample is an interval of
+ * that width, which then advances with this node's monotonic clock. A slow response is dropped. So are all samples if
+ * the local wall clock jumps relative to the monotonic clock, as it does after a suspend.
  *
  * The agreed time is the median of the voters' clocks, provided that a majority is within REPLICA_CLOCK_TOLERANCE_MS of
  * it. Each interval contributes its point nearest to the local clock. So if all clocks are right, the agreed time is

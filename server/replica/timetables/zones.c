@@ -1,8 +1,8 @@
 /* zones: compares the members' time zone rules.
  *
- * Every node walks through the timetables, a few at a time, and collects their time zones, up to
- * LIMIT_COMPARED_ZONES and except UTC. For each zone it computes a digest of its own rules. After each walk it sends
- * the digests to the members whose builds support that, which compare them with those of their own last walk.
+ * Every node walks through the timetables, a few at a time, and collects up to LIMIT_COMPARED_ZONES of their time
+ * zones, leaving out UTC. For each zone it computes a digest of its own rules. After each walk it sends the digests to
+ * all members whose build understands them. Each member compares them with those of its own last walk.
  *
  * A digest covers the zone's UTC offsets from yesterday until a year from now. So releases of tzdata that differ only
  * in other zones, or in the past, count as equal, and nothing depends on how a distribution names or compiles a
