@@ -1,5 +1,6 @@
 /* events: handles GET /events, and passes the replica's events to the subscribers. A leader that has caught up also
- * passes them to the metrics and the log. service_record_event drops the events about failures that a job tolerates.
+ * passes them to the metrics and the log. service_record_event drops the EVENT_HALT of a host's failure that its
+ * rolling job tolerates (`max_failures`).
  *
  * A client that reconnects may name an event that it got from another node and that this node has not applied yet. The
  * handler then waits for a read barrier, after which this node has applied every event that any node has sent. An id

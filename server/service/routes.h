@@ -41,7 +41,8 @@ void scrapes_close(struct service *service);
 /* The time for which a scan of all jobs may run in one iteration of the event loop. */
 #define STATUS_PORTION_NS 2000000u
 struct status_time service_status_time(struct service *service);
-/* Handles a request that needs the state of jobs, normally in a later iteration of the event loop. */
+/* Queues a request that needs the state of jobs; a posted callback works on the queue and responds. While the service
+ * is stopping, the request gets 503 at once. */
 void request_show_status(struct request *request);
 void status_queue_open(struct service *service);
 void status_queue_end(struct service *service); /* responds to all queued requests with 503 */

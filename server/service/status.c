@@ -171,8 +171,8 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
 
 /* ---- rounds ---- */
 
-/* Renders one host of the current round. The size of the body doesn't shorten a round's list of hosts, but once the
- * body has reached LIMIT_JOB_PAGE_BYTES, their messages are left out. */
+/* Renders one host of the current round. Once the body has reached LIMIT_JOB_PAGE_BYTES, the round's remaining hosts
+ * are still listed, but their messages are left out. */
 static void rounds_add_host(void *arg, struct slice host, const struct firing_view *firing)
 {
     struct job_page *page = arg;

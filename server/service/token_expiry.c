@@ -1,5 +1,6 @@
 /* token_expiry: the check runs for every authenticated request, so its log lines are limited to one an hour for each
- * API token and client address. The expiry of the token allows one more line at once. */
+ * API token and client address. The warning before a token expires and the rejection afterwards are limited separately,
+ * so a recent warning doesn't suppress the line about a rejection. */
 #include "service/token_expiry.h"
 
 #include <arpa/inet.h>

@@ -464,9 +464,9 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
-/* Whether the replica should repeat this acquire if its outcome is unknown. It does not for a waiter or an item of a
- * batch, nor for a client that sent its own key: that client can retry on another node, which is better if this node is
- * cut off. */
+/* Whether the replica should repeat this acquire if its outcome is unknown. The replica doesn't if the client sent its
+ * own key: that client can retry on another node, which is better if this node is cut off. Nor does it repeat an
+ * acquire with a wait, or an item of a batch. */
 static bool request_is_repeated_for_client(const struct request *request)
 {
     return request->parsed.route == API_ACQUIRE && request->key_is_made && request->parsed.wait_ms == 0 &&

@@ -11,7 +11,8 @@
 
 enum {
     GIVE_BACK_DELAY_MS = 500,
-    /* How long an acquire is repeated to learn its outcome. A shorter TTL or release=no changes that. */
+    /* How long an acquire is repeated to learn its outcome, unless its TTL is shorter. With release=no,
+     * GIVE_BACK_PLANNED_EXPIRY_MS applies instead. */
     GIVE_BACK_UNKNOWN_MS = 600000,
     GIVE_BACK_PLANNED_EXPIRY_MS = 24 * 3600 * 1000,
 };
