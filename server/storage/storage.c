@@ -416,8 +416,9 @@ uint64_t storage_reserve_bytes(const struct storage *storage)
     return storage->options.snapshot_reserve_bytes + (storage->snapshots == NULL ? 0 : storage->snapshots->info.size);
 }
 
-/* Whether to warn about free space. `need` is the reserve: the space for the next segment and a snapshot. The result
- * becomes true well before the reserve is gone, so that an operator has time to act. */
+/* Whether to warn about free space. `need` is the reserve: the space for a snapshot and a margin, and for the next
+ * segment unless that is ready. The result becomes true well before the reserve is gone, so that an operator has time
+ * to act. */
 static bool space_is_low(const struct storage *storage, uint64_t need)
 {
     const struct storage_look *look = &storage->look;
