@@ -1,6 +1,6 @@
-/* log_writer: if no earlier lines are buffered, which is nearly always so, a line goes straight to write(2). What would
- * block is buffered, up to LIMIT_JOURNAL_BYTES, and each later line first tries to flush the buffer. Lines are dropped
- * if the buffer is full or a write fails. */
+/* log_writer: if no earlier lines are buffered, which is nearly always so, a line goes straight to write(2). Bytes that
+ * can't be written without blocking are buffered, up to LIMIT_JOURNAL_BYTES, and each later line first tries to flush
+ * the buffer. Lines are dropped if the buffer is full or a write fails. */
 #include "sys/log_writer.h"
 
 #include <errno.h>
