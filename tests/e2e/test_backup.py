@@ -71,6 +71,7 @@ def check_frozen_until_lifted(node, token):
     return granted["token"]
 
 
+@marks.takes(10)
 def test_a_backup_under_load_is_restored():
     path = os.path.join(ROOT, unique("under-load"))
     with Cluster() as cluster:
@@ -282,6 +283,7 @@ def damage(path, offset):
         file.write(bytes([byte ^ 1]))
 
 
+@marks.takes(10)
 def test_inspect_changes_nothing():
     node = new_node("looked-at")
     node.start().wait_ready()

@@ -239,6 +239,7 @@ def test_nodes_move_one_by_one_and_all_at_once() -> None:
         equal((site.host.etc / "client.env").read_text().count("127.0.0.3"), 3, "new endpoints")
 
 
+@marks.takes(10)
 def test_a_move_is_checked() -> None:
     first, second = entry("n1"), entry("n2")
     ca, node = init(first, second), Host()
@@ -309,6 +310,7 @@ def test_a_new_init_is_refused_with_advice_that_keeps_the_jobs() -> None:
     baton("bundle", "replace-ca", old, "--from", host.etc, code=74, says="wrote on a node")
 
 
+@marks.takes(10)
 def test_an_older_setup_does_not_name_added_nodes() -> None:
     ca, node, added = init(entry("n1")), Host(), entry("n2")
     baton("bundle", "add-node", ca, added)

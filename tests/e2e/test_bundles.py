@@ -120,6 +120,7 @@ def test_only_a_replaced_founder_of_three_joins() -> None:
     equal({name for name, text in contents(ca).items() if "join_token" in text}, {"n2.bundle"}, "bundles that join")
 
 
+@marks.takes(10)
 def test_an_edit_hides_no_revocation() -> None:
     ca = init(entry("n1"))
     node = Host()
@@ -151,6 +152,7 @@ def test_a_bound_token_must_fit_the_agents_holder() -> None:
     host.client(ca / "hosts.bundle", "--wait", "0", code=125, says="replaced the one bound to web")
 
 
+@marks.takes(10)
 def test_an_edited_tokens_file_must_let_a_rotated_token_expire() -> None:
     ca, node = init(entry("n1")), Host()
     node.node(ca / "n1.bundle")

@@ -162,7 +162,7 @@ def test_the_system_file_and_other_users() -> None:
         check("another user" in run(f"BATON_CLIENT_CONFIG={home.file}"), "root with another user's variable")
 
 
-@marks.takes(6)
+@marks.takes(10)
 def test_an_agent_starts_without_jobs_and_follows_the_file() -> None:
     with served() as (_, _, home), served() as (_, second, moved):
         agent = FileAgent("", endpoints=[home.url], env=home.variables)

@@ -101,6 +101,7 @@ def errors_name_their_cause(**variables):
         node.kill()
 
 
+@marks.takes(10)
 def test_errors_name_their_cause():
     errors_name_their_cause()
 

@@ -2,6 +2,7 @@
 
 import signal
 
+import marks
 from clients import Waiter
 from crowd import Crowd, allow_files
 from harness import Cluster, check, equal, leader_and_follower, unique, wait_for
@@ -158,6 +159,7 @@ def provoke_again(node, schedule, code):
     return node.acquire(schedule, holder="h" if code == "grant_ended" else "y", key=schedule if code == "grant_ended" else None)
 
 
+@marks.takes(10)
 def test_codes_of_a_cluster_that_cannot_decide():
     with Cluster(flags=["--election-timeout", "2000", "--heartbeat", "100", "--commit-timeout", "300"]) as cluster:
         cluster.start()

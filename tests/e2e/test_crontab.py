@@ -196,6 +196,7 @@ def test_a_line_that_is_removed_while_it_runs_leaves_no_timetable():
         equal((host.process.wait(30), is_declared(), len(lines_of(out))), (0, False, 1), "exit code, timetable and runs")
 
 
+@marks.takes(10)
 def test_a_restart_after_an_edit_does_not_repeat_the_firing():
     out, state = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("state"))
     state.mkdir()
@@ -211,6 +212,7 @@ def test_a_restart_after_an_edit_does_not_repeat_the_firing():
             check("new" not in lines_of(out), f"the firing is repeated at the step {name}")
 
 
+@marks.takes(10)
 def test_a_new_id_plans_from_now_after_a_reload_and_after_a_restart():
     out, state = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("state"))
     state.mkdir()

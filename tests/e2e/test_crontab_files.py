@@ -120,6 +120,7 @@ def test_an_invalid_file_is_a_problem_until_it_is_corrected() -> None:
         check("file_rejected" not in site.status(), "the problem is gone")
 
 
+@marks.takes(10)
 def test_a_config_map_is_reloaded_as_file_directory_and_yaml() -> None:
     site = Site()
 

@@ -229,6 +229,7 @@ def resume_forever(nodes, name, ending, told, wrong):
         last = events[-1].id if events else last
 
 
+@marks.takes(10)
 def test_readers_that_change_nodes_under_load_miss_nothing_and_see_nothing_twice():
     with Cluster() as cluster:
         cluster.start()

@@ -8,6 +8,7 @@ import socket
 import struct
 import threading
 
+import marks
 from harness import Cluster, check, check_held, end_load, equal, free_port, run_load, unique, wait_for
 from peerwire import (
     APPEND_ENTRIES, HELLO, KINDS, OPERATIONS, OUTCOMES, Back, Proxy, field_bytes, field_fixed64, field_varint,
@@ -85,26 +86,32 @@ def test_replayed_frames():
     return disturb(replay, keyed=False)
 
 
+@marks.takes(10)
 def test_altered_frames():
     return disturb(alter, keyed=False)
 
 
+@marks.takes(10)
 def test_duplicated_frames_with_a_key():
     return disturb(duplicate, keyed=True)
 
 
+@marks.takes(10)
 def test_replayed_frames_with_a_key():
     return disturb(replay, keyed=True)
 
 
+@marks.takes(10)
 def test_altered_frames_with_a_key():
     return disturb(alter, keyed=True)
 
 
+@marks.takes(10)
 def test_reordered_frames_with_a_key():
     return disturb(reorder, keyed=True)
 
 
+@marks.takes(10)
 def test_reflected_frames_with_a_key():
     return disturb(reflect, keyed=True)
 

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 
+import marks
 from harness import Cluster, Failure, Node, ROOT, check, equal, free_port, sanitizer_report, unique
 
 
@@ -52,6 +53,7 @@ def test_a_report_that_ends_at_its_marker_counts():
     equal(sanitizer_report("an ordinary line\n"), "", "a log without one")
 
 
+@marks.takes(10)
 def test_a_port_belongs_to_one_run():
     port = free_port()
     code = f"import harness; print(harness.lock_port({port}), harness.free_port() > 0)"

@@ -106,6 +106,7 @@ def test_member_unreachable():
             wait_gone(node, "member_unreachable")
 
 
+@marks.takes(10)
 def test_catching_up():
     """A node that comes back has many entries to write, to a disk that takes its time."""
     with Cluster(flags=["--disk-io", "pool", "--election-timeout", "3000"]) as cluster:
@@ -170,6 +171,7 @@ def test_stalled_loop():
         equal(node.acquire("x").status, 201, "it serves")
 
 
+@marks.takes(10)
 def test_stopping():
     """Seen by whoever was connected before: a stopping node takes no new connections."""
     with Cluster(flags=["--election-timeout", "3000"]) as cluster:

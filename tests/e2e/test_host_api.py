@@ -117,6 +117,7 @@ def test_declarers_follow_their_agents() -> None:
         equal(done(node.request("DELETE", f"{path}?holder={old}&agent=second"))["deleted"], True, "the last one")
 
 
+@marks.takes(10)
 def test_a_heartbeat_brings_the_triggers_of_its_jobs() -> None:
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]

@@ -3,9 +3,11 @@
 import os
 import shutil
 
+import marks
 from harness import Cluster, check, equal, unique, wait_for
 
 
+@marks.takes(10)
 def test_a_wiped_directory_does_not_make_a_new_voter():
     """The counter-example of docs/internals/membership.md: n1 and n2 acknowledge a lock, n2's directory is lost, n1 stops, n2 starts from
     SPEC. If it voted for n3, the lock would be granted again."""
@@ -59,6 +61,7 @@ def test_a_directory_of_another_node_is_refused():
         equal(sorted(os.listdir(n2.directory)), before, "files in the directory")
 
 
+@marks.takes(10)
 def test_a_directory_of_an_earlier_cluster_is_no_member():
     """All nodes were wiped and founded anew from the same SPEC; then n2's old directory comes back."""
     with Cluster() as cluster:

@@ -48,6 +48,7 @@ def wait_page(node: Node, missing: list[str], names: list[str]) -> None:
     wait_for(matches, f"{node.name} lacks the health of {missing}, and lists {names}", nodes=[node])
 
 
+@marks.takes(10)
 def test_one_node_lists_the_health_of_all() -> None:
     with Cluster(3) as cluster:
         authority = start_with_old_certificate(cluster)

@@ -152,6 +152,7 @@ def test_the_file_is_served_as_it_is():
         check(answer.status == 200 and answer.body.decode() == CONTRACT.text, "another file is served: build again")
 
 
+@marks.takes(10)
 def test_the_commands_of_the_page_work_when_they_are_pasted():
     """In the order of the page, on a new node. The introduction gets fencing token 1, and the operations' examples use 7."""
     with Cluster(size=1) as cluster:
@@ -263,6 +264,7 @@ def test_a_node_that_waits_for_its_cluster_says_so_to_everybody():
         equal(node.request("GET", "/health/ready").status, 503, "ready")
 
 
+@marks.takes(10)
 def test_without_a_leader_nothing_is_done_for_anybody():
     with Cluster() as cluster:
         cluster.start()

@@ -4,6 +4,7 @@ import json
 import re
 
 import ledger
+import marks
 from harness import Node, check, equal, leader_and_follower, unique, wait_for
 from program import OK, REFUSED, Client, columns_of, without_colour
 from test_metrics import Scrape
@@ -60,6 +61,7 @@ def test_an_expired_lock_names_the_request_that_releases_it() -> None:
     equal(cause(of_agent), "The last firing lost its lock without a result on db-1.", "an agent releases its locks itself")
 
 
+@marks.takes(10)
 def test_a_certificate_is_a_note_and_then_a_problem() -> None:
     authority = Authority()
     authority.make("n1,127.0.0.1", days=10, days_ago=1)

@@ -144,6 +144,7 @@ def test_renewals_of_a_batch_are_told():
             equal(len({event.id.rpartition("-")[0] for event in told}), 1, "of one entry")
 
 
+@marks.takes(10)
 def test_renewals_extend_until_a_deadline_and_none_after_it():
     for node, other in ways():
         schedule, kept = unique("deadline"), unique("kept")

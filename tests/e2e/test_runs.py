@@ -93,6 +93,7 @@ def test_a_late_outcome_is_kept_and_counts_as_success():
 # ---- overdue ----
 
 
+@marks.takes(10)
 def test_a_schedule_is_overdue_when_nothing_succeeds():
     for node, other in ways():
         schedule, every = unique("due"), 1500

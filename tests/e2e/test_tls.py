@@ -325,6 +325,7 @@ def test_hundreds_of_handshakes_at_once_dont_cost_leadership():
     return f"the longest turn took {max(longest):.0f} ms of CPU time"
 
 
+@marks.takes(10)
 def test_a_node_joins_and_another_leaves_behind_tls_with_tokens():
     authority, tokens = Authority(), TokenFile()
     with Guarded(authority) as cluster:
