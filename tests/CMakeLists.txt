@@ -3,9 +3,12 @@ if(CMOCKA_VERSION VERSION_LESS 2) # cmocka 2 renamed this assertion, and warns a
     target_compile_definitions(PkgConfig::CMOCKA INTERFACE assert_uint_in_range=assert_in_range)
 endif()
 
-# Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and run in `tests/run.sh extra`.
-set(SLOW_TESTS contract_fixed contract_rules_3 replica_snapshot sim_fixed sim_fixed_short test_time_cron test_base_time test_client_install
-               test_agent_load_size test_codec_frame test_core_capacity test_core_ledger_hostile test_core_load test_storage_crash test_storage_damage)
+# Tests that need more than about 3 s of CPU. They get the label `slow`, start first, and run in `tests/run.sh extra`.
+set(SLOW_TESTS contract_fixed contract_rules_3 sim_fixed sim_fixed_short
+               replica_changing replica_clock replica_elections replica_full_disk replica_slow_disk replica_snapshot
+               test_core_capacity test_core_ledger_hostile test_core_load test_core_memory test_core_status_random
+               test_agent_load_size test_base_time test_client_install test_codec_frame test_storage_crash test_storage_damage
+               test_time_cron test_time_cron_calendar)
 
 # baton_add_test(NAME COMMAND … [LABELS …]): one ctest test. The label `long` moves it from `tests/run.sh` to `tests/run.sh extra`.
 function(baton_add_test name)

@@ -20,7 +20,8 @@ add_executable(contract main.c)
 target_link_libraries(contract PRIVATE contract_driver)
 
 # Half a million steps with the newest feature version, or 200,000 with sanitizers. tests/full.sh runs fresh seeds.
-baton_add_test(contract_short COMMAND contract --seed 1 --seeds 10 --steps 20000)
+baton_add_test(contract_short COMMAND contract --seed 1 --seeds 2 --steps 20000)
+baton_add_test(contract_long COMMAND contract --seed 3 --seeds 8 --steps 20000 LABELS long)
 if(NOT BATON_SANITIZE)
     baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 15 --steps 20000 LABELS long)
 endif()
