@@ -21,7 +21,8 @@
 
 static bool host_is_loopback(const char *host)
 {
-    return strcasecmp(host, "localhost") == 0 || strncmp(host, "127.", 4) == 0 || strcmp(host, "[::1]") == 0;
+    bool is_ipv4_loopback = strncmp(host, "127.", 4) == 0 && host[strspn(host, "0123456789.")] == 0;
+    return is_ipv4_loopback || strcasecmp(host, "localhost") == 0 || strcmp(host, "[::1]") == 0;
 }
 
 /* The parts of a URL such as "http://HOST:PORT/PATH". A part that is absent is NULL. */

@@ -80,6 +80,12 @@ class Sync(Case):
             self.fail("the body ran")
         self.assertEqual(self.runs("outcome"), [("abandoned",)])
 
+    def test_a_name_that_begins_with_127_uses_the_proxy(self):
+        parse = baton_client._config.Endpoint.parse
+        with unittest.mock.patch.dict(os.environ, http_proxy="http://proxy.test", no_proxy=""):
+            self.assertIsNotNone(parse("127.example.com").proxy())
+            self.assertIsNone(parse("127.8.9.10").proxy())
+
     def test_exits_and_interruptions(self):
         for error in (SystemExit(0), SystemExit(2), KeyboardInterrupt()):
             with self.assertRaises(type(error)), client.lock(self.name):

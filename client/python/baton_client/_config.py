@@ -72,7 +72,7 @@ class Endpoint:
 
     def proxy(self) -> SplitResult | None:
         """The proxy that the environment names. Loopback addresses never use one."""
-        if self.host in ("localhost", "::1") or self.host.startswith("127."):
+        if self.host in ("localhost", "::1") or re.fullmatch(r"127\.[\d.]+", self.host):
             return None
         import urllib.request  # slow to import
 

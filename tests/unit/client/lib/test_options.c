@@ -39,6 +39,16 @@ static void test_endpoints_are_urls_or_hosts(void **state)
     baton_close(client);
 }
 
+static void test_a_name_that_begins_with_127_is_not_loopback(void **state)
+{
+    (void)state;
+    struct baton *client = open_at("127.example.com,127.0.0.1.example.com,127.8.9.10");
+    assert_false(client->endpoints[0].is_loopback);
+    assert_false(client->endpoints[1].is_loopback);
+    assert_true(client->endpoints[2].is_loopback);
+    baton_close(client);
+}
+
 static void test_the_default_endpoint_is_this_machine(void **state)
 {
     (void)state;
@@ -162,6 +172,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_endpoints_are_urls_or_hosts),
+        cmocka_unit_test(test_a_name_that_begins_with_127_is_not_loopback),
         cmocka_unit_test(test_the_default_endpoint_is_this_machine),
         cmocka_unit_test(test_wrong_options_are_explained),
         cmocka_unit_test(test_a_secret_in_a_url_is_not_repeated),
