@@ -115,6 +115,14 @@ enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint
     return take_renewal(lock, *answer, &terms, result, status);
 }
 
+/* After a revocation that was not forced, the service reserves the lock for its holder until the deadline. `refusal` is
+ * the response to a renewal. */
+static bool is_still_reserved(const struct baton_lock *lock, const json_t *refusal)
+{
+    return result_has_string(json_object_get(refusal, "run"), "outcome", "revoked") &&
+           result_has_string(refusal, "holder", lock->client->holder);
+}
+
 enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct baton_result *result)
 {
     if (lock->keeper != NULL) {
@@ -125,6 +133,9 @@ enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct b
     }
     json_t *answer;
     enum baton_status status = lock_renew(lock, lock->client, ttl_ms, 0, &answer, result);
+    if (status == BATON_REFUSED && result_has_string(answer, "code", "lock_lost") && !is_still_reserved(lock, answer)) {
+        atomic_store(lock->deadline_ns, 0);
+    }
     json_decref(answer);
     return status;
 }

@@ -309,6 +309,29 @@ static void test_a_lost_renewal_may_have_shortened_the_lock(void **state)
     server_close(server);
 }
 
+static void test_a_lost_lock_has_no_time_left_unless_it_is_still_reserved(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *problem;
+        uint64_t least_ms;
+        uint64_t most_ms;
+    } cases[] = {{PROBLEM("lock_lost"), 0, 0},
+                 {"{\"code\":\"lock_lost\",\"run\":{\"outcome\":\"revoked\"}}", 0, 0},
+                 {"{\"code\":\"lock_lost\",\"holder\":\"a\",\"run\":{\"outcome\":\"expired\"}}", 0, 0},
+                 {"{\"code\":\"lock_lost\",\"holder\":\"a\",\"run\":{\"outcome\":\"revoked\"}}", 1, 60000}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct reply replies[] = {{201, "", LOCK}, {409, "", cases[i].problem}, {0}};
+        struct server *server = server_open(answer_in_turn, replies);
+        struct baton *client = open_at(server_url(server), NULL, NULL);
+        struct baton_lock *lock = acquire(client);
+        assert_int_equal(baton_renew(lock, 0, NULL), BATON_REFUSED);
+        assert_uint_in_range(baton_lock_left_ms(lock), cases[i].least_ms, cases[i].most_ms);
+        baton_close(client);
+        server_close(server);
+    }
+}
+
 static void test_after_a_wait_the_lock_is_renewed_first(void **state)
 {
     (void)state;
@@ -595,6 +618,7 @@ int main(void)
         cmocka_unit_test(test_redirects_are_not_followed),
         cmocka_unit_test(test_a_grant_that_ended_unseen),
         cmocka_unit_test(test_a_lost_renewal_may_have_shortened_the_lock),
+        cmocka_unit_test(test_a_lost_lock_has_no_time_left_unless_it_is_still_reserved),
         cmocka_unit_test(test_after_a_wait_the_lock_is_renewed_first),
         cmocka_unit_test(test_a_slow_confirmation_is_repeated_before_the_job_starts),
         cmocka_unit_test(test_nothing_is_sent_after_the_last_useful_moment),
