@@ -160,15 +160,28 @@ static void stream_begin(struct backup *backup)
     request_release(request);
 }
 
+/* Frees a backup whose stream has not begun. Returns its request, which the caller must refuse. */
+static struct request *backup_abandon(struct backup *backup)
+{
+    struct request *request = backup->request;
+    backup->request = NULL;
+    backup_settle(backup);
+    return request;
+}
+
 static void image_ready(struct replica_image *image, struct lock_table_snapshot *snapshot)
 {
     struct backup *backup = image->data;
     const struct service *service = backup->service;
     if (snapshot == NULL) {
-        struct request *request = backup->request;
-        backup->request = NULL;
-        backup_settle(backup);
-        request_refuse_status(request, OPERATION_NOT_READY);
+        request_refuse_status(backup_abandon(backup), OPERATION_NOT_READY);
+        return;
+    }
+    /* The API token may have expired or been removed while the request waited for the read barrier or the snapshot. */
+    if (backup->token != NULL && !backup->token->is_current) {
+        replica_image_give_back(service->replica, image);
+        request_refuse(backup_abandon(backup), API_UNAUTHENTICATED,
+                       "The API token has expired or was removed from this node's --tokens file.");
         return;
     }
     struct backup_head head = {.taken_wall_ms = loop_wall_ms(service->options.loop)};

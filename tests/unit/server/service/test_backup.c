@@ -8,9 +8,14 @@
 
 #include <cmocka.h>
 
+#include "auth/tokens.h"
 #include "base/limits.h"
 #include "codec/backup.h"
 #include "service_rig.h"
+
+/* The SHA-256 of "abc", and of nothing that is sent. */
+#define ABC   "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
+#define OTHER "0000000000000000000000000000000000000000000000000000000000000000"
 
 enum { SCHEDULES = 3000 };
 
@@ -202,6 +207,39 @@ static void a_node_that_stops_cuts_it_or_refuses(void **state)
     rig_close(&rig);
 }
 
+static void a_token_that_is_removed_during_the_wait_gets_no_backup(void **state)
+{
+    (void)state;
+    for (int is_behind_barrier = 0; is_behind_barrier <= 1; is_behind_barrier++) {
+        struct rig rig;
+        struct exchange exchange;
+        struct tokens *tokens;
+        struct tokens *newer;
+        struct error_text error;
+        assert_int_equal(tokens_parse(slice_of("t admin * " ABC), &tokens, &error), ERROR_NONE);
+        assert_int_equal(tokens_parse(slice_of("u admin * " OTHER), &newer, &error), ERROR_NONE);
+        rig_open(&rig, 1);
+        service_use_tokens(rig.service, tokens);
+        exchange_open(&exchange, "GET", "/cluster/backup", "");
+        exchange_add_header(&exchange, "Authorization", "Bearer abc");
+        service_request(rig.service, &exchange);
+        if (is_behind_barrier) {
+            fake_replica_decide_read(&rig.replica, OPERATION_APPLIED);
+        }
+        tokens_replace(&tokens, newer);
+        service_use_tokens(rig.service, tokens);
+        if (!is_behind_barrier) {
+            fake_replica_decide_read(&rig.replica, OPERATION_APPLIED);
+        }
+        fake_replica_lend(&rig.replica, false);
+        assert_int_equal(exchange.status, 401);
+        assert_null(rig.replica.image);
+        exchange_close(&exchange);
+        rig_close(&rig);
+        tokens_close(tokens);
+    }
+}
+
 static void without_a_leader_there_is_what_a_node_has(void **state)
 {
     (void)state;
@@ -232,6 +270,7 @@ int main(void)
         cmocka_unit_test(a_client_that_goes_gives_the_table_back),
         cmocka_unit_test(who_keeps_a_snapshot_waiting_is_cut),
         cmocka_unit_test(a_node_that_stops_cuts_it_or_refuses),
+        cmocka_unit_test(a_token_that_is_removed_during_the_wait_gets_no_backup),
         cmocka_unit_test(without_a_leader_there_is_what_a_node_has),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
