@@ -25,7 +25,8 @@ static bool may_set_identity(const char *text)
         for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
             char pattern[32];
             (void)snprintf(pattern, sizeof pattern, "%s%s%s", forms[i][0], *key, forms[i][1]);
-            if (strstr(text, pattern) != NULL) {
+            bool begins_text = pattern[0] == '\n' && strncmp(text, pattern + 1, strlen(pattern + 1)) == 0;
+            if (begins_text || strstr(text, pattern) != NULL) {
                 return true;
             }
         }

@@ -182,6 +182,18 @@ static void test_moving_a_job_changes_no_identity(void **state)
     config_close(before);
 }
 
+static void test_no_identity_is_guessed_if_the_error_is_in_its_line(void **state)
+{
+    (void)state;
+    options.only_identity = true;
+    put("main.yaml", "# note\nname: @team\n");
+    assert_string_equal(load(), "rejected");
+    put("main.yaml", "name: @team\n");
+    assert_string_equal(load(), "rejected");
+    put("main.yaml", "log_level: @debug\n");
+    assert_string_not_equal(load(), "rejected");
+}
+
 static void test_an_error_costs_only_its_file(void **state)
 {
     (void)state;
@@ -283,6 +295,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_file_with_the_other_ending_gets_a_warning, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_defaults, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_moving_a_job_changes_no_identity, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_no_identity_is_guessed_if_the_error_is_in_its_line, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_an_error_costs_only_its_file, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_files_that_are_out_of_reach_keep_their_jobs, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_a_name_stays_with_its_file, set_up, tear_down),
