@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "cli/api/rolling.h"
 #include "cli/fleet/lookup.h"
@@ -105,13 +106,14 @@ struct forecast *forecast_open(const struct forecast_options *options)
 }
 
 /* Estimates how long a round of a rolling job takes if each host needs `host_ms`. The hosts run in batches of the job's
- * `parallel`, or in one batch if that is "all" or a percentage. There are at least `least_turns` batches. The job's
- * `pause_ms` passes between two batches. */
+ * `parallel`, or in one batch if that is "all". There are at least `least_turns` batches. The job's `pause_ms` passes
+ * between two batches. */
 static int64_t round_duration_ms(const json_t *status, int64_t host_ms, int64_t least_turns)
 {
     const json_t *constraints = json_object_get(status, "constraints");
     int64_t hosts = field_number(json_object_get(status, "round"), "total");
-    int64_t parallel = field_number(constraints, "parallel"); /* 0 if the value is a string: "all" or a percentage */
+    int64_t percent = strtol(result_string(constraints, "parallel"), NULL, 10); /* 0 for a number, and for "all" */
+    int64_t parallel = percent > 0 ? MAX(hosts * percent / 100, 1) : field_number(constraints, "parallel");
     int64_t turns = hosts > 0 && parallel > 0 ? (hosts + parallel - 1) / parallel : 1;
     turns = turns > least_turns ? turns : least_turns;
     return turns * host_ms + (turns - 1) * field_number(constraints, "pause_ms");

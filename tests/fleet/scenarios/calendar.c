@@ -86,6 +86,16 @@ SCENARIO(next_warns_of_a_round_that_exceeds_its_window)
                 "{'round': {'duration_ms': 2700000, 'exceeds_window': false}}");
 }
 
+SCENARIO(the_list_of_next_allows_for_a_percentage_in_parallel)
+{
+    for (int name = 'a'; name <= 'd'; name++) {
+        agent_start(format("%c", name), PATCH(NIGHTLY ", parallel: 50%"));
+    }
+    advance_to("03:10");
+    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, NULL), "firings"), 0);
+    expect_between(json_integer_value(json_object_get(firing, "round_duration_ms")), 120000, 125000);
+}
+
 SCENARIO(next_counts_the_slots_and_pauses_of_each_group)
 {
 #define RACK(name) PATCH("cron: '0 4 * * *', window: 150s, estimate: 1m, parallel: all, pause: 40s, group: " name)
