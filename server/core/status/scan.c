@@ -14,6 +14,7 @@
  * schedule that is currently unpacked. */
 #include <stdlib.h>
 
+#include "base/checksum.h"
 #include "core/status/derive.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"
@@ -68,13 +69,14 @@ static uint32_t participant_fingerprint(const struct lock_table *table)
     if (image->rolling.participation != PARTICIPATION_ACTIVE) {
         return 0;
     }
-    struct constraints shared = image->rolling.constraints;
-    shared.reboots = false;
-    shared.staging = STAGING_NONE;
-    shared.stage = 0;
+    const struct constraints *own = &image->rolling.constraints;
+    const uint64_t numbers[] = {own->parallel,     own->parallel_is_percent,
+                                own->max_failures, own->max_failures_is_percent,
+                                own->pause_ms,     own->halts};
+    uint64_t shared = checksum_64_seeded(own->after.base, own->after.len, checksum_64(numbers, sizeof numbers));
     uint64_t timetable = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
     uint32_t definition = job_definition_on(table, image->id, part_host(table));
-    uint32_t hash = constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32) ^ definition << 1;
+    uint32_t hash = (uint32_t)shared ^ (uint32_t)(timetable ^ timetable >> 32) ^ definition << 1;
     return hash | 1; /* never 0; `definition` is shifted so that this bit hides none of its bits */
 }
 

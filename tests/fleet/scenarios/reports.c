@@ -248,6 +248,24 @@ SCENARIO(the_host_whose_job_differs_is_named)
     expect_nothing_shown();
 }
 
+SCENARIO(hosts_without_an_agent_that_disagree_on_a_constraint_get_a_note)
+{
+    static const char *const keys[] = {"'parallel': 2", "'pause_ms': 1000", "'on_error': 'continue'",
+                                       "'max_failures': 1"};
+    for (int i = 0; i < 4; i++) {
+        for (int name = 'a'; name <= 'b'; name++) {
+            const char *id = format("job%d@%c", i, name);
+            const json_t *lock =
+                http("POST /locks/%s {'holder': '%c', 'ttl_ms': 60000, 'constraints': {'job': 'job%d'%s%s}}", id, name,
+                     i, name == 'b' ? ", " : "", name == 'b' ? keys[i] : "");
+            peer_release(id, json_integer_value(json_object_get(lock, "token")), "succeeded");
+            advance_by(2 * SECOND_MS);
+        }
+        expect_contains(baton_ok("status job%d", i), "differs from the one in force");
+        expect_int(json_array_size(json_object_get(http("GET /status"), "notes")), i + 1);
+    }
+}
+
 /* ---- expected_every ---- */
 
 SCENARIO(expected_every_overrides_a_pause)
