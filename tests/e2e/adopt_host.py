@@ -64,7 +64,7 @@ def agent_on(host: Path, **env: str) -> Iterator[subprocess.Popen[bytes]]:
 def adopting(host: Path, *arguments: str, stdin: int = subprocess.DEVNULL, second: int = 10) -> Iterator[subprocess.Popen[str]]:
     env = {"BATON_ENDPOINT": endpoint(), **skewed_clock(60 + second - int(time.time()) % 60)}
     if (host / "etc/baton/client.env").exists():
-        env |= {"BATON_ENDPOINT": "", "BATON_CLIENT_CONFIG": ""}
+        env |= {"BATON_ENDPOINT": "", "BATON_CLIENT_CONFIG": "/etc/named.env" if (host / "etc/named.env").exists() else ""}
     with subprocess.Popen(inside(host, harness.BATON, "adopt", *arguments),
                           stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment(env)) as process:
         try:

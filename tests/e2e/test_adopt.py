@@ -62,6 +62,15 @@ def test_a_line_is_listed_moved_and_returned() -> None:
     equal(((host / "etc/cron.d/shop").read_text(), agent_files(host)), (line, []), "both sides after --undo")
 
 
+def test_the_service_is_checked_with_the_client_file_that_the_variable_names() -> None:
+    host = create_host({"sbin/crond": "cronie 1.7.2\n", "etc/cron.d/shop": "0 3 * * * root report\n",
+                        "etc/baton/client.env": "invalid\n", "etc/named.env": f"BATON_ENDPOINT={endpoint()}\n"})
+    if subprocess.run(inside(host, "true"), capture_output=True, check=False).returncode != 0:
+        raise marks.Skip("needs root or user namespaces")
+    with agent_on(host):
+        equal(moved(adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop")), ["/etc/cron.d/shop:1"], "the moved lines")
+
+
 @marks.root
 def test_the_plan_warns_of_common_mistakes() -> None:
     lines = {"0 1 */14 * wed root report | grep -v ok": ["exit $code", "@every 2w from"],

@@ -186,19 +186,13 @@ static bool check_stage(const struct common *service)
     const char *prefix = getenv("BATON_PREFIX");
     char setting[PATH_MAX];
     (void)snprintf(setting, sizeof setting, "--set=prefix=%s", prefix != NULL ? prefix : "");
-    const char *argv[] = {"/proc/self/exe",
-                          "agent",
-                          "--crontab",
-                          staged,
-                          "--system",
-                          "--check",
-                          prefix != NULL && prefix[0] != 0 ? setting : NULL,
-                          NULL};
+    const char *argv[UNIT_ARGUMENTS_MAX] = {"agent",    "--crontab", staged,
+                                            "--system", "--check",   prefix != NULL && prefix[0] != 0 ? setting : NULL};
     FILE *listing = tmpfile();
     if (listing == NULL) {
         return system_fail("create", "a file in /tmp");
     }
-    bool is_valid = system_run_into(argv, listing) == 0 && (service == NULL || unit_check_rights(service, listing));
+    bool is_valid = unit_run_baton(argv, listing) == 0 && (service == NULL || unit_check_rights(service, listing));
     (void)fclose(listing);
     return is_valid;
 }

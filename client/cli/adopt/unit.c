@@ -27,6 +27,18 @@ static void choose_client_file(void)
     }
 }
 
+int unit_run_baton(const char *const arguments[UNIT_ARGUMENTS_MAX], FILE *output)
+{
+    const char *named = getenv(CLIENT_FILE_VARIABLE);
+    char client_file[sizeof CLIENT_FILE_VARIABLE "=" + PATH_MAX];
+    char program[32];
+    (void)snprintf(client_file, sizeof client_file, CLIENT_FILE_VARIABLE "=%s", named != NULL ? named : "");
+    (void)snprintf(program, sizeof program, "/proc/%d/exe", (int)getpid());
+    const char *argv[3 + UNIT_ARGUMENTS_MAX + 1] = {"env", client_file, program};
+    memcpy(argv + 3, arguments, UNIT_ARGUMENTS_MAX * sizeof *arguments);
+    return system_run_into(argv, output);
+}
+
 int unit_check_service(const struct common *service)
 {
     choose_client_file();
@@ -34,8 +46,8 @@ int unit_check_service(const struct common *service)
         {"--endpoint", service->endpoints}, {"--ca-file", service->ca_file}, {"--token-file", service->token_file}};
     char timeout[48];
     (void)snprintf(timeout, sizeof timeout, "--timeout=%llums", (unsigned long long)service->timeout_ms);
-    const char *argv[10] = {"/proc/self/exe", "list"};
-    int count = 2;
+    const char *argv[UNIT_ARGUMENTS_MAX] = {"list"};
+    int count = 1;
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         if (options[i][1] != NULL) {
             argv[count++] = options[i][0];
@@ -43,7 +55,7 @@ int unit_check_service(const struct common *service)
         }
     }
     argv[count] = service->timeout_ms != 0 ? timeout : NULL;
-    return system_run(argv);
+    return unit_run_baton(argv, NULL);
 }
 
 /* Tests the permission by renewing each lock with a fencing token that was never granted. That changes nothing, but
