@@ -167,10 +167,11 @@ void model_blame_reboot(struct contract_model *model, const struct contract_sche
                         struct contract_firing *firing)
 {
     bool is_ordinary = schedule->rolling.constraints.job[0] == '\0';
-    bool by_others =
-        strstr("previous_running cooling_down group_full hosts_busy dependency stage", firing->reason) != NULL;
+    bool is_cooling = model_text_equal(firing->reason, "cooling_down");
+    bool by_others = strstr("previous_running group_full hosts_busy dependency stage", firing->reason) != NULL ||
+                     (is_cooling && model->rules < 9);
     bool by_own = strstr("nobody_asked service_down rebooting", firing->reason) != NULL ||
-                  (is_ordinary && strstr("declined drained", firing->reason) != NULL);
+                  (is_ordinary && (is_cooling || strstr("declined drained", firing->reason) != NULL));
     int64_t period_ms = firing->window_end_ms - firing->planned_s * 1000;
     int64_t back_ms = by_others ? period_ms : 0;
     if (!(by_own || by_others) ||

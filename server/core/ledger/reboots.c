@@ -73,11 +73,15 @@ static bool is_in_scope(const struct lock_table *table, enum scope scope, const 
 
 static enum scope scope_of(const struct lock_table *table, const struct firing_image *record)
 {
+    if (record->reason == FIRING_REASON_COOLING_DOWN && table->numbers.rules_version < RULES_VERSION_COOL_DOWN_MISSES) {
+        return SCOPE_AWAITED_HOSTS;
+    }
     switch (record->reason) {
     case FIRING_REASON_NOBODY_ASKED:
     case FIRING_REASON_SERVICE_DOWN:
     case FIRING_REASON_REBOOTING:
         return SCOPE_OWN_HOSTS;
+    case FIRING_REASON_COOLING_DOWN:
     case FIRING_REASON_DECLINED:
     case FIRING_REASON_SKIPPED:
     case FIRING_REASON_DRAINED:
@@ -86,7 +90,6 @@ static enum scope scope_of(const struct lock_table *table, const struct firing_i
          * that host can explain the miss. */
         return schedule_has_job(&table->draft.image) ? SCOPE_NONE : SCOPE_OWN_HOSTS;
     case FIRING_REASON_PREVIOUS_RUNNING:
-    case FIRING_REASON_COOLING_DOWN:
     case FIRING_REASON_GROUP_FULL:
     case FIRING_REASON_HOSTS_BUSY:
     case FIRING_REASON_DEPENDENCY:

@@ -158,6 +158,8 @@
 /* A triggered child whose parent has had no planned firing depends on the parent's last trigger before the child's own,
  * if there is one. Later triggers of the parent don't hold the child up. */
 #define RULES_VERSION_EARLIER_TRIGGERS   9u
+/* If `min_hold_ms` has refused a firing, a reboot excuses the miss only if the rebooting host could have run it. */
+#define RULES_VERSION_COOL_DOWN_MISSES   9u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

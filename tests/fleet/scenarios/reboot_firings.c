@@ -380,3 +380,54 @@ SCENARIO(a_long_series_of_reboots_does_not_hide_an_overdue_job)
     }
     expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'overdue'}]}");
 }
+
+/* Both jobs run on time at 03:00, so the reboot has no part in the refusals at 03:10. */
+static void cool_down_after_a_reboot(void)
+{
+    start("peer",
+          "jobs: [{job: one, every: 10m, shell: work 1s}, {job: each, every: 10m, hosts: each, shell: work 1s}]");
+    baton_ok("schedule set one --min-hold 15m");
+    baton_ok("schedule set each --min-hold 15m");
+    advance_to("03:05");
+    reboot_peer("patch", "03:06");
+    advance_to("03:12");
+}
+
+SCENARIO(a_reboot_does_not_excuse_a_firing_that_min_hold_refuses)
+{
+    cool_down_after_a_reboot();
+    expect_json(http("GET /status"), "{'problems': [{'code': 'cooling_down'}, {'code': 'cooling_down'}]}");
+    advance_to("03:21");
+    expect_firing("one", "03:10", "{'state': 'missed', 'reason': 'cooling_down'}");
+    expect_firing("each@peer", "03:10", "{'state': 'missed', 'reason': 'cooling_down'}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(feature_version_8_excuses_a_firing_that_min_hold_refuses, 8)
+{
+    cool_down_after_a_reboot();
+    advance_to("03:21");
+    expect_firing("one", "03:10", EXCUSED);
+    expect_firing("each@peer", "03:10", EXCUSED);
+}
+
+SCENARIO(a_firing_that_min_hold_refuses_to_one_host_waits_for_the_rebooting_one)
+{
+    const char *job = "- {job: backup, cron: '0,2 3 * * *', shell: work 1s}\n";
+    start("b", format("jobs:\n%s", job));
+    baton_ok("schedule set backup --min-hold 3m");
+    start_notifier();
+    reboot_until(start("a", format(PATCH "%s", job)), "03:06");
+    stay_green_for(3 * MINUTE_MS);
+    expect_firing("backup", "03:02", SUCCEEDED);
+    expect_text(webhook_changes(), "");
+}
+
+SCENARIO(a_host_does_not_return_to_a_firing_that_min_hold_refuses_before_its_reboot)
+{
+    struct agent *a = start("a", PATCH "- {job: backup, cron: '0,58 2,3 * * *', shell: work 1s}\n");
+    baton_ok("schedule set backup --min-hold 3m");
+    reboot_until(a, "03:04");
+    advance_to("03:07");
+    expect_text(attempts_of("backup"), "a succeeded");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'cooling_down'}]}");
+}
