@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-#define FIRINGS_ASSURED 16u /* a shorter ledger has dropped no record */
+#define PAUSE_SEARCH_JOBS 64u
+#define FIRINGS_ASSURED   16u /* a shorter ledger has dropped no record */
 
 /* Of a parent's members, the greatest decides. */
 enum verdict { DRAINED, SKIPPED, SUCCEEDED, FROZEN, PENDING };
@@ -209,4 +210,64 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         }
     }
     return refusal;
+}
+
+/* ---- what a tick knows of paused parents ---- */
+
+struct pause_search {
+    const char *ticked_id; /* is left out if `after` has a cycle */
+    int64_t at_s;
+    unsigned n_visited;
+};
+
+/* The first member with a timetable, or else plain JOB; NULL: none has a timetable whose cursor is placed. */
+static struct contract_schedule *planner_of(struct contract_model *model, const char *job)
+{
+    const struct model_schedules members = model_members(model, job);
+    struct contract_schedule *planner = model_schedule(model, job);
+    for (size_t i = members.n; i > 0; i--) {
+        planner = members.at[i - 1]->has_timetable ? members.at[i - 1] : planner;
+    }
+    return planner != NULL && planner->has_timetable && planner->timetable.next_s != 0 ? planner : NULL;
+}
+
+static bool was_kept_from_running(struct contract_model *model, struct contract_schedule *planner, int64_t at_s,
+                                  bool is_paused)
+{
+    for (const struct contract_firing *at = planner->firings; at < planner->firings + planner->n_firings; at++) {
+        if (at->trigger == 0 && !at->is_unplanned && at->first_s <= at_s) {
+            const struct question question = {.instant_s = at->planned_s < at_s ? at->planned_s : at_s};
+            return (is_paused || at->planned_s >= at_s) && judge_schedule(model, planner, question, false) == FROZEN;
+        }
+    }
+    return false;
+}
+
+static bool search_parents(struct contract_model *model, const char *id, struct pause_search *search,
+                           char parent[CONTRACT_TEXT])
+{
+    const struct contract_constraints in_force = contract_model_in_force(model, id);
+    for (const char *line = in_force.after; *line != '\0'; line = strchr(line, '\n') + 1) {
+        memset(parent, 0, CONTRACT_TEXT);
+        memcpy(parent, line, strcspn(line, "\n"));
+        struct contract_schedule *planner = planner_of(model, parent);
+        if (planner == NULL || model_text_equal(planner->id, search->ticked_id) ||
+            search->n_visited++ >= PAUSE_SEARCH_JOBS) {
+            continue;
+        }
+        const struct contract_freeze *pause = model_freeze_of(model, planner->id);
+        bool is_paused = pause != NULL && pause->created_wall_ms < search->at_s * 1000;
+        char ancestor[CONTRACT_TEXT];
+        if (planner->timetable.next_s > search->at_s
+                ? was_kept_from_running(model, planner, search->at_s, is_paused)
+                : is_paused || search_parents(model, planner->id, search, ancestor)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool model_find_paused_parent(struct contract_model *model, const char *id, int64_t at_s, char parent[CONTRACT_TEXT])
+{
+    return search_parents(model, id, &(struct pause_search){.ticked_id = id, .at_s = at_s}, parent);
 }

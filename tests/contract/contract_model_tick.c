@@ -1,6 +1,7 @@
 /* What opens and closes records: ticks, and the end of a timetable. */
 #include "contract_model_private.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define TRIGGER_WINDOW_MS 3600000
@@ -140,19 +141,27 @@ static void blame_outage(const struct contract_tick *tick, struct contract_firin
 }
 
 /* Since feature version 9. For a range, the pause must have begun before its first instant. */
-static void blame_pause(struct contract_model *model, const struct contract_schedule *schedule,
+static void blame_pause(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing)
 {
+    if (model->rules < 9 || model_is_idle_job(model, schedule->id) || !has_no_reason_yet(firing)) {
+        return;
+    }
     const struct contract_freeze *freeze = model_freeze_of(model, schedule->id);
-    if (model->rules >= 9 && freeze != NULL && freeze->created_wall_ms < firing->first_s * 1000 &&
-        !model_is_idle_job(model, schedule->id) && has_no_reason_yet(firing)) {
+    char parent[CONTRACT_TEXT];
+    if (freeze != NULL && freeze->created_wall_ms < firing->first_s * 1000) {
         firing->reason = "frozen";
+    } else if (model_find_paused_parent(model, schedule->id, firing->first_s, parent)) {
+        char message[CONTRACT_TEXT];
+        (void)snprintf(message, sizeof message, "%.20s was paused", parent);
+        firing->reason = "frozen";
+        model_ledger_explain(schedule, firing, message);
     }
 }
 
 /* A request has made the record before the tick. */
-static void adopt(struct contract_model *model, const struct contract_schedule *schedule,
-                  const struct contract_tick *tick, struct contract_firing *firing)
+static void adopt(struct contract_model *model, struct contract_schedule *schedule, const struct contract_tick *tick,
+                  struct contract_firing *firing)
 {
     firing->is_unplanned = false;
     firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);

@@ -13,6 +13,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/cursor.h"
 #include "core/ledger/local_time.h"
+#include "core/ledger/parents.h"
 #include "core/ledger/precedence.h"
 #include "core/ledger/reboots.h"
 #include "core/ledger/settle.h"
@@ -148,16 +149,22 @@ static void note_outage(const struct tick_command *command, struct firing_image 
     }
 }
 
-/* Gives the reason `frozen` to a firing that came due during a pause. A refused request would do the same, but the
- * job's hosts may be off and send none. A pause that has ended leaves no trace, so a tick that an outage has delayed
- * can miss the pause. */
-static void note_pause(const struct lock_table *table, struct firing_image *record)
+/* Gives the reason `frozen` to a firing that came due during a pause of its job, or of a job that it runs after. A
+ * refused request would do the same, but the job's hosts may be off and send none. A pause that has ended leaves no
+ * trace, so a tick that an outage has delayed can miss the pause. */
+static void note_pause(struct lock_table *table, struct firing_image *record)
 {
     const struct slice id = table->draft.image.id;
-    if (table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS &&
-        freeze_began_before(freezes_find_over(table, id), record->first_s * 1000) &&
-        !job_runs_only_on_participants(table, id)) {
+    if (table->numbers.rules_version < RULES_VERSION_PAUSED_FIRINGS || job_runs_only_on_participants(table, id)) {
+        return;
+    }
+    if (freeze_began_before(freezes_find_over(table, id), record->first_s * 1000)) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
+        return;
+    }
+    const struct slice parent = parents_find_paused(table, record->first_s);
+    if (slice_is_present(parent)) {
+        firing_note_paused_parent(table, record, parent);
     }
 }
 

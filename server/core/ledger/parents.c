@@ -5,11 +5,22 @@
 #include "core/ledger/parents.h"
 
 #include "core/model/feature_version.h"
+#include "core/model/ledger.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"
+#include "core/store/job.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
+
+#define PAUSE_SEARCH_JOBS 64 /* bounds the search for a paused ancestor, also if `after` has a cycle */
+
+/* Returns the id of the schedule whose timetable counts for the job `parent`. */
+static struct slice planning_schedule(const struct lock_table *table, struct slice parent)
+{
+    const struct pool_mark *participant = pool_first(table, pool_of(POOL_TIMED, parent), 0);
+    return participant != NULL ? participant->entry->id : parent;
+}
 
 void parents_find_plans(const struct lock_table *table, struct slice after, struct parent_query *query)
 {
@@ -18,8 +29,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
     for (struct slice parent; lines_next(&after, &parent);) {
         CHECK(query->n_parents < LIMIT_PARENTS);
         struct timetable_plan *plan = &query->plans[query->n_parents++];
-        const struct pool_mark *participant = pool_first(table, pool_of(POOL_TIMED, parent), 0);
-        if (!lock_table_plan(table, participant != NULL ? participant->entry->id : parent, plan)) {
+        if (!lock_table_plan(table, planning_schedule(table, parent), plan)) {
             *plan = (struct timetable_plan){0};
         }
         plan->schedule_id = parent;
@@ -133,4 +143,58 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
         }
     }
     return code;
+}
+
+/* ---- paused parents, without a request ---- */
+
+/* Whether the ledger in `draft` shows that a pause has kept its last firing at or before `at_s` from running, and that
+ * pause also excuses a child's firing at `at_s`, as in `pause_excuses`. */
+static bool ledger_shows_pause(struct schedule_draft *draft, int64_t at_s, bool is_paused)
+{
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->trigger == 0 && !record->is_unplanned && record->first_s <= at_s) {
+            const struct verdict_query query = {.instant_s = record->planned_s < at_s ? record->planned_s : at_s};
+            return (is_paused || query.instant_s == at_s) && verdict_on_firing(draft, &query) == PARENT_FROZEN;
+        }
+    }
+    return false;
+}
+
+/* Whether a pause keeps `job` from running for a child's firing at `at_s`. Timetables get their ticks in any order. If
+ * the job's tick is still to come, the result is what that tick will record, so the job's own parents count too.
+ * `*budget` is the number of jobs that may still be visited. */
+static bool is_held_by_pause(struct lock_table *table, struct slice job, int64_t at_s, unsigned *budget)
+{
+    const struct slice id = planning_schedule(table, job);
+    struct timetable_plan plan;
+    if (*budget == 0 || slice_equal(id, table->draft.image.id) || !lock_table_plan(table, id, &plan) ||
+        plan.next_s == 0) {
+        return false;
+    }
+    --*budget;
+    bool is_held = freeze_began_before(freezes_find_over(table, id), at_s * 1000);
+    schedule_unpack(table_schedule_at(table, table_find(table, id)->slot), &table->other);
+    if (plan.next_s > at_s) {
+        return ledger_shows_pause(&table->other, at_s, is_held);
+    }
+    const struct schedule_image *image = &table->other.image;
+    struct slice after = job_constraints(table, schedule_job(image), &image->rolling.constraints).after;
+    for (struct slice parent; !is_held && lines_next(&after, &parent);) {
+        is_held = is_held_by_pause(table, parent, at_s, budget);
+    }
+    return is_held;
+}
+
+struct slice parents_find_paused(struct lock_table *table, int64_t at_s)
+{
+    const struct schedule_image *image = &table->draft.image;
+    struct slice after = job_constraints(table, schedule_job(image), &image->rolling.constraints).after;
+    unsigned budget = PAUSE_SEARCH_JOBS;
+    for (struct slice parent; lines_next(&after, &parent);) {
+        if (is_held_by_pause(table, parent, at_s, &budget)) {
+            return parent;
+        }
+    }
+    return slice_of(NULL);
 }

@@ -31,4 +31,8 @@ struct child_firing {
 enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
                                 const struct child_firing *child, struct slice *parent);
 
+/* Returns the first parent of the schedule in the draft that a pause keeps from running for the schedule's firing at
+ * `at_s`, or an absent slice. It serves the tick, which has no `struct parent_facts`. Overwrites `table->other`. */
+struct slice parents_find_paused(struct lock_table *table, int64_t at_s);
+
 #endif

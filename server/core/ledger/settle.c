@@ -10,6 +10,8 @@
  * it won't run it now. The timetable's *note* is the newest message that explained a refusal or decline. */
 #include "core/ledger/settle.h"
 
+#include <stdio.h>
+
 #include "core/ledger/local_time.h"
 #include "core/ledger/precedence.h"
 #include "core/ledger/view.h"
@@ -493,6 +495,18 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
         draft->image.timetable.idle_since_s = 0;
     }
     return has_changed;
+}
+
+void firing_note_paused_parent(struct lock_table *table, struct firing_image *record, struct slice parent)
+{
+    static const char phrase[] = " was paused";
+    /* The draft's note may already point to this buffer, so write to it only if the note will be replaced. */
+    char *text = (char *)table->deleted.text;
+    if (firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN) &&
+        table_has_room(table, (struct table_growth){.bytes = parent.len + sizeof phrase - 1})) {
+        (void)snprintf(text, sizeof table->deleted.text, "%.*s%s", SLICE_PRINT(parent), phrase);
+        keep_note(table, record, slice_of(text), (struct refusal_cause){0});
+    }
 }
 
 void firing_follow_decline(struct lock_table *table, const struct occurrence_key *key)

@@ -69,6 +69,9 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
 /* If the timetable does not plan the requested instant, stores the occurrence and the holder as the timetable's last
  * unplanned request. Does nothing if the same occurrence is already stored. */
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request);
+/* Records that a pause of the job `parent` holds the firing back, with the message that a refusal would leave. Does
+ * nothing if the record has another reason than `nobody_asked`. */
+void firing_note_paused_parent(struct lock_table *table, struct firing_image *record, struct slice parent);
 /* Call this after `firing_note_refusal` has recorded that a host declined the firing. If a participant has skipped a
  * trigger, this closes the trigger's record, which sends an event. */
 void firing_follow_decline(struct lock_table *table, const struct occurrence_key *key);

@@ -153,7 +153,8 @@
 #define RULES_VERSION_SHARED_BOOT_IDS    8u
 /* A reboot does not excuse a missed firing if a failed or absent host also explains the miss. */
 #define RULES_VERSION_FAULTS_FIRST       8u
-/* A tick records that a firing came due during a pause, whether or not a host sends an acquire for the firing. */
+/* A tick records that a firing came due during a pause of its job or of a parent, whether or not a host sends an
+ * acquire for the firing. */
 #define RULES_VERSION_PAUSED_FIRINGS     9u
 /* A triggered child whose parent has had no planned firing depends on the parent's last trigger before the child's own,
  * if there is one. Later triggers of the parent don't hold the child up. */

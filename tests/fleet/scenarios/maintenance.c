@@ -151,3 +151,67 @@ SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_a_pause_only_if_a_host_as
     advance_to("03:05");
     expect_firing("invoice", "03:00", "{'pending_reason': 'nobody_asked'}");
 }
+
+/* The service ticks the jobs one by one, so the names put a child both before and after its parent. */
+static void keep_hosts_of_paused_parent_off(const char *parent_keys)
+{
+    struct agent *agent = agent_start("a", format("jobs:\n"
+                                                  "- {job: dump, " NIGHTLY ", %s shell: work 1m}\n"
+                                                  "- {job: copy, after: dump, shell: work 1m}\n"
+                                                  "- {job: archive, after: copy, window: 50s, shell: work 1m}\n"
+                                                  "- {job: vacuum, after: dump, hosts: each, shell: work 1m}\n"
+                                                  "- {job: verify, after: vacuum, shell: work 1m}\n"
+                                                  "- {job: later, cron: '10 3 * * *', after: dump, shell: work 1m}\n",
+                                                  parent_keys));
+    baton_ok("pause dump --for 8h");
+    agent_stop(agent);
+    advance_to("03:20");
+    const char *schedules[] = {"copy", "vacuum@a"};
+    for (size_t i = 0; i < sizeof schedules / sizeof *schedules; i++) {
+        expect_firing(schedules[i], "03:00", "{'pending_reason': 'frozen', 'message': 'dump was paused'}");
+    }
+    expect_firing("archive", "03:00", PAUSED);
+    expect_firing("verify", "03:00", PAUSED_SO_FAR);
+    expect_firing("later", "03:10", PAUSED_SO_FAR);
+    agent_launch(agent);
+    advance_to("03:21");
+    baton_ok("resume dump");
+    advance_to("03:30");
+    baton_ok("status");
+    expect_no_runs();
+}
+
+SCENARIO(the_descendants_of_a_paused_job_raise_no_alert_if_their_host_was_off)
+{
+    keep_hosts_of_paused_parent_off("");
+}
+
+SCENARIO(the_descendants_of_a_paused_rolling_job_raise_no_alert_if_their_host_was_off)
+{
+    keep_hosts_of_paused_parent_off("hosts: each,");
+}
+
+SCENARIO(a_child_whose_host_was_off_follows_a_parent_that_starts_after_its_pause)
+{
+    struct agent *agent = agent_start("a", "jobs:\n"
+                                           "- {job: dump, " NIGHTLY ", window: 1h, shell: work 1m}\n"
+                                           "- {job: copy, after: dump, shell: work 1m}\n");
+    baton_ok("pause dump --for 10m");
+    agent_stop(agent);
+    advance_to("03:20");
+    agent_launch(agent);
+    advance_to("03:30");
+    expect_runs("dump 03:00 on a at 03:20", "copy 03:00 on a at 03:21..03:22");
+}
+
+SCENARIO(the_pause_of_a_parent_that_has_succeeded_does_not_excuse_an_absent_host)
+{
+    struct agent *agent = agent_start("a", "jobs:\n"
+                                           "- {job: dump, " NIGHTLY ", shell: work 1m}\n"
+                                           "- {job: copy, cron: '10 3 * * *', after: dump, shell: work 1m}\n");
+    advance_to("03:05");
+    pause_job("dump");
+    agent_stop(agent);
+    advance_to("03:20");
+    expect_firing("copy", "03:10", "{'pending_reason': 'nobody_asked'}");
+}
