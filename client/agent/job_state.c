@@ -292,15 +292,14 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
 /* Whether an agent that has just started must read the ledger (the service's record of firings) before it requests this
  * firing. There are two cases:
  * - The job's windows overlap, so an older firing may still be open, and has to go first.
- * - The firing is late, and may have been waiting for a constraint or a `limit` before the agent started. If so, it has
- *   to keep waiting even if the host is drained, and only the ledger can show that. This case doesn't apply to a job
- *   that is rolling or waits for its whole `window`. */
+ * - The firing is late, and only the ledger can show what became of it before the agent started. A pause may have
+ *   skipped it. Or it was waiting for a constraint or a `limit`, and has to keep waiting even if the host is drained.
+ *   This case doesn't apply to a job that is rolling or waits for its whole `window`. */
 static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
 {
     const struct firing_rules *rules = &pending->firing.rules;
     bool may_have_backlog = pending->firing.window_end_ms > pending->ends_s * SECOND_MS;
-    bool may_have_waited = late_ms >= SECOND_MS && (rules->has_constraints || pending->job_state->job->limit != NULL);
-    return may_have_backlog || (may_have_waited && !rules->has_window && !rules->is_participant);
+    return may_have_backlog || (late_ms >= SECOND_MS && !rules->has_window && !rules->is_participant);
 }
 
 /* Advances the plan past the next due firing, and normally takes that firing up. If the firing is too old, drops it
@@ -445,8 +444,21 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
     }
 }
 
-/* Cancels the catch-up of the firing at `planned_s`, which came due while the job was paused. `misfire: run` makes up
- * for the time that the host was off, but must not run a firing that a pause has skipped. */
+/* Returns how late the firing at `planned_s` may be for an agent that has just started to request it, whatever
+ * `is_worth_resuming` says. A pause is meant to skip the firing, so it leaves only the time until a running agent would
+ * have sent its first request and used up its `wait`. */
+static int64_t grace_ms(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress)
+{
+    const struct config_job *job = job_state->job;
+    if (progress != JOB_STATE_PAUSED) {
+        return on_time_ms(job);
+    }
+    const struct pending pending = pending_planned(job_state, planned_s, 0);
+    return (int64_t)(pending_delay_ms(&pending, job, job_state->holder, 0) + job->spec.wait_ms);
+}
+
+/* Cancels the catch-up of the firing at `planned_s`, which came due while the job was paused. A catch-up makes up for
+ * the time that the host was off, but must not run a firing that a pause has skipped. */
 static void cancel_catch_up(struct job_state *job_state, int64_t planned_s)
 {
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
@@ -461,7 +473,7 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
 {
     const struct config_job *job = job_state->job;
     int64_t late_ms = plan_ms(job_state, now) - planned_s * SECOND_MS;
-    bool is_wanted = late_ms <= on_time_ms(job) || is_worth_resuming(job, progress, late_ms);
+    bool is_wanted = late_ms <= grace_ms(job_state, planned_s, progress) || is_worth_resuming(job, progress, late_ms);
     if (!is_wanted && progress == JOB_STATE_PAUSED) {
         cancel_catch_up(job_state, planned_s);
     }

@@ -215,3 +215,25 @@ SCENARIO(the_pause_of_a_parent_that_has_succeeded_does_not_excuse_an_absent_host
     advance_to("03:20");
     expect_firing("copy", "03:10", "{'pending_reason': 'nobody_asked'}");
 }
+
+SCENARIO(an_agent_that_starts_just_after_the_pause_does_not_run_what_the_pause_skipped)
+{
+    struct agent *agent =
+        agent_start("a", "jobs:\n"
+                         "- {job: dump, " NIGHTLY ", shell: work 1m}\n"
+                         "- {job: copy, after: dump, shell: work 1m}\n"
+                         "- {job: skips, " NIGHTLY ", window: 1h, misfire: run, if_blocked: skip, shell: work 1m}\n"
+                         "- {job: jitters, " NIGHTLY ", jitter: 10s, shell: work 1m}\n"
+                         "- {job: rolls, " NIGHTLY ", hosts: each, shell: work 1m}\n"
+                         "- {job: waited, " NIGHTLY ", wait: 10s, shell: work 1m}\n"
+                         "- {job: waits, " NIGHTLY ", wait: 10m, shell: work 1m}\n");
+    baton_ok("pause '*' --for 8h");
+    agent_stop(agent);
+    advance_to("03:00:15");
+    baton_ok("resume '*'");
+    advance_to("03:00:20");
+    agent_launch(agent);
+    advance_to("03:15");
+    expect_runs("waits 03:00 on a at 03:00:20");
+    baton_ok("status");
+}
