@@ -131,11 +131,19 @@ static bool has_no_reason_yet(const struct contract_firing *firing)
            !model_firing_is(firing, "missed") && !firing->was_missed;
 }
 
-static void blame_outage(const struct contract_tick *tick, struct contract_firing *firing)
+/* Since feature version 9, an outage costs plain JOB nothing if only its members run. */
+static bool suffers_outages(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    return model->rules < 9 || !model_is_idle_job(model, schedule->id);
+}
+
+static void blame_outage(const struct contract_model *model, const struct contract_schedule *schedule,
+                         const struct contract_tick *tick, struct contract_firing *firing)
 {
     int64_t planned_ms = firing->planned_s * 1000;
     int64_t needed_ms = planned_ms + 1000 < firing->window_end_ms ? planned_ms + 1000 : firing->window_end_ms;
-    if (tick->outage_from_ms <= planned_ms && tick->outage_to_ms >= needed_ms && has_no_reason_yet(firing)) {
+    if (tick->outage_from_ms <= planned_ms && tick->outage_to_ms >= needed_ms && has_no_reason_yet(firing) &&
+        suffers_outages(model, schedule)) {
         firing->reason = "service_down";
     }
 }
@@ -167,7 +175,7 @@ static void adopt(struct contract_model *model, struct contract_schedule *schedu
     firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);
     blame_pause(model, schedule, firing);
     if (model->rules >= 5) {
-        blame_outage(tick, firing);
+        blame_outage(model, schedule, tick, firing);
     }
 }
 
@@ -195,7 +203,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
         model_pause_during_reboot(model, schedule, &firing);
     }
     blame_pause(model, schedule, &firing);
-    blame_outage(tick, &firing);
+    blame_outage(model, schedule, tick, &firing);
     model_ledger_settle(model, schedule, model_ledger_add(schedule, &firing));
 }
 
@@ -255,7 +263,7 @@ static bool record_gap(struct contract_model *model, struct contract_schedule *s
     gap.first_s = tick->gap_first_s;
     gap.count = tick->gap_count - accounted;
     blame_pause(model, schedule, &gap);
-    if (was_down && has_no_reason_yet(&gap)) {
+    if (was_down && has_no_reason_yet(&gap) && suffers_outages(model, schedule)) {
         gap.reason = "service_down";
     }
     model->counts.gaps++;

@@ -128,9 +128,19 @@ static void close_due(struct ticking *ticking)
 
 /* ---- opening records ---- */
 
-static bool was_down(const struct tick_command *command, int64_t from_ms, int64_t to_ms)
+/* Whether an outage or a pause can be why a firing has not started. That is not so for the plain schedule JOB if the
+ * job runs only on its participants, because no host would have requested the firing anyway. */
+static bool may_be_hindered(const struct lock_table *table)
 {
-    return command->outage_to_ms != 0 && command->outage_from_ms <= from_ms && command->outage_to_ms >= to_ms;
+    return table->numbers.rules_version < RULES_VERSION_UNUSED_FIRINGS ||
+           !job_runs_only_on_participants(table, table->draft.image.id);
+}
+
+static bool outage_explains(const struct ticking *ticking, int64_t from_ms, int64_t to_ms)
+{
+    const struct tick_command *command = ticking->command;
+    return command->outage_to_ms != 0 && command->outage_from_ms <= from_ms && command->outage_to_ms >= to_ms &&
+           may_be_hindered(ticking->table);
 }
 
 static bool may_have_run_unremembered(struct lock_table *table, int64_t planned_s)
@@ -140,11 +150,11 @@ static bool may_have_run_unremembered(struct lock_table *table, int64_t planned_
            draft_find_history(&table->draft, &key, RULES_VERSION_FIRINGS).newest == NULL;
 }
 
-static void note_outage(const struct tick_command *command, struct firing_image *record)
+static void note_outage(const struct ticking *ticking, struct firing_image *record)
 {
     int64_t from_ms = record->planned_s * 1000;
     int64_t until_ms = from_ms + DOWN_AT_LEAST_MS;
-    if (was_down(command, from_ms, record->window_end_ms < until_ms ? record->window_end_ms : until_ms)) {
+    if (outage_explains(ticking, from_ms, record->window_end_ms < until_ms ? record->window_end_ms : until_ms)) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_SERVICE_DOWN);
     }
 }
@@ -155,7 +165,7 @@ static void note_outage(const struct tick_command *command, struct firing_image 
 static void note_pause(struct lock_table *table, struct firing_image *record)
 {
     const struct slice id = table->draft.image.id;
-    if (table->numbers.rules_version < RULES_VERSION_PAUSED_FIRINGS || job_runs_only_on_participants(table, id)) {
+    if (table->numbers.rules_version < RULES_VERSION_PAUSED_FIRINGS || !may_be_hindered(table)) {
         return;
     }
     if (freeze_began_before(freezes_find_over(table, id), record->first_s * 1000)) {
@@ -185,7 +195,7 @@ static void mark_due(const struct ticking *ticking, struct firing_image *record)
 {
     if (ticking->table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS && !firing_has_been_missed(record)) {
         note_pause(ticking->table, record);
-        note_outage(ticking->command, record);
+        note_outage(ticking, record);
     }
     record->is_unplanned = false;
     record->is_ahead = record->is_ahead && firing_is_closed(record);
@@ -212,7 +222,7 @@ static void open_instant(const struct ticking *ticking, const struct firing_fact
     record.local_s = facts->local_s;
     note_pause(ticking->table, &record);
     note_pause_during_reboot(ticking->table, &record);
-    note_outage(ticking->command, &record);
+    note_outage(ticking, &record);
     firing_settle(ticking->table, ledger_insert(draft, &record));
 }
 
@@ -259,7 +269,7 @@ static void record_gap(struct ticking *ticking)
     range.first_s = command->gap_first_s;
     range.count = command->gap_count - n_recorded;
     note_pause(table, &range);
-    if (was_down(command, command->gap_last_s * 1000, command->gap_first_s * 1000)) {
+    if (outage_explains(ticking, command->gap_last_s * 1000, command->gap_first_s * 1000)) {
         (void)firing_offer_reason(&range, SOURCE_NO_CANDIDATE, FIRING_REASON_SERVICE_DOWN);
     }
     close_record(ticking, ledger_insert(&table->draft, &range));

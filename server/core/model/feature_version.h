@@ -156,6 +156,8 @@
 /* A tick records that a firing came due during a pause of its job or of a parent, whether or not a host sends an
  * acquire for the firing. */
 #define RULES_VERSION_PAUSED_FIRINGS     9u
+/* A tick does not blame an outage for a firing of the plain schedule JOB if the job runs only on its participants. */
+#define RULES_VERSION_UNUSED_FIRINGS     9u
 /* A triggered child whose parent has had no planned firing depends on the parent's last trigger before the child's own,
  * if there is one. Later triggers of the parent don't hold the child up. */
 #define RULES_VERSION_EARLIER_TRIGGERS   9u

@@ -237,3 +237,41 @@ SCENARIO(an_agent_that_starts_just_after_the_pause_does_not_run_what_the_pause_s
     expect_runs("waits 03:00 on a at 03:00:20");
     baton_ok("status");
 }
+
+/* The enforced timetable gives the job's own id firings too, which no host is meant to run. */
+static void keep_cluster_of_rolling_job_off(const char *cron, bool is_paused)
+{
+    baton_ok("schedule set patch --cron '%s' --timezone UTC --enforced", cron);
+    struct agent *agent =
+        agent_start("a", format("jobs: [{job: patch, cron: '%s', hosts: each, shell: work 1s}]", cron));
+    if (is_paused) {
+        baton_ok("pause '*' --for 8h");
+    }
+    agent_stop(agent);
+    node_kill(0);
+    advance_to("04:30");
+    node_start(0);
+    agent_launch(agent);
+    advance_to("04:35");
+}
+
+SCENARIO(an_outage_adds_no_host_to_a_rolling_job_with_an_enforced_timetable)
+{
+    keep_cluster_of_rolling_job_off("0 3 * * *", false);
+    expect_contains(baton_ok("firings patch"), "1 of 1");
+    baton_ok("status");
+}
+
+SCENARIO(a_pause_that_spans_an_outage_explains_the_rounds_of_an_enforced_timetable)
+{
+    keep_cluster_of_rolling_job_off("* 3 * * *", true);
+    const char *rounds = baton_ok("firings patch");
+    expect_contains(rounds, "frozen");
+    expect_lacks(rounds, "service");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_an_outage_for_the_enforced_timetable_too, 8)
+{
+    keep_cluster_of_rolling_job_off("0 3 * * *", false);
+    expect_firing("patch", "03:00", "{'pending_reason': 'service_down'}");
+}
