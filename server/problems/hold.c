@@ -63,9 +63,16 @@ static struct advised_action action_to_show(const struct hold *hold)
     return (struct advised_action){ADVISE_FREEZES, .job = prefix.len > 0 ? prefix : slice_of(NULL)};
 }
 
-static bool action_can_be_forced(const struct advised_action *action, const struct hold *hold)
+/* Whether `action` triggers a paused job: the job of the hold, or an ancestor that has to run before it. */
+static bool action_can_be_forced(const struct advised_action *action, const struct hold *hold,
+                                 const struct job_status *job)
 {
-    return !hold->freeze->is_drain && action->verb == ADVISE_TRIGGER && slice_equal(action->job, hold->job);
+    bool is_paused = slice_equal(action->job, hold->job);
+    const struct ancestors *ancestors = &job->cause.ancestors;
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        is_paused |= slice_equal(action->job, ancestor->id) && freeze_is_in_force(&ancestor->pause);
+    }
+    return !hold->freeze->is_drain && action->verb == ADVISE_TRIGGER && is_paused;
 }
 
 static void set_forced_alternative(struct advice *advice, const char *purpose, struct advised_action trigger)
@@ -84,14 +91,15 @@ static void set_ending_alternative(struct advice *advice, const struct hold *hol
 
 /* Chooses the alternative for a job that has a hold. `usual` is the advice that the job would get without the hold. A
  * forced trigger is preferred to ending a pause, because it leaves the other jobs paused. */
-static void choose_alternative(struct advice *advice, const struct hold *hold, const struct advice *usual)
+static void choose_alternative(struct advice *advice, const struct hold *hold, const struct job_status *job,
+                               const struct advice *usual)
 {
     bool has_alternative = usual->purpose != NULL;
     if (hold->is_host_away && has_alternative) { /* an absent host would not run the job even without the hold */
         advice_set_alternative(advice, usual->purpose, usual->alternative);
-    } else if (advice_size(usual) > 0 && action_can_be_forced(advice_at(usual, 0), hold)) {
+    } else if (advice_size(usual) > 0 && action_can_be_forced(advice_at(usual, 0), hold, job)) {
         set_forced_alternative(advice, "To run only this job in spite of the pause", *advice_at(usual, 0));
-    } else if (has_alternative && action_can_be_forced(&usual->alternative, hold)) {
+    } else if (has_alternative && action_can_be_forced(&usual->alternative, hold, job)) {
         set_forced_alternative(advice, "To run only this job in spite of the pause, at the risk of a second run",
                                usual->alternative);
     } else {
@@ -112,7 +120,7 @@ void hold_restrict_advice(const struct hold *hold, const struct job_status *job,
     } else {
         advice_add(&restricted, action_to_show(hold));
         restricted.bars_triggers = true;
-        choose_alternative(&restricted, hold, advice);
+        choose_alternative(&restricted, hold, job, advice);
     }
     advice_close(advice);
     *advice = restricted;

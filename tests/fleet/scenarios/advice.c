@@ -346,3 +346,16 @@ SCENARIO(only_a_drain_without_an_end_is_ended_for_a_job_without_a_host)
     baton_ok("drain a");
     expect_json(http("GET /status/sync"), "{'state': 'no_host', 'next_commands': ['baton undrain a']}");
 }
+
+SCENARIO(an_overdue_child_does_not_lift_a_change_freeze)
+{
+    agent_start("a", "defaults: {expected_every: 5m, shell: work 1s}\n"
+                     "jobs: [{job: dump, cron: '@yearly'}, {job: copy, after: dump}]");
+    baton_ok("pause '*' --for 1h --actor ann --reason 'change freeze'");
+    advance_by(10 * MINUTE_MS);
+    expect_held("copy", "paused by ann: change freeze.", "baton freezes", "baton trigger dump --force --wait");
+    baton_ok("trigger dump --force --wait");
+    expect_held("copy", "paused by ann: change freeze.", "baton freezes", "baton trigger copy --force");
+    baton_ok("trigger copy --force --wait");
+    baton_ok("status");
+}
