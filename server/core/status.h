@@ -106,7 +106,7 @@ struct pending_run {
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
 /* The facts that decide whether status advises a trigger. For a job that is not rolling, only the fields up to `job`
- * are set. */
+ * are set, and also `host` and `drain` if a drain leaves the job no host. */
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;

@@ -1,5 +1,5 @@
-/* holds: looks up the pause that covers a schedule, and the drain of a host, for core/status. Both functions return a
- * zeroed view if there is none.
+/* holds: looks up the pause that covers a schedule, and the drain of a host, for core/status. A zeroed view means that
+ * there is none.
  *
  * A *pause* keeps a job from starting, and a *drain* keeps a host from starting jobs. */
 #ifndef BATON_CORE_STATUS_HOLDS_H
@@ -16,8 +16,12 @@ static inline struct freeze_view schedule_find_pause(const struct lock_table *ta
 
 static inline struct freeze_view host_find_drain(const struct lock_table *table, struct slice host)
 {
-    const struct table_drain *drain = drains_find(table, host);
+    const struct table_drain *drain = slice_is_present(host) ? drains_find(table, host) : NULL;
     return drain != NULL ? drain_view_of(table, drain) : (struct freeze_view){0};
 }
+
+/* If no undrained host that lists the job `id` is up or rebooting, returns a drained host that lists it, preferably one
+ * that is up. Otherwise, or if none is drained, returns an absent slice. Defined in job_hosts.c. */
+struct slice job_find_drained_host(const struct lock_table *table, struct slice id);
 
 #endif

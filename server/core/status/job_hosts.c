@@ -3,6 +3,7 @@
  * An agent's *job list* names the jobs that it has. Agents with equal lists share one. `notes` holds the warnings
  * that status shows about a job. */
 #include "core/status/derive.h"
+#include "core/status/holds.h"
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
 
@@ -96,6 +97,22 @@ bool job_awaits_reboot(const struct lock_table *table, struct slice id)
         }
     }
     return false;
+}
+
+struct slice job_find_drained_host(const struct lock_table *table, struct slice id)
+{
+    struct job_host drained = {0};
+    struct job_agents at = {.lists = job_lists_seek(table, id)};
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+        const struct job_host host = job_host_of(table, &agent->image, id);
+        if (!host.is_drained && (host.state == AGENT_UP || host.is_rebooting)) {
+            return slice_of(NULL);
+        }
+        if (host.is_drained && (!drained.is_drained || drained.state != AGENT_UP)) {
+            drained = host;
+        }
+    }
+    return drained.name;
 }
 
 struct job_starters job_find_starters(const struct lock_table *table, struct slice id,

@@ -105,6 +105,9 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     facts.has_open_firing = schedule_has_open_firing(image);
     facts.job = schedule_job(image);
     if (!slice_is_present(name)) {
+        /* A drain lets a run finish, so it is no obstacle while the job is running. */
+        facts.host = image->n_grants == 0 ? job_find_drained_host(table, id) : slice_of(NULL);
+        facts.drain = host_find_drain(table, facts.host);
         return facts;
     }
     const struct job_host host = job_host_named(table, id, name);

@@ -359,3 +359,26 @@ SCENARIO(an_overdue_child_does_not_lift_a_change_freeze)
     baton_ok("trigger copy --force --wait");
     baton_ok("status");
 }
+
+/* GET /status merges a missed child into the problem of its parent, so this reads the job's own status. */
+static void expect_job_held(const char *id, const char *text, const char *next, const char *alternative)
+{
+    const json_t *job = http("GET /status/%s", id);
+    expect_contains(json_text(json_object_get(job, "cause"), "text"), text);
+    expect_json(job, format("{'state': 'failing', 'next_commands': ['%s']}", next));
+    expect_contains(format("%s.", json_text(job, "alternative")), format(": %s.", alternative));
+}
+
+SCENARIO(a_failed_job_shows_the_drain_of_its_last_host_at_once)
+{
+    const char *yaml = "jobs: [{job: dump, " NIGHTLY ", shell: fail 1s}]";
+    agent_start("a", yaml);
+    advance_to("03:01");
+    struct agent *spare = agent_start("b", yaml);
+    baton_ok("drain a --for 1h --actor bob --reason disk");
+    expect_contains(output_of(baton("status dump")), "baton trigger dump --firing");
+    agent_stop(spare);
+    expect_job_held("dump", "Host a is drained by bob: disk.", "baton hosts a", "baton undrain a");
+    baton_ok("undrain a");
+    expect_contains(output_of(baton("status dump")), "baton trigger dump --firing");
+}
