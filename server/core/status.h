@@ -78,11 +78,13 @@ struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
-        bool has_round;           /* the job is rolling, and its newest round is the one that the child depends on */
-        bool is_scripted;         /* as in struct job_status */
-        bool is_pending;          /* the job is running or may be waiting to run, so no trigger is advised */
-        bool lacks_host;          /* one of the job's hosts that has a stage is absent */
-        struct freeze_view pause; /* the pause over the job; hidden if the permit does not cover the job */
+        bool has_round;   /* the job is rolling, and its newest round is the one that the child depends on */
+        bool is_scripted; /* as in struct job_status */
+        bool is_pending;  /* the job is running or may be waiting to run, so no trigger is advised */
+        bool lacks_host;  /* one of the job's hosts that has a stage is absent */
+        /* The drain or else the pause that keeps the job from succeeding; hidden if the permit does not cover it. */
+        struct freeze_view hold;
+        struct slice held_host; /* the host that `hold` is about; absent: the whole job is paused */
     } list[STATUS_ANCESTORS];
     size_t count;
 };

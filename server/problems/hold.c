@@ -9,6 +9,17 @@ static struct hold hold_of_runner(const struct retry_facts *runner, const struct
     return (struct hold){freeze, .job = runner->job, .host = runner->host, .is_host_away = runner->is_away};
 }
 
+/* Returns the hold of the first ancestor that has one. */
+static struct hold hold_of_ancestors(const struct ancestors *ancestors)
+{
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        if (freeze_is_in_force(&ancestor->hold)) {
+            return (struct hold){&ancestor->hold, .job = ancestor->id, .host = ancestor->held_host};
+        }
+    }
+    return (struct hold){0};
+}
+
 struct hold hold_find(const struct job_status *job, const struct retry_facts *runner)
 {
     if (freeze_is_in_force(&job->absent_host_drain)) {
@@ -17,22 +28,17 @@ struct hold hold_find(const struct job_status *job, const struct retry_facts *ru
     if (runner != NULL && freeze_is_in_force(&runner->drain)) {
         return hold_of_runner(runner, &runner->drain);
     }
+    const struct hold inherited = runner != NULL ? hold_of_ancestors(&job->cause.ancestors) : (struct hold){0};
+    if (inherited.freeze != NULL && inherited.freeze->is_drain) {
+        return inherited;
+    }
     if (freeze_is_in_force(&job->freeze)) {
         return (struct hold){&job->freeze, .job = job->id};
     }
-    if (runner == NULL) {
-        return (struct hold){0};
-    }
-    if (freeze_is_in_force(&runner->pause)) {
+    if (runner != NULL && freeze_is_in_force(&runner->pause)) {
         return hold_of_runner(runner, &runner->pause);
     }
-    const struct ancestors *ancestors = &job->cause.ancestors;
-    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        if (freeze_is_in_force(&ancestor->pause)) {
-            return (struct hold){&ancestor->pause, .job = ancestor->id};
-        }
-    }
-    return (struct hold){0};
+    return inherited;
 }
 
 /* ---- advice ---- */
@@ -70,7 +76,7 @@ static bool action_can_be_forced(const struct advised_action *action, const stru
     bool is_paused = slice_equal(action->job, hold->job);
     const struct ancestors *ancestors = &job->cause.ancestors;
     for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        is_paused |= slice_equal(action->job, ancestor->id) && freeze_is_in_force(&ancestor->pause);
+        is_paused |= slice_equal(action->job, ancestor->id) && freeze_is_in_force(&ancestor->hold);
     }
     return !hold->freeze->is_drain && action->verb == ADVISE_TRIGGER && is_paused;
 }

@@ -64,6 +64,61 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
     return pending;
 }
 
+/* Returns a drained host without which the job cannot succeed, or an absent slice. A rolling job goes on without a
+ * drained host, unless all of its hosts are drained, or that host's failure halts the job. */
+static struct slice job_find_needed_drain(const struct lock_table *table, const struct ancestor *job)
+{
+    if (!job->is_rolling) {
+        return job_find_drained_host(table, job->id);
+    }
+    bool has_undrained = pool_first(table, pool_of(POOL_UNDRAINED, job->id), 0) != NULL;
+    if (has_undrained && !job_is_halted(table, job->id)) {
+        return slice_of(NULL);
+    }
+    struct pool_cursor at = pool_seek(table, pool_of(has_undrained ? POOL_HALT : POOL_PARTICIPANT, job->id), 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+        if (mark->entry->is_drained) {
+            return mark->entry->host;
+        }
+    }
+    return slice_of(NULL);
+}
+
+/* Returns a paused participant that still has to succeed, among at most STEP_SCHEDULES, or NULL. Without `has_round`,
+ * the job needs a new round, and so all of its undrained hosts. */
+static const struct pool_entry *job_find_paused_participant(const struct lock_table *table, const struct ancestor *job)
+{
+    struct pool_cursor at = pool_seek(table, (struct pool){POOL_PROGRESS, job->id, .key = 1}, 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+        bool is_done = job->has_round && mark->value % PARENT_VERDICTS >= PARENT_SUCCEEDED;
+        if (!is_done && !mark->entry->is_drained && freezes_find_over(table, mark->entry->id) != NULL) {
+            return mark->entry;
+        }
+    }
+    return NULL;
+}
+
+/* Sets `job->hold` and `job->held_host`. A hold on a single host is ignored while the job is running. */
+static void ancestor_find_hold(struct lock_table *table, struct ancestor *job)
+{
+    job->hold = schedule_find_pause(table, job->id);
+    if (job_holds_lock(table, job->id)) {
+        return;
+    }
+    job->held_host = job_find_needed_drain(table, job);
+    if (slice_is_present(job->held_host)) {
+        job->hold = host_find_drain(table, job->held_host);
+        return;
+    }
+    const struct pool_entry *paused = freeze_is_in_force(&job->hold) ? NULL : job_find_paused_participant(table, job);
+    if (paused != NULL) {
+        job->hold = schedule_find_pause(table, paused->id);
+        job->held_host = paused->host;
+    }
+}
+
 /* A job on the current path of the depth-first search. */
 struct step {
     struct ancestor job;
@@ -96,7 +151,7 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_scripted = !job->is_rolling && parent_is_scripted(table, job->id);
     job->has_round = job->is_rolling && newest_round_s(table, job->id) == instant_s;
     if (permit_covers(query->permit, job->id)) {
-        job->pause = schedule_find_pause(table, job->id);
+        ancestor_find_hold(table, job);
     }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     const struct pending_run pending =

@@ -382,3 +382,44 @@ SCENARIO(a_failed_job_shows_the_drain_of_its_last_host_at_once)
     baton_ok("undrain a");
     expect_contains(output_of(baton("status dump")), "baton trigger dump --firing");
 }
+
+SCENARIO(a_child_shows_the_drain_that_leaves_its_parent_no_host)
+{
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: fail 1s},"
+                     "       {job: roll, " NIGHTLY ", hosts: each, on_error: continue, shell: fail 1s}]");
+    agent_start("b", "defaults: {window: 5m, shell: work 1s}\n"
+                     "jobs: [{job: copy, " NIGHTLY ", after: dump}, {job: report, " NIGHTLY ", after: roll}]");
+    advance_to("03:10");
+    baton_ok("drain a --actor bob --reason disk");
+    expect_job_held("copy", "Host a is drained by bob: disk.", "baton hosts a", "baton undrain a");
+    expect_job_held("report", "Host a is drained by bob: disk.", "baton hosts a", "baton undrain a");
+}
+
+/* Host a succeeds, b fails and halts the round, and c waits for its turn. */
+SCENARIO(a_child_shows_the_hold_on_a_host_that_its_rolling_parent_needs)
+{
+    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 1h, stage: %d, shell: task},"
+                               "       {job: report, after: roll, window: 5m, shell: work 1s}]";
+    program_install(EVERY_HOST, "task", SECOND_MS, 0);
+    program_install("b", "task", SECOND_MS, 3);
+    agent_start("a", format(yaml, 1));
+    agent_start("b", format(yaml, 2));
+    agent_start("c", format(yaml, 3));
+    advance_to("03:10");
+    pause_job("roll@a");
+    baton_ok("drain c");
+    expect_json(http("GET /status/report"),
+                "{'next_commands': ['baton trigger roll --remaining --wait', 'baton trigger report']}");
+    baton_ok("undrain c");
+    baton_ok("drain b --for 1h --actor bob --reason disk");
+    pause_job("roll@b");
+    expect_job_held("report", "Host b is drained by bob: disk.", "baton hosts b", "baton undrain b");
+    baton_ok("undrain b");
+    expect_job_held("report", "roll@b is paused by ann: test.", "baton freezes roll@b",
+                    "baton trigger roll --remaining --force --wait");
+    program_install("b", "task", SECOND_MS, 0);
+    baton_ok("trigger roll --remaining --force --wait");
+    advance_by(MINUTE_MS);
+    expect_json(http("GET /status/report"), "{'next_commands': ['baton trigger report']}");
+    baton_ok("trigger report --wait");
+}

@@ -68,7 +68,7 @@ static const struct row rows[] = {
     {"missed for a parent",
      "baton freezes q",
      "baton resume q",
-     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}, {S("q"), .pause.scope = S("q")}}, 2}}},
+     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}, {S("q"), .hold.scope = S("q")}}, 2}}},
 
     {"canary is missing",
      "baton hosts c",
