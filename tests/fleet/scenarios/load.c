@@ -30,7 +30,8 @@ static void expect_one_run_each(int count)
     expect_int(execution_count(NULL), count);
 }
 
-/* An agent that starts after the instant has no random delay left, so all of its firings are due together. */
+/* An agent that starts after the instant has no random delay left, so all of its firings are due together. The
+ * `window` lets it request them at once. Without one, each firing would wait until the agent has read its job's ledger. */
 SCENARIO(skipped_firings_cost_one_request_and_no_process)
 {
     enum { JOBS = 40 };
@@ -40,7 +41,7 @@ SCENARIO(skipped_firings_cost_one_request_and_no_process)
         peer_release(job, peer_acquire(job, format("'occurrence': '%s'", occurrence_of("03:00"))), "succeeded");
     }
     advance_to("03:00:10");
-    struct agent *a = agent_start("a", many_jobs("defaults: {shell: work 1m}\njobs:\n", JOBS));
+    struct agent *a = agent_start("a", many_jobs("defaults: {window: 4h, shell: work 1m}\njobs:\n", JOBS));
     advance_to("03:01");
     expect_int(count_of(log_of(a), "reason=occurrence_done"), JOBS);
     expect_int(batch_size(0), JOBS);
