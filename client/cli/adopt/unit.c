@@ -31,12 +31,10 @@ int unit_run_baton(const char *const arguments[UNIT_ARGUMENTS_MAX], FILE *output
 {
     const char *named = getenv(CLIENT_FILE_VARIABLE);
     char client_file[sizeof CLIENT_FILE_VARIABLE "=" + PATH_MAX];
-    char program[32];
     (void)snprintf(client_file, sizeof client_file, CLIENT_FILE_VARIABLE "=%s", named != NULL ? named : "");
-    (void)snprintf(program, sizeof program, "/proc/%d/exe", (int)getpid());
-    const char *argv[3 + UNIT_ARGUMENTS_MAX + 1] = {"env", client_file, program};
-    memcpy(argv + 3, arguments, UNIT_ARGUMENTS_MAX * sizeof *arguments);
-    return system_run_into(argv, output);
+    const char *argv[1 + UNIT_ARGUMENTS_MAX + 1] = {"/proc/self/exe"};
+    memcpy(argv + 1, arguments, UNIT_ARGUMENTS_MAX * sizeof *arguments);
+    return system_run_with(argv, client_file, output);
 }
 
 int unit_check_service(const struct common *service)

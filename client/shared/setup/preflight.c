@@ -313,9 +313,8 @@ bool preflight_rejects_jobs(struct setup *setup)
 {
     const char *path = setup_path(setup, "agent.yaml");
     const char *client_file = setup_format(setup, "BATON_CLIENT_CONFIG=%s", setup_path(setup, "client.env"));
-    const char *baton = setup_format(setup, "/proc/%d/exe", (int)getpid());
-    return access(path, F_OK) == 0 && system_run((const char *[]){"env", client_file, baton, "agent", "--config", path,
-                                                                  "--check", NULL}) == EXIT_CONFIG;
+    const char *argv[] = {"/proc/self/exe", "agent", "--config", path, "--check", NULL};
+    return access(path, F_OK) == 0 && system_run_with(argv, client_file, NULL) == EXIT_CONFIG;
 }
 
 const char *preflight_own_holder(struct setup *setup)

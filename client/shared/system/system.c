@@ -147,11 +147,16 @@ int system_run(const char *const *argv)
 
 int system_run_into(const char *const *argv, FILE *output)
 {
+    return system_run_with(argv, NULL, output);
+}
+
+int system_run_with(const char *const *argv, const char *variable, FILE *output)
+{
     posix_spawn_file_actions_t actions;
     if (posix_spawn_file_actions_init(&actions) != 0) {
         return EXIT_OUTPUT;
     }
-    char *const environment[] = {NULL};
+    char *const environment[] = {(char *)variable, NULL};
     pid_t child;
     int status = 0;
     int error = output != NULL ? posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO)

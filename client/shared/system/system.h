@@ -30,6 +30,8 @@ bool system_rewrite(const char *path, const char *text, const struct stat *statu
 int system_run(const char *const *argv);
 /* Like `system_run`, but standard output goes to `output` unless that is NULL. */
 int system_run_into(const char *const *argv, FILE *output);
+/* Like `system_run_into`, but the environment has the one entry `variable` ("NAME=value") unless that is NULL. */
+int system_run_with(const char *const *argv, const char *variable, FILE *output);
 bool system_has_systemd(void);
 /* Whether this program runs from an unpacked release archive. If so, `folder`, of PATH_MAX bytes, gets the archive's
  * path. */
