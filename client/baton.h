@@ -354,7 +354,8 @@ BATON_PUBLIC enum baton_status baton_acquire(struct baton *client, const struct 
 
 /* Renews the lock for `ttl_ms` from now. 0 means the TTL with which the lock was granted. If `ttl_ms` is less than the
  * time that is left, the deadline moves earlier, although the service (since 0.4.0) keeps the later expiry.
- * - BATON_REFUSED with the code "lock_lost": the job must stop at once, whatever baton_lock_left_ms returns.
+ * - BATON_REFUSED with the code "lock_lost": the job must stop at once. baton_lock_left_ms then returns 0, unless the
+ *   lock was revoked without force and is still reserved for this holder.
  * - BATON_UNAVAILABLE: the deadline is not extended. The renewal may still have reached the service, so a short
  *   `ttl_ms` moves the deadline earlier in this case too.
  * - BATON_INVALID: for example, baton_keep or baton_observe was called for this lock. */

@@ -116,7 +116,8 @@ enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint
 }
 
 /* After a revocation that was not forced, the service reserves the lock for its holder until the deadline. `refusal` is
- * the response to a renewal. */
+ * the response to a renewal. It names only one holder, so with several holders the result can wrongly be false, which
+ * only makes the job stop sooner. */
 static bool is_still_reserved(const struct baton_lock *lock, const json_t *refusal)
 {
     return result_has_string(json_object_get(refusal, "run"), "outcome", "revoked") &&
