@@ -231,13 +231,12 @@ static struct contract_schedule *planner_of(struct contract_model *model, const 
     return planner != NULL && planner->has_timetable && planner->timetable.next_s != 0 ? planner : NULL;
 }
 
-static bool was_kept_from_running(struct contract_model *model, struct contract_schedule *planner, int64_t at_s,
-                                  bool is_paused)
+static bool was_kept_from_running(struct contract_model *model, struct contract_schedule *planner, int64_t at_s)
 {
     for (const struct contract_firing *at = planner->firings; at < planner->firings + planner->n_firings; at++) {
         if (at->trigger == 0 && !at->is_unplanned && at->first_s <= at_s) {
             const struct question question = {.instant_s = at->planned_s < at_s ? at->planned_s : at_s};
-            return (is_paused || at->planned_s >= at_s) && judge_schedule(model, planner, question, false) == FROZEN;
+            return judge_schedule(model, planner, question, false) == FROZEN;
         }
     }
     return false;
@@ -255,12 +254,13 @@ static bool search_parents(struct contract_model *model, const char *id, struct 
             search->n_visited++ >= PAUSE_SEARCH_JOBS) {
             continue;
         }
-        const struct contract_freeze *pause = model_freeze_of(model, planner->id);
+        if (planner->timetable.next_s > search->at_s && !was_kept_from_running(model, planner, search->at_s)) {
+            continue;
+        }
+        const struct contract_freeze *pause = model_freeze_of(model, parent);
         bool is_paused = pause != NULL && pause->created_wall_ms < search->at_s * 1000;
         char ancestor[CONTRACT_TEXT];
-        if (planner->timetable.next_s > search->at_s
-                ? was_kept_from_running(model, planner, search->at_s, is_paused)
-                : is_paused || search_parents(model, planner->id, search, ancestor)) {
+        if (is_paused || search_parents(model, planner->id, search, ancestor)) {
             return true;
         }
     }

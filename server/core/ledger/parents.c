@@ -147,22 +147,22 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
 
 /* ---- paused parents, without a request ---- */
 
-/* Whether the ledger in `draft` shows that a pause has kept its last firing at or before `at_s` from running, and that
- * pause also excuses a child's firing at `at_s`, as in `pause_excuses`. */
-static bool ledger_shows_pause(struct schedule_draft *draft, int64_t at_s, bool is_paused)
+/* Whether the ledger in `draft` shows that a pause has kept its last firing at or before `at_s` from running. */
+static bool ledger_shows_pause(struct schedule_draft *draft, int64_t at_s)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         if (record->trigger == 0 && !record->is_unplanned && record->first_s <= at_s) {
             const struct verdict_query query = {.instant_s = record->planned_s < at_s ? record->planned_s : at_s};
-            return (is_paused || query.instant_s == at_s) && verdict_on_firing(draft, &query) == PARENT_FROZEN;
+            return verdict_on_firing(draft, &query) == PARENT_FROZEN;
         }
     }
     return false;
 }
 
-/* Whether a pause keeps `job` from running for a child's firing at `at_s`. Timetables get their ticks in any order. If
- * the job's tick is still to come, the result is what that tick will record, so the job's own parents count too.
+/* Whether a pause keeps `job` from running for a child's firing at `at_s`. The pause must cover the whole job or one of
+ * its ancestors, not just one host. It doesn't count if the job's firing came due before the pause, which the job's
+ * ledger shows. Timetables get their ticks in any order, so that record may not exist yet, and then the pause counts.
  * `*budget` is the number of jobs that may still be visited. */
 static bool is_held_by_pause(struct lock_table *table, struct slice job, int64_t at_s, unsigned *budget)
 {
@@ -173,11 +173,11 @@ static bool is_held_by_pause(struct lock_table *table, struct slice job, int64_t
         return false;
     }
     --*budget;
-    bool is_held = freeze_began_before(freezes_find_over(table, id), at_s * 1000);
     schedule_unpack(table_schedule_at(table, table_find(table, id)->slot), &table->other);
-    if (plan.next_s > at_s) {
-        return ledger_shows_pause(&table->other, at_s, is_held);
+    if (plan.next_s > at_s && !ledger_shows_pause(&table->other, at_s)) {
+        return false;
     }
+    bool is_held = freeze_began_before(freezes_find_over(table, job), at_s * 1000);
     const struct schedule_image *image = &table->other.image;
     struct slice after = job_constraints(table, schedule_job(image), &image->rolling.constraints).after;
     for (struct slice parent; !is_held && lines_next(&after, &parent);) {

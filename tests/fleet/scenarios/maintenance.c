@@ -216,6 +216,18 @@ SCENARIO(the_pause_of_a_parent_that_has_succeeded_does_not_excuse_an_absent_host
     expect_firing("copy", "03:10", "{'pending_reason': 'nobody_asked'}");
 }
 
+SCENARIO(the_pause_of_one_host_of_a_parent_does_not_excuse_an_absent_host)
+{
+    const char *parent = "jobs: [{job: dump, " NIGHTLY ", hosts: each, shell: work 1m}]";
+    agent_start("a", parent);
+    agent_start("b", parent);
+    struct agent *agent = agent_start("c", "jobs: [{job: verify, " NIGHTLY ", after: dump, shell: work 1m}]");
+    baton_ok("pause dump@a --for 8h");
+    agent_stop(agent);
+    advance_to("03:20");
+    expect_firing("verify", "03:00", "{'pending_reason': 'nobody_asked'}");
+}
+
 SCENARIO(an_agent_that_starts_just_after_the_pause_does_not_run_what_the_pause_skipped)
 {
     struct agent *agent =
