@@ -33,7 +33,9 @@ int unit_run_baton(const char *const arguments[UNIT_ARGUMENTS_MAX], FILE *output
     char client_file[sizeof CLIENT_FILE_VARIABLE "=" + PATH_MAX];
     (void)snprintf(client_file, sizeof client_file, CLIENT_FILE_VARIABLE "=%s", named != NULL ? named : "");
     const char *argv[1 + UNIT_ARGUMENTS_MAX + 1] = {"/proc/self/exe"};
-    memcpy(argv + 1, arguments, UNIT_ARGUMENTS_MAX * sizeof *arguments);
+    for (int i = 0; i < UNIT_ARGUMENTS_MAX; i++) {
+        argv[1 + i] = arguments[i];
+    }
     return system_run_with(argv, client_file, output);
 }
 
