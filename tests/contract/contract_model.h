@@ -15,7 +15,7 @@ enum {
     CONTRACT_SCHEDULES = 16, /* that a model can have at once */
     CONTRACT_SLOTS = 26,     /* grants that a schedule can have at once in a test */
     CONTRACT_KEPT_RUNS = 16,
-    CONTRACT_RULES = 9, /* the newest feature version; a new model starts with it */
+    CONTRACT_RULES = 10, /* the newest feature version; a new model starts with it */
     CONTRACT_OCCURRENCES = 64,
     CONTRACT_GROUPS = 8,
     CONTRACT_FREEZES = 16,

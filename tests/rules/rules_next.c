@@ -1,5 +1,5 @@
-/* Rules as a later version might have them, for a second build of batond that differs in nothing else: version 10 has a
- * longer default margin, and setting a policy needs it; 1 to 9 are as they ship. tests/e2e/test_rules.py runs both builds in one cluster. Linked
+/* Rules as a later version might have them, for a second build of batond that differs in nothing else: version 11 has a
+ * longer default margin, and setting a policy needs it; 1 to 10 are as they ship. tests/e2e/test_rules.py runs both builds in one cluster. Linked
  * before the core library, whose own feature_version.c then isn't taken. */
 #include "core/model/feature_version.h"
 
@@ -7,7 +7,7 @@
 
 uint32_t rules_version_newest(void)
 {
-    return 10;
+    return 11;
 }
 
 uint32_t rules_version_needed(const struct command *command)
@@ -19,7 +19,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_RULES:
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
-        return 10;
+        return 11;
     case COMMAND_PUT_NODE:
         return RULES_VERSION_HOST_FACTS;
     case COMMAND_RENEW_BATCH:
@@ -39,5 +39,5 @@ const struct policy *rules_default_policy(uint32_t rules_version)
         .margin_ms = LIMIT_DEFAULT_MARGIN_MS, .max_ttl_ms = LIMIT_TTL_MS, .slots = 1, .max_attempts = 1};
     static const struct policy next = {
         .margin_ms = LIMIT_DEFAULT_MARGIN_MS + 15000, .max_ttl_ms = LIMIT_TTL_MS, .slots = 1, .max_attempts = 1};
-    return rules_version < 10 ? &first : &next;
+    return rules_version < 11 ? &first : &next;
 }
