@@ -38,6 +38,7 @@ deploy/kubernetes/baton.yaml (localhost/baton:|app.kubernetes.io/version: "?)
 deploy/kubernetes/cronjob.yaml localhost/baton:
 deploy/kubernetes/kustomization.yaml newTag:\s
 docs/guides/kubernetes.md image: registry.example.org/baton:
+openapi/baton-client.yaml ^  version:\s
 openapi/baton.yaml ^  version:\s
 END
 }

@@ -29,7 +29,7 @@ fails_with() {
 
 other_versions() {
     for file in CMakeLists.txt client/go/http.go client/node/package.json client/python/pyproject.toml deploy/Dockerfile \
-        deploy/helm/baton/Chart.yaml deploy/kubernetes/baton.yaml openapi/baton.yaml; do
+        deploy/helm/baton/Chart.yaml deploy/kubernetes/baton.yaml openapi/baton-client.yaml openapi/baton.yaml; do
         sed -i "0,/$version/s//${version}1/" "$file" && fails_with "$file has" deploy/release.sh && git checkout -q "$file" || return 1
     done
 }
