@@ -6,3 +6,6 @@ set_tests_properties(test_openapi PROPERTIES LABELS "api;long" TIMEOUT 600)
 
 add_test(NAME test_openapi_page COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_page.py)
 set_tests_properties(test_openapi_page PROPERTIES LABELS "api;long" TIMEOUT 600)
+
+add_test(NAME test_openapi_client_spec COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_client_spec.py)
+set_tests_properties(test_openapi_client_spec PROPERTIES LABELS "api;long" TIMEOUT 600)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Lints openapi/baton.yaml with redocly's rules (redocly.yaml); fails on errors and on warnings.
+# openapi/baton-client.yaml must have no error under Redocly's default rules.
 #
 #   tests/openapi/lint.sh [--install]    --install: only see to it that the linter is there
 #
@@ -9,4 +10,6 @@ cd "$(dirname "$0")"
 engine=$(cd ../.. && pwd)/build/openapi
 
 ../npm.sh . "$engine"
-[ "${1:-}" = --install ] || exec node lint.mjs "$engine" ../../openapi/baton.yaml
+[ "${1:-}" != --install ] || exit 0
+node lint.mjs "$engine" ../../openapi/baton.yaml
+node lint.mjs "$engine" ../../openapi/baton-client.yaml --default-rules
