@@ -7,7 +7,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit ordinary e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
+ALL='unit ordinary e2e languages compat web clients node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -35,6 +35,7 @@ packages() {
         ;;
     compat) echo "$(packages e2e)" "$(packages languages)" ;;
     web) echo chromium fonts-dejavu-core nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)" ;;
+    clients) echo "$(packages harness)" "$(packages node)" ;;
     analysis) echo clang-format clang-tidy cppcheck shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
     fuzz) echo clang libclang-rt-dev ;;
