@@ -12,7 +12,9 @@ info:
 servers:
 - url: http://127.0.0.1:7420
   description: Any node of the cluster.
-security: []
+security:
+- token: []
+- {}
 tags:
 - description: 'You can lock any valid schedule id without creating it first. A lock is a lease: it expires unless it is renewed or
     released. Each grant has a fencing token that is higher than all earlier ones, of any schedule. A resource that the job writes to
@@ -56,11 +58,10 @@ paths:
       tags:
       - locks
       summary: List the locks that are held
-      description: All active grants, ordered by schedule id (bytewise), then by fencing token. If there are more results, the response
-        has `next`; pass it as `after`.
-      security:
-      - token: []
-      - {}
+      description: |-
+        All active grants, ordered by schedule id (bytewise), then by fencing token. If there are more results, the response has `next`; pass it as `after`.
+
+        An API token needs the role `read`.
       parameters:
       - name: prefix
         in: query
@@ -216,9 +217,8 @@ paths:
         - `wait_ms`, to wait for the lock instead of skipping the job.
 
         If several errors apply, the order of checks decides which one you get.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -422,10 +422,10 @@ paths:
       tags:
       - locks
       summary: Get a lock's holders and last run
-      description: Also works for a schedule that has never been locked, which has no holders and no last run.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Also works for a schedule that has never been locked, which has no holders and no last run.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -557,9 +557,8 @@ paths:
 
         Releasing a lock that is being revoked frees its slot and returns 200. The run stays `revoked`, and the reported outcome
         becomes its `late_outcome`.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -767,9 +766,8 @@ paths:
 
         A renewal without `sequence` never shortens the lock. If the lock already expires later, the renewal succeeds and returns
         that deadline.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -940,9 +938,8 @@ paths:
 
         Revoking the same grant again changes nothing and returns its run. With `force`, it frees the slot and replaces the run's
         `actor` and `reason`.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -967,7 +964,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: '#/components/schemas/Revoked'
+                $ref: '#/components/schemas/Revocation'
         '400':
           description: |-
             The request is invalid; `field` identifies the invalid part. Nothing was changed.
@@ -1092,11 +1089,10 @@ paths:
       tags:
       - schedules
       summary: List the policies
-      description: The schedules that have a policy, ordered by id (bytewise). If there are more results, the response has `next`; pass
-        it as `after`. A page holds at most 200 policies that have a timetable.
-      security:
-      - token: []
-      - {}
+      description: |-
+        The schedules that have a policy, ordered by id (bytewise). If there are more results, the response has `next`; pass it as `after`. A page holds at most 200 policies that have a timetable.
+
+        An API token needs the role `read`.
       parameters:
       - name: prefix
         in: query
@@ -1241,11 +1237,10 @@ paths:
       tags:
       - schedules
       summary: Set the policy of a schedule
-      description: 'Replaces the entire policy: omitted fields are reset to their defaults. Existing grants keep the terms under which
-        they were granted; a lowered limit affects only new grants.'
-      security:
-      - token: []
-      - {}
+      description: |-
+        Replaces the entire policy: omitted fields are reset to their defaults. Existing grants keep the terms under which they were granted; a lowered limit affects only new grants.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -1408,10 +1403,10 @@ paths:
       tags:
       - schedules
       summary: Get a schedule's policy and latest results
-      description: Returns 404 for a schedule without a policy, even while its lock is held.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Returns 404 for a schedule without a policy, even while its lock is held.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -1548,12 +1543,10 @@ paths:
       tags:
       - schedules
       summary: Delete a schedule's policy, or purge the schedule
-      description: 'Deletes only the policy: locks, runs, occurrences and the timetable are kept, and new grants use the defaults. A
-        schedule with no policy, timetable or lock is evicted, with its occurrences, 40 days after its last run. The request also removes
-        the status note `job_removed`. If such a removed job has no policy, the response shows the defaults.'
-      security:
-      - token: []
-      - {}
+      description: |-
+        Deletes only the policy: locks, runs, occurrences and the timetable are kept, and new grants use the defaults. A schedule with no policy, timetable or lock is evicted, with its occurrences, 40 days after its last run. The request also removes the status note `job_removed`. If such a removed job has no policy, the response shows the defaults.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -1719,11 +1712,10 @@ paths:
       tags:
       - schedules
       summary: List a schedule's recent runs
-      description: Newest first. The last 16 runs of a schedule are retained, plus all that are still running. The list is empty for
-        a schedule that has never been locked.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Newest first. The last 16 runs of a schedule are retained, plus all that are still running. The list is empty for a schedule that has never been locked.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -1870,9 +1862,8 @@ paths:
         After the first declaration, the current firing can still run, and no earlier one is recorded as missed. After a change of
         expression or time zone, no instant more than 60 s before the change is due. If no host has asked for a firing for 40
         days, the timetable is deleted, unless it is enforced or the schedule has a policy.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -2021,10 +2012,10 @@ paths:
       tags:
       - firings
       summary: Get a schedule's timetable
-      description: Includes its declarers, its newest firing and its open triggers.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Includes its declarers, its newest firing and its open triggers.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -2168,9 +2159,8 @@ paths:
         A timetable is kept only for its active declarers. An agent is active while it is up and lists the job, and any other
         client until it has been silent for two days of firings. If no active declarer has the definition in force, the remaining
         agents declare theirs again.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -2325,10 +2315,10 @@ paths:
       tags:
       - firings
       summary: List the timetables
-      description: Ordered by schedule id (bytewise), at most 200 per page. Pass `next` as `after` for the next page.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Ordered by schedule id (bytewise), at most 200 per page. Pass `next` as `after` for the next page.
+
+        An API token needs the role `read`.
       parameters:
       - name: prefix
         in: query
@@ -2493,9 +2483,8 @@ paths:
 
         A declined or skipped firing stays open until its window ends, so another host may still run it. The exception is a
         trigger that a member of a rolling job skips.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -2636,9 +2625,8 @@ paths:
 
         A drained member runs the trigger if its drain ends within the window. A trigger of one member, `JOB@HOST`, ignores
         stages.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -2825,12 +2813,10 @@ paths:
       tags:
       - firings
       summary: Stop a job's current firing
-      description: Revokes the job's grants, and no host can start their firings again (`attempts_exhausted`). If nothing runs, it ends
-        the open firings instead. The ledger records `stopped`, or `cancelled` if there was no attempt. The id of a rolling job covers
-        all its members. A repeated request also stops whatever has started since.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Revokes the job's grants, and no host can start their firings again (`attempts_exhausted`). If nothing runs, it ends the open firings instead. The ledger records `stopped`, or `cancelled` if there was no attempt. The id of a rolling job covers all its members. A repeated request also stops whatever has started since.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -2980,13 +2966,10 @@ paths:
       tags:
       - firings
       summary: Resume a halted rolling job
-      description: When a host fails, a rolling job halts, and no other host starts. This request ends the halts that this job, or the
-        member `JOB@HOST`, has caused, and lets later stages start after a stage that failed. It does not end the halts of other jobs
-        in its group, nor the halt that an absent host causes; drain that host instead. A repeated request also ends halts that have
-        begun since.
-      security:
-      - token: []
-      - {}
+      description: |-
+        When a host fails, a rolling job halts, and no other host starts. This request ends the halts that this job, or the member `JOB@HOST`, has caused, and lets later stages start after a stage that failed. It does not end the halts of other jobs in its group, nor the halt that an absent host causes; drain that host instead. A repeated request also ends halts that have begun since.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -3136,12 +3119,10 @@ paths:
       tags:
       - status
       summary: Acknowledge a job's problem
-      description: Marks the job's current problem as known, so that it raises no alert. This covers the causes and hosts that the problem
-        has now; another cause or host is a new problem. The job keeps its state, and no halt ends. An earlier acknowledgement of the
-        job is replaced.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Marks the job's current problem as known, so that it raises no alert. This covers the causes and hosts that the problem has now; another cause or host is a new problem. The job keeps its state, and no halt ends. An earlier acknowledgement of the job is replaced.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -3304,10 +3285,10 @@ paths:
       tags:
       - status
       summary: End an acknowledgement
-      description: The job's problem counts again.
-      security:
-      - token: []
-      - {}
+      description: |-
+        The job's problem counts again.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -3451,11 +3432,10 @@ paths:
       tags:
       - status
       summary: List what admins did
-      description: Oldest first. An API token that is restricted to prefixes sees only the actions on names that it covers, and none
-        on hosts or cluster members.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Oldest first. An API token that is restricted to prefixes sees only the actions on names that it covers, and none on hosts or cluster members.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule
         in: query
@@ -3592,11 +3572,10 @@ paths:
       tags:
       - firings
       summary: Clear a schedule's occurrence history
-      description: Forgets which occurrences have run, so that they can be granted again. That includes old instants that were refused
-        with `below_floor`, but not the occurrences that are running. Runs and the ledger are kept.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Forgets which occurrences have run, so that they can be granted again. That includes old instants that were refused with `below_floor`, but not the occurrences that are running. Runs and the ledger are kept.
+
+        An API token needs the role `admin`.
       parameters:
       - name: schedule_id
         in: path
@@ -3751,9 +3730,8 @@ paths:
         The whole request fails only if its JSON cannot be parsed (bad syntax, a duplicate key, a number beyond 64 bits, U+0000),
         exceeds 512 KiB or 32,768 values, or has no valid `locks` array; if the API token is unknown or may not acquire locks; or
         with 503. Once the results exceed 4 MiB, further rejections list only their first holder.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       requestBody:
         required: true
         content:
@@ -3868,12 +3846,10 @@ paths:
       tags:
       - locks
       summary: Renew many locks at once
-      description: 'Renews each lock as `POST /locks/{schedule_id}/renew` does. Items succeed or fail independently: the response is
-        200 whatever their results, with one result per item, in order. Listing the same grant (schedule and fencing token) twice returns
-        400.'
-      security:
-      - token: []
-      - {}
+      description: |-
+        Renews each lock as `POST /locks/{schedule_id}/renew` does. Items succeed or fail independently: the response is 200 whatever their results, with one result per item, in order. Listing the same grant (schedule and fencing token) twice returns 400.
+
+        An API token needs the role `lock`.
       requestBody:
         required: true
         content:
@@ -4002,10 +3978,10 @@ paths:
       tags:
       - groups
       summary: List the groups
-      description: Ordered by name (bytewise). If there are more results, the response has `next`; pass it as `after`.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Ordered by name (bytewise). If there are more results, the response has `next`; pass it as `after`.
+
+        An API token needs the role `read`.
       parameters:
       - name: prefix
         in: query
@@ -4142,11 +4118,10 @@ paths:
       tags:
       - groups
       summary: Create or resize a group
-      description: A grant occupies a slot of the group that its schedule's policy names at the time of the grant, until the grant ends.
-        Lowering the limit below the slots in use blocks only new grants; 0 blocks all new grants.
-      security:
-      - token: []
-      - {}
+      description: |-
+        A grant occupies a slot of the group that its schedule's policy names at the time of the grant, until the grant ends. Lowering the limit below the slots in use blocks only new grants; 0 blocks all new grants.
+
+        An API token needs the role `admin`.
       parameters:
       - name: name
         in: path
@@ -4295,10 +4270,10 @@ paths:
       tags:
       - groups
       summary: Get a group
-      description: Returns the number of slots, how many are in use, and how many policies reference the group.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Returns the number of slots, how many are in use, and how many policies reference the group.
+
+        An API token needs the role `read`.
       parameters:
       - name: name
         in: path
@@ -4435,10 +4410,10 @@ paths:
       tags:
       - groups
       summary: Delete a group
-      description: Rejected while a policy references the group or a grant occupies one of its slots.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Rejected while a policy references the group or a grant occupies one of its slots.
+
+        An API token needs the role `admin`.
       parameters:
       - name: name
         in: path
@@ -4596,10 +4571,10 @@ paths:
       tags:
       - freezes
       summary: List the active freezes, or the planned pauses
-      description: Ordered by scope (bytewise), `*` first. If there are more results, the response has `next`; pass it as `after`.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Ordered by scope (bytewise), `*` first. If there are more results, the response has `next`; pass it as `after`.
+
+        An API token needs the role `read`.
       parameters:
       - name: prefix
         in: query
@@ -4751,9 +4726,8 @@ paths:
 
         With `starts_at`, the request plans a pause, which a job's status lists in `planned_pauses`. It becomes a freeze at that
         time, by the cluster's wall clock. If the scope already has a freeze then, the later end wins.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `admin`.
       parameters:
       - name: scope
         in: path
@@ -4902,10 +4876,10 @@ paths:
       tags:
       - freezes
       summary: Get a freeze
-      description: Returns the active freeze with exactly this scope.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Returns the active freeze with exactly this scope.
+
+        An API token needs the role `read`.
       parameters:
       - name: scope
         in: path
@@ -5042,11 +5016,10 @@ paths:
       tags:
       - freezes
       summary: Lift a freeze
-      description: Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active. If it is the
-        freeze of a restore, a planned pause of `*` that has begun takes its place.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active. If it is the freeze of a restore, a planned pause of `*` that has begun takes its place.
+
+        An API token needs the role `admin`.
       parameters:
       - name: scope
         in: path
@@ -5210,9 +5183,8 @@ paths:
         request is 403 if the agent exists and has only such jobs.
 
         A heartbeat that arrives late can bring back an older job list or state, until the agent's next one.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       requestBody:
         required: true
         content:
@@ -5383,11 +5355,10 @@ paths:
       tags:
       - hosts
       summary: List the hosts
-      description: Hosts with an agent, and drained holders, ordered by name (bytewise). An API token with prefixes sees only the agents
-        that have a job within them, and only those jobs. A page may have fewer than `limit` hosts although `next` is set.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Hosts with an agent, and drained holders, ordered by name (bytewise). An API token with prefixes sees only the agents that have a job within them, and only those jobs. A page may have fewer than `limit` hosts although `next` is set.
+
+        An API token needs the role `read`.
       parameters:
       - name: state
         in: query
@@ -5550,10 +5521,10 @@ paths:
       tags:
       - hosts
       summary: Get a host
-      description: Returns the host as in the list of hosts, but with up to 10,000 jobs and 1,000 running ones.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Returns the host as in the list of hosts, but with up to 10,000 jobs and 1,000 running ones.
+
+        An API token needs the role `read`.
       parameters:
       - name: host
         in: path
@@ -5690,11 +5661,10 @@ paths:
       tags:
       - hosts
       summary: Forget a host
-      description: Forgets the host's agents that are not up, with their declarations, and its drain if no agent remains. It ends no
-        grant and deletes no timetable.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Forgets the host's agents that are not up, with their declarations, and its drain if no agent remains. It ends no grant and deletes no timetable.
+
+        An API token needs the role `admin`.
       parameters:
       - name: host
         in: path
@@ -5852,11 +5822,10 @@ paths:
       tags:
       - hosts
       summary: Drain a host
-      description: Rejects new grants to this holder with `frozen`, whether or not it has an agent. Locks that it holds stay valid and
-        may be renewed. It replaces an earlier drain of the host.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Rejects new grants to this holder with `frozen`, whether or not it has an agent. Locks that it holds stay valid and may be renewed. It replaces an earlier drain of the host.
+
+        An API token needs the role `admin`.
       parameters:
       - name: host
         in: path
@@ -6019,10 +5988,10 @@ paths:
       tags:
       - hosts
       summary: End a drain
-      description: The holder may be granted locks again.
-      security:
-      - token: []
-      - {}
+      description: |-
+        The holder may be granted locks again.
+
+        An API token needs the role `admin`.
       parameters:
       - name: host
         in: path
@@ -6176,9 +6145,8 @@ paths:
         A schedule that has a policy or a timetable, belongs to a rolling job or has run cannot be registered (`name_in_use`). A
         registered one becomes a job again when it gets a timetable or joins a rolling job. The status watches a notifier whose
         state ends with the line `report 6 UNIX_MS UNDELIVERED_MS ERROR`.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -6355,10 +6323,10 @@ paths:
       tags:
       - notifiers
       summary: Get a notifier's state
-      description: Returns the state that was stored last.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Returns the state that was stored last.
+
+        An API token needs the role `lock`.
       parameters:
       - name: schedule_id
         in: path
@@ -6506,9 +6474,8 @@ paths:
         A rolling job has the `cause` and `last_problem` of its worst host, the timetable of the majority, and the highest
         `consecutive_problems`, `last_success_at` and `usual_duration_ms` among its hosts. `GET /status/JOB@HOST` shows one
         member.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `read`.
       parameters:
       - name: state
         in: query
@@ -6691,10 +6658,10 @@ paths:
       tags:
       - status
       summary: Show the state of one job
-      description: Returns the job as in the list of jobs, with `recent`, `upcoming` and `hosts`.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Returns the job as in the list of jobs, with `recent`, `upcoming` and `hosts`.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -6838,9 +6805,8 @@ paths:
 
         The list also ends once rounds times members reach 40,000. Where every host's misses are merged into a range, only the
         newest of those rounds is listed, and `occurrence` finds the others.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule_id
         in: path
@@ -7009,11 +6975,10 @@ paths:
       tags:
       - status
       summary: List each host's last success, result and reboot
-      description: One row for each host of each rolling job that the API token covers, ordered by `JOB@HOST` (bytewise). A host that
-        was removed from a job is listed only while it halts it.
-      security:
-      - token: []
-      - {}
+      description: |-
+        One row for each host of each rolling job that the API token covers, ordered by `JOB@HOST` (bytewise). A host that was removed from a job is listed only while it halts it.
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule
         in: query
@@ -7157,9 +7122,8 @@ paths:
 
         A node serves one backup at a time. A download that would delay a log snapshot by more than a minute is aborted. With
         `consistency=stale` a node returns its local state, even if no leader can be elected.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `admin`.
       parameters:
       - name: consistency
         in: query
@@ -7301,9 +7265,8 @@ paths:
         **Slow readers**: a stream with 256 KiB of unread data is closed. During a burst, or while it resumes, it is served at its
         own pace instead, and closed only when its next event is evicted. A node serves at most 1,000 streams, fewer when waiters
         use its connections. Further requests, and those beyond the API token's `max_streams` quota, get 503 `overloaded`.
-      security:
-      - token: []
-      - {}
+
+        An API token needs the role `read`.
       parameters:
       - name: schedule
         in: query
@@ -7486,11 +7449,10 @@ paths:
       tags:
       - cluster
       summary: List the cluster's members
-      description: This node's view of the membership, available even without a leader. A node that was wiped and has rejoined is listed
-        twice until its old entry is removed.
-      security:
-      - token: []
-      - {}
+      description: |-
+        This node's view of the membership, available even without a leader. A node that was wiped and has rejoined is listed twice until its old entry is removed.
+
+        An API token needs the role `read`.
       responses:
         '200':
           description: The members.
@@ -7599,13 +7561,10 @@ paths:
       tags:
       - cluster
       summary: Add a node
-      description: Sent by `batond --join`; there is no need to call it manually. The node is added as a non-voter, receives the state,
-        and becomes a voter once it has caught up. `GET /cluster` and `member` events show the progress. A node that has the name of
-        an unreachable member but a different data directory replaces that member, which is removed last. A retry with the same name
-        and incarnation gets the same response.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Sent by `batond --join`; there is no need to call it manually. The node is added as a non-voter, receives the state, and becomes a voter once it has caught up. `GET /cluster` and `member` events show the progress. A node that has the name of an unreachable member but a different data directory replaces that member, which is removed last. A retry with the same name and incarnation gets the same response.
+
+        An API token needs the role `admin`.
       requestBody:
         required: true
         content:
@@ -7762,11 +7721,10 @@ paths:
       tags:
       - cluster
       summary: Remove a node
-      description: The node may be running or down; it stops automatically when it learns of its removal. A leader transfers leadership
-        first. For a node that is still being added, this cancels the join.
-      security:
-      - token: []
-      - {}
+      description: |-
+        The node may be running or down; it stops automatically when it learns of its removal. A leader transfers leadership first. For a node that is still being added, this cancels the join.
+
+        An API token needs the role `admin`.
       parameters:
       - name: member
         in: path
@@ -7924,12 +7882,10 @@ paths:
       tags:
       - cluster
       summary: Transfer leadership
-      description: Use it, for example, before maintenance on the leader's host. The transfer takes a few milliseconds, during which
-        requests wait. If it doesn't complete within an election timeout, the old leader continues. `GET /cluster` shows the current
-        leader.
-      security:
-      - token: []
-      - {}
+      description: |-
+        Use it, for example, before maintenance on the leader's host. The transfer takes a few milliseconds, during which requests wait. If it doesn't complete within an election timeout, the old leader continues. `GET /cluster` shows the current leader.
+
+        An API token needs the role `admin`.
       requestBody:
         required: false
         content:
@@ -8089,6 +8045,7 @@ paths:
       description: 'FleetLock protocol; requires `batond --fleetlock`. Returns 200 if the machine may reboot: it then holds a slot of
         the schedule `reboot.GROUP` until it reports that it is back, without a time limit. A machine that already holds a slot gets
         200 again.'
+      security: []
       parameters:
       - name: fleet-lock-protocol
         in: header
@@ -8255,6 +8212,7 @@ paths:
       - fleetlock
       summary: Release a reboot lock (FleetLock)
       description: Requires `batond --fleetlock`. Returns 200 once the machine holds no slot, even if it held none before.
+      security: []
       parameters:
       - name: fleet-lock-protocol
         in: header
@@ -8388,6 +8346,7 @@ paths:
       summary: Check the node's health
       description: Returns 200 if the node knows a leader and has applied everything that was committed when it started, otherwise 503.
         `reasons` lists why it is unavailable, and any other problems.
+      security: []
       responses:
         '200':
           description: The node is serving; `status` is `ok` or `degraded`.
@@ -8468,6 +8427,7 @@ paths:
       - monitoring
       summary: Check liveness
       description: Returns 200 while the process is responsive. A supervisor can restart the node if no response arrives.
+      security: []
       responses:
         '200':
           description: The process is alive.
@@ -8545,6 +8505,7 @@ paths:
       - monitoring
       summary: Check readiness (same as /health)
       description: An alias for load balancers and orchestrators that expect a readiness endpoint at this path.
+      security: []
       responses:
         '200':
           description: The node is serving; `status` is `ok` or `degraded`.
@@ -8624,14 +8585,10 @@ paths:
       tags:
       - monitoring
       summary: Metrics for Prometheus
-      description: 'Prometheus text format. Metric names start with `baton_` or `process_`, and are documented by their `HELP` lines.
-        The only client-defined values are the ids of schedules that have a policy or a timetable, in the label `schedule`: the first
-        10,000 of each that the API token covers. `baton_schedules_left_out` and `baton_timetables_left_out` count the rest. Acquisitions,
-        renewals, releases and revocations are counted on the node that responded; expirations and missed and failed firings on the
-        leader at the time. Sum over all nodes for cluster totals.'
-      security:
-      - token: []
-      - {}
+      description: |-
+        Prometheus text format. Metric names start with `baton_` or `process_`, and are documented by their `HELP` lines. The only client-defined values are the ids of schedules that have a policy or a timetable, in the label `schedule`: the first 10,000 of each that the API token covers. `baton_schedules_left_out` and `baton_timetables_left_out` count the rest. Acquisitions, renewals, releases and revocations are counted on the node that responded; expirations and missed and failed firings on the leader at the time. Sum over all nodes for cluster totals.
+
+        An API token needs the role `read`.
       responses:
         '200':
           description: The metrics of this node.
@@ -8742,6 +8699,7 @@ paths:
       - pages
       summary: The dashboard
       description: A web page that shows the data of this API. It prompts for an API token if the node requires one.
+      security: []
       responses:
         '200':
           description: The page.
@@ -8830,6 +8788,7 @@ paths:
       - pages
       summary: The API reference as HTML
       description: This document, rendered as a web page.
+      security: []
       responses:
         '200':
           description: The page.
@@ -8918,6 +8877,7 @@ paths:
       - pages
       summary: Get a static asset
       description: Stylesheets, scripts and images. Their names may change with any version.
+      security: []
       parameters:
       - name: asset
         in: path
@@ -9035,6 +8995,7 @@ paths:
       - pages
       summary: Get this OpenAPI document
       description: The document that was built into this node's binary.
+      security: []
       responses:
         '200':
           description: OpenAPI 3.1 in YAML.
@@ -9168,6 +9129,7 @@ components:
         type: string
   schemas:
     AckRequest:
+      title: AckRequest
       type: object
       required:
       - reason
@@ -9186,6 +9148,7 @@ components:
           format: int64
           nullable: true
     AckResult:
+      title: AckResult
       type: object
       required:
       - schedule_id
@@ -9205,6 +9168,7 @@ components:
           nullable: true
     AcquireBatch:
       description: The results of a batch of acquires.
+      title: AcquireBatch
       type: object
       required:
       - results
@@ -9215,6 +9179,7 @@ components:
           items:
             $ref: '#/components/schemas/AcquireResult'
     AcquireBatchItem:
+      title: AcquireBatchItem
       type: object
       required:
       - schedule_id
@@ -9269,11 +9234,7 @@ components:
           format: int64
           nullable: true
         metadata:
-          description: 'Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels
-            deep. Numbers must fit in 64 bits, and strings must not contain NUL.'
-          type: object
-          nullable: true
-          additionalProperties: true
+          $ref: '#/components/schemas/Metadata'
         timetable:
           $ref: '#/components/schemas/AcquireTimetable'
         provisional:
@@ -9344,6 +9305,7 @@ components:
           format: int64
           nullable: true
     AcquireBatchRequest:
+      title: AcquireBatchRequest
       type: object
       required:
       - locks
@@ -9354,6 +9316,7 @@ components:
           items:
             $ref: '#/components/schemas/AcquireBatchItem'
     AcquireRequest:
+      title: AcquireRequest
       type: object
       properties:
         holder:
@@ -9416,11 +9379,7 @@ components:
           format: int64
           nullable: true
         metadata:
-          description: 'Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels
-            deep. Numbers must fit in 64 bits, and strings must not contain NUL.'
-          type: object
-          nullable: true
-          additionalProperties: true
+          $ref: '#/components/schemas/Metadata'
         timetable:
           $ref: '#/components/schemas/AcquireTimetable'
         provisional:
@@ -9505,6 +9464,7 @@ components:
           nullable: true
     AcquireResult:
       description: The body that the single-lock route would return. Only a problem has `status` and `code`.
+      title: AcquireResult
       type: object
       properties:
         schedule_id:
@@ -9564,10 +9524,7 @@ components:
           format: int64
           nullable: true
         metadata:
-          description: 'In `Grant`: The holder''s metadata, with its keys sorted; null if none was given.'
-          type: object
-          nullable: true
-          additionalProperties: true
+          $ref: '#/components/schemas/Metadata'
         provisional:
           description: 'In `Grant`: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.'
           type: boolean
@@ -9754,7 +9711,9 @@ components:
     AcquireTimetable:
       description: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable`
         does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+      title: AcquireTimetable
       type: object
+      nullable: true
       properties:
         cron:
           description: |-
@@ -9818,8 +9777,8 @@ components:
             has the existing timetable, an agent replaces it even with false. Default: true.'
           type: boolean
           nullable: true
-      nullable: true
     ActionList:
+      title: ActionList
       type: object
       required:
       - actions
@@ -9835,6 +9794,7 @@ components:
           type: string
           nullable: true
     AdminAction:
+      title: AdminAction
       type: object
       required:
       - action
@@ -9884,6 +9844,7 @@ components:
           nullable: true
     AdminEvent:
       description: An admin's API token was used for an admin-only operation.
+      title: AdminEvent
       type: object
       required:
       - at
@@ -9915,6 +9876,7 @@ components:
     AdvisedAction:
       description: A subcommand of `baton` with its arguments and options. Only the members that apply are present. Later versions may
         add verbs and options, so take no action that has one which you don't know.
+      title: AdvisedAction
       type: object
       required:
       - verb
@@ -9939,6 +9901,7 @@ components:
           description: Only in `alternative_action`. When to prefer it and what it will cause, in words.
           type: string
     AdvisedOption:
+      title: AdvisedOption
       type: object
       required:
       - name
@@ -9953,6 +9916,7 @@ components:
           nullable: true
     Agent:
       description: One agent of a host.
+      title: Agent
       type: object
       required:
       - name
@@ -10001,6 +9965,7 @@ components:
           format: int64
     CannotStart:
       description: A job that cannot start on a host.
+      title: CannotStart
       type: object
       required:
       - id
@@ -10014,6 +9979,7 @@ components:
           type: string
     Cleared:
       description: The occurrence history was cleared.
+      title: Cleared
       type: object
       required:
       - schedule_id
@@ -10026,6 +9992,7 @@ components:
           type: boolean
     Cluster:
       description: One node's view of the membership.
+      title: Cluster
       type: object
       required:
       - leader
@@ -10055,6 +10022,7 @@ components:
           $ref: '#/components/schemas/MemberChangeOrNull'
     ClusterNode:
       description: One member.
+      title: ClusterNode
       type: object
       required:
       - name
@@ -10105,6 +10073,7 @@ components:
           type: boolean
     Constraints:
       description: The restrictions that are stored with a schedule.
+      title: Constraints
       type: object
       required:
       - group
@@ -10203,7 +10172,9 @@ components:
         - `{}` clears `group` and `after`, once no other active declarer has them.
         - While a running agent has the job, only agents change the stored constraints. The `group` and `after` of an acquire
           then apply only to that acquire.
+      title: ConstraintsRequest
       type: object
+      nullable: true
       properties:
         job:
           description: |-
@@ -10288,9 +10259,9 @@ components:
           items:
             description: 'The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter or a digit.'
             type: string
-      nullable: true
     Declaration:
       description: The result of declaring the `timetable` of an acquire.
+      title: Declaration
       type: object
       required:
       - status
@@ -10313,6 +10284,7 @@ components:
             description: A holder that declared a timetable. The empty string stands for all anonymous declarations.
             type: string
     DeletedSchedule:
+      title: DeletedSchedule
       type: object
       required:
       - schedule_id
@@ -10372,6 +10344,7 @@ components:
           format: int64
     Drain:
       description: A drain.
+      title: Drain
       type: object
       required:
       - actor
@@ -10396,6 +10369,7 @@ components:
           nullable: true
     DrainEvent:
       description: A drain was set or has ended.
+      title: DrainEvent
       type: object
       required:
       - at
@@ -10434,7 +10408,9 @@ components:
           nullable: true
     DrainOrNull:
       description: A drain.
+      title: DrainOrNull
       type: object
+      nullable: true
       required:
       - actor
       - reason
@@ -10456,8 +10432,8 @@ components:
           type: string
           format: date-time
           nullable: true
-      nullable: true
     DrainRequest:
+      title: DrainRequest
       type: object
       properties:
         actor:
@@ -10475,6 +10451,7 @@ components:
           nullable: true
     Firing:
       description: A record of the ledger. Its holder, fencing token, times and result are those of the run that decided its state.
+      title: Firing
       type: object
       required:
       - planned_at
@@ -10592,6 +10569,7 @@ components:
           format: int64
     FiringEvent:
       description: A firing was missed or has failed. A gap is one event with a `count`.
+      title: FiringEvent
       type: object
       required:
       - at
@@ -10703,6 +10681,7 @@ components:
           type: string
     FiringList:
       description: A ledger.
+      title: FiringList
       type: object
       required:
       - firings
@@ -10714,7 +10693,9 @@ components:
             $ref: '#/components/schemas/Firing'
     FiringOrNull:
       description: A record of the ledger. Its holder, fencing token, times and result are those of the run that decided its state.
+      title: FiringOrNull
       type: object
+      nullable: true
       required:
       - planned_at
       - occurrence
@@ -10829,9 +10810,9 @@ components:
           description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened.
           type: integer
           format: int64
-      nullable: true
     FleetlockClientParams:
       description: The machine.
+      title: FleetlockClientParams
       type: object
       required:
       - group
@@ -10846,10 +10827,12 @@ components:
           type: string
     FleetlockDone:
       description: An empty object.
+      title: FleetlockDone
       type: object
       properties: {}
     FleetlockError:
       description: An error of the FleetLock protocol.
+      title: FleetlockError
       type: object
       required:
       - kind
@@ -10866,6 +10849,7 @@ components:
           type: string
     FleetlockRequest:
       description: A FleetLock request, which identifies the machine. Unknown fields and query parameters are ignored.
+      title: FleetlockRequest
       type: object
       required:
       - client_params
@@ -10874,6 +10858,7 @@ components:
           $ref: '#/components/schemas/FleetlockClientParams'
     ForgottenHost:
       description: A host whose agents were forgotten.
+      title: ForgottenHost
       type: object
       required:
       - host
@@ -10889,6 +10874,7 @@ components:
           format: int64
     Freeze:
       description: A freeze.
+      title: Freeze
       type: object
       required:
       - scope
@@ -10935,6 +10921,7 @@ components:
           type: boolean
     FreezeEvent:
       description: A freeze was set or has ended.
+      title: FreezeEvent
       type: object
       required:
       - at
@@ -10982,6 +10969,7 @@ components:
           description: Whether the freeze has ended, because it was lifted or has expired.
           type: boolean
     FreezeList:
+      title: FreezeList
       type: object
       required:
       - freezes
@@ -11002,6 +10990,7 @@ components:
           type: string
           nullable: true
     FreezeRequest:
+      title: FreezeRequest
       type: object
       required:
       - actor
@@ -11027,6 +11016,7 @@ components:
     Grant:
       description: The response to a successful acquire. Most optional fields appear only if the request had `timetable`, `constraints`,
         `provisional` or `standby`. The exceptions are `release`, `planned_at`, `rerun_of`, `start_left_ms` and the phase.
+      title: Grant
       type: object
       required:
       - schedule_id
@@ -11082,10 +11072,7 @@ components:
           format: int64
           nullable: true
         metadata:
-          description: The holder's metadata, with its keys sorted; null if none was given.
-          type: object
-          nullable: true
-          additionalProperties: true
+          $ref: '#/components/schemas/Metadata'
         provisional:
           description: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.
           type: boolean
@@ -11129,6 +11116,7 @@ components:
           format: date-time
     GrantEvent:
       description: A lock was granted or renewed.
+      title: GrantEvent
       type: object
       required:
       - at
@@ -11213,6 +11201,7 @@ components:
           type: string
     Group:
       description: A group.
+      title: Group
       type: object
       required:
       - name
@@ -11237,6 +11226,7 @@ components:
           format: int64
     GroupEvent:
       description: A group was set or deleted.
+      title: GroupEvent
       type: object
       required:
       - at
@@ -11269,6 +11259,7 @@ components:
           description: Whether the group was deleted. The other fields then show its last state.
           type: boolean
     GroupList:
+      title: GroupList
       type: object
       required:
       - groups
@@ -11288,6 +11279,7 @@ components:
           type: string
           nullable: true
     GroupRequest:
+      title: GroupRequest
       type: object
       required:
       - slots
@@ -11299,6 +11291,7 @@ components:
     HaltEvent:
       description: An attempt that didn't succeed has halted a rolling job and its group, or that host's part in the halt has ended.
         A failure within `max_failures` has no such event.
+      title: HaltEvent
       type: object
       required:
       - at
@@ -11337,6 +11330,7 @@ components:
           description: Whether the halt has ended.
           type: boolean
     HealthDetail:
+      title: HealthDetail
       type: object
       required:
       - code
@@ -11359,6 +11353,7 @@ components:
           type: boolean
     HealthServing:
       description: The health of a node that is serving.
+      title: HealthServing
       type: object
       required:
       - status
@@ -11464,6 +11459,7 @@ components:
             $ref: '#/components/schemas/HealthDetail'
     HealthUnavailable:
       description: The node can't serve (`application/json`), or is too overloaded to report its health (`application/problem+json`).
+      title: HealthUnavailable
       type: object
       required:
       - status
@@ -11574,6 +11570,7 @@ components:
           type: string
     Heartbeat:
       description: The response to a heartbeat.
+      title: Heartbeat
       type: object
       required:
       - revision
@@ -11625,6 +11622,7 @@ components:
     HeartbeatRequest:
       description: A heartbeat. It has either `jobs` and optionally the other fields of a report, or `revision`. An agent that cannot
         start sends `rejected` and `stopping` without either, and keeps its jobs.
+      title: HeartbeatRequest
       type: object
       required:
       - host
@@ -11728,6 +11726,7 @@ components:
           nullable: true
     HeldLock:
       description: A grant without its metadata.
+      title: HeldLock
       type: object
       required:
       - schedule_id
@@ -11803,6 +11802,7 @@ components:
           format: date-time
     Host:
       description: A holder name with its agents and its drain.
+      title: Host
       type: object
       required:
       - name
@@ -11890,6 +11890,7 @@ components:
             $ref: '#/components/schemas/Agent'
     HostCounts:
       description: All hosts that the API token and `prefix` select, whatever the other parameters say.
+      title: HostCounts
       type: object
       required:
       - up
@@ -11915,6 +11916,7 @@ components:
           format: int64
     HostDrain:
       description: A drain that was set or ended.
+      title: HostDrain
       type: object
       required:
       - host
@@ -11932,6 +11934,7 @@ components:
           $ref: '#/components/schemas/Drain'
     HostEvent:
       description: An agent is new, has changed its state, or was forgotten.
+      title: HostEvent
       type: object
       required:
       - at
@@ -11958,6 +11961,7 @@ components:
           type: string
     HostList:
       description: A page of hosts.
+      title: HostList
       type: object
       required:
       - counts
@@ -11977,6 +11981,7 @@ components:
           nullable: true
     HostLock:
       description: A lock that a host holds.
+      title: HostLock
       type: object
       required:
       - schedule_id
@@ -12007,6 +12012,7 @@ components:
           format: date-time
     Job:
       description: The state of one job. In a list, `recent`, `upcoming` and `hosts` need `detail=true`.
+      title: Job
       type: object
       required:
       - id
@@ -12181,6 +12187,7 @@ components:
             $ref: '#/components/schemas/JobHost'
     JobAcknowledgement:
       description: Present while an acknowledgement covers all causes and hosts of the job's problem.
+      title: JobAcknowledgement
       type: object
       required:
       - at
@@ -12213,7 +12220,9 @@ components:
           type: boolean
     JobCause:
       description: Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
+      title: JobCause
       type: object
+      nullable: true
       required:
       - code
       - holder
@@ -12237,10 +12246,10 @@ components:
           type: string
         parent:
           $ref: '#/components/schemas/JobCauseParent'
-      nullable: true
     JobCauseParent:
       description: Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor
         that it waits for.
+      title: JobCauseParent
       type: object
       required:
       - id
@@ -12254,7 +12263,9 @@ components:
           type: boolean
     JobConstraints:
       description: The constraints in force; null if there are none.
+      title: JobConstraints
       type: object
+      nullable: true
       required:
       - hosts
       - parallel
@@ -12309,10 +12320,10 @@ components:
         reboots:
           description: Only if the job may reboot its hosts.
           type: boolean
-      nullable: true
     JobCounts:
       description: Jobs by state, within the API token's prefixes, `prefix`, `search` and `timetabled`. The other parameters do not
         affect it.
+      title: JobCounts
       type: object
       required:
       - paused
@@ -12348,7 +12359,9 @@ components:
           format: int64
     JobFreeze:
       description: The freeze that pauses the job, also if it is `failing` as `overdue`; of several, the one that ends last.
+      title: JobFreeze
       type: object
+      nullable: true
       required:
       - scope
       - actor
@@ -12368,10 +12381,11 @@ components:
           description: When it ends.
           type: string
           format: date-time
-      nullable: true
     JobHalt:
       description: The halt that keeps this job's hosts out; null if there is none, also while `max_failures` is not exceeded.
+      title: JobHalt
       type: object
+      nullable: true
       required:
       - host
       - job
@@ -12402,8 +12416,8 @@ components:
 
             Known values: `stopped`, `down`. A later release may add others.
           type: string
-      nullable: true
     JobHolder:
+      title: JobHolder
       type: object
       required:
       - holder
@@ -12437,6 +12451,7 @@ components:
           type: string
           format: date-time
     JobHost:
+      title: JobHost
       type: object
       required:
       - name
@@ -12466,7 +12481,9 @@ components:
           nullable: true
     JobLastProblem:
       description: The newest retained problem, also after a recovery.
+      title: JobLastProblem
       type: object
+      nullable: true
       required:
       - at
       - state
@@ -12517,9 +12534,9 @@ components:
           description: The `text` of its round; null unless the job is rolling.
           type: string
           nullable: true
-      nullable: true
     JobList:
       description: A page of jobs.
+      title: JobList
       type: object
       required:
       - jobs
@@ -12572,6 +12589,7 @@ components:
           format: date-time
     JobTrigger:
       description: A triggered firing, with its schedule.
+      title: JobTrigger
       type: object
       required:
       - schedule_id
@@ -12662,6 +12680,7 @@ components:
           format: date-time
     Joining:
       description: The information that a node needs to join.
+      title: Joining
       type: object
       required:
       - id
@@ -12682,6 +12701,7 @@ components:
             $ref: '#/components/schemas/MemberAddress'
     LeaderEvent:
       description: This node observed a new leader, or the loss of the leader.
+      title: LeaderEvent
       type: object
       required:
       - at
@@ -12702,6 +12722,7 @@ components:
           format: int64
     Leaving:
       description: The member being removed.
+      title: Leaving
       type: object
       required:
       - id
@@ -12716,6 +12737,7 @@ components:
           type: string
     ListedLock:
       description: A grant as shown to other clients.
+      title: ListedLock
       type: object
       required:
       - schedule_id
@@ -12771,10 +12793,7 @@ components:
           format: int64
           nullable: true
         metadata:
-          description: The holder's metadata, with its keys sorted; null if none was given.
-          type: object
-          nullable: true
-          additionalProperties: true
+          $ref: '#/components/schemas/Metadata'
         revoking:
           description: 'True while the lock is being revoked: it can''t be renewed, and its slot is freed when the holder releases it
             or the deadline passes. Absent otherwise.'
@@ -12796,6 +12815,7 @@ components:
           type: string
           format: date-time
     Live:
+      title: Live
       type: object
       required:
       - status
@@ -12808,6 +12828,7 @@ components:
           type: string
     Lock:
       description: A granted lock.
+      title: Lock
       type: object
       required:
       - schedule_id
@@ -12863,10 +12884,7 @@ components:
           format: int64
           nullable: true
         metadata:
-          description: The holder's metadata, with its keys sorted; null if none was given.
-          type: object
-          nullable: true
-          additionalProperties: true
+          $ref: '#/components/schemas/Metadata'
         release:
           description: 'Only if the lock was acquired with `"release": false`, so that its holder will let it expire.'
           type: boolean
@@ -12886,6 +12904,7 @@ components:
         waits_for:
           $ref: '#/components/schemas/LockWaitsFor'
     LockList:
+      title: LockList
       type: object
       required:
       - locks
@@ -12905,6 +12924,7 @@ components:
           type: string
           nullable: true
     LockStatus:
+      title: LockStatus
       type: object
       required:
       - schedule_id
@@ -12936,6 +12956,7 @@ components:
           $ref: '#/components/schemas/RunOrNull'
     LockWaitsFor:
       description: Only while a reboot has to wait. One of the things that it waits for.
+      title: LockWaitsFor
       type: object
       required:
       - kind
@@ -12955,6 +12976,7 @@ components:
           type: string
     MemberAddress:
       description: The addresses of a member.
+      title: MemberAddress
       type: object
       required:
       - name
@@ -12972,7 +12994,9 @@ components:
           type: string
     MemberChangeOrNull:
       description: A node that is joining or leaving.
+      title: MemberChangeOrNull
       type: object
+      nullable: true
       required:
       - name
       - state
@@ -12986,9 +13010,9 @@ components:
 
             Known values: `joining`, `leaving`. A later release may add others.
           type: string
-      nullable: true
     MemberEvent:
       description: The membership changed.
+      title: MemberEvent
       type: object
       required:
       - at
@@ -13016,6 +13040,7 @@ components:
     MemberHealth:
       description: Only on the first page. The members whose health is among `problems` and `notes`, where a change can take a second
         to appear.
+      title: MemberHealth
       type: object
       required:
       - listed
@@ -13034,6 +13059,7 @@ components:
             type: string
     MemberRequest:
       description: A request to join the cluster.
+      title: MemberRequest
       type: object
       required:
       - name
@@ -13053,8 +13079,15 @@ components:
         raft:
           description: The node's Raft address, used by the other members.
           type: string
+    Metadata:
+      description: The holder's metadata, with its keys sorted; null if none was given.
+      title: Metadata
+      type: object
+      nullable: true
+      additionalProperties: true
     MismatchEvent:
       description: A host disagrees with a timetable. It is sent once per change, not per request.
+      title: MismatchEvent
       type: object
       required:
       - at
@@ -13085,6 +13118,7 @@ components:
           nullable: true
     Notifier:
       description: A notifier with its state.
+      title: Notifier
       type: object
       required:
       - schedule_id
@@ -13099,6 +13133,7 @@ components:
           nullable: true
     NotifierId:
       description: The name of a notifier.
+      title: NotifierId
       type: object
       required:
       - schedule_id
@@ -13108,6 +13143,7 @@ components:
           type: string
     NotifierRequest:
       description: Both fields, or neither.
+      title: NotifierRequest
       type: object
       properties:
         token:
@@ -13121,6 +13157,7 @@ components:
           type: string
           nullable: true
     PlannedPause:
+      title: PlannedPause
       type: object
       required:
       - scope
@@ -13152,6 +13189,7 @@ components:
           type: boolean
     PolicyEvent:
       description: A policy was set or deleted.
+      title: PolicyEvent
       type: object
       required:
       - at
@@ -13220,6 +13258,7 @@ components:
           type: boolean
     Problem:
       description: An error (RFC 9457). Decide by `code`, which also determines the optional fields that are present.
+      title: Problem
       type: object
       required:
       - type
@@ -13408,6 +13447,7 @@ components:
           type: string
     QuietSince:
       description: Only on the first page. The earliest values of `changed_since` that would select nothing. They may be rounded up.
+      title: QuietSince
       type: object
       required:
       - jobs
@@ -13425,6 +13465,7 @@ components:
           nullable: true
     RecentFiring:
       description: A record of the ledger, or a run in the same shape.
+      title: RecentFiring
       type: object
       required:
       - planned_at
@@ -13551,6 +13592,7 @@ components:
           $ref: '#/components/schemas/RecentFiringWaitsFor'
     RecentFiringWaitsFor:
       description: Only while a reboot has to wait. One of the things that it waits for.
+      title: RecentFiringWaitsFor
       type: object
       required:
       - kind
@@ -13570,6 +13612,7 @@ components:
           type: string
     RefusedEvent:
       description: This node rejected an acquire.
+      title: RefusedEvent
       type: object
       required:
       - at
@@ -13608,6 +13651,7 @@ components:
           type: string
     RenewBatch:
       description: The results of a batch of renewals.
+      title: RenewBatch
       type: object
       required:
       - results
@@ -13618,6 +13662,7 @@ components:
           items:
             $ref: '#/components/schemas/RenewResult'
     RenewBatchItem:
+      title: RenewBatchItem
       type: object
       required:
       - schedule_id
@@ -13638,6 +13683,7 @@ components:
           format: int64
           nullable: true
     RenewBatchRequest:
+      title: RenewBatchRequest
       type: object
       required:
       - locks
@@ -13648,6 +13694,7 @@ components:
           items:
             $ref: '#/components/schemas/RenewBatchItem'
     RenewRequest:
+      title: RenewRequest
       type: object
       required:
       - token
@@ -13697,6 +13744,7 @@ components:
           nullable: true
     RenewResult:
       description: The lock if it was renewed, otherwise the problem that a single renewal would return.
+      title: RenewResult
       type: object
       properties:
         schedule_id:
@@ -13808,6 +13856,7 @@ components:
           format: int64
     Report:
       description: A page of the report.
+      title: Report
       type: object
       required:
       - now
@@ -13829,6 +13878,7 @@ components:
           nullable: true
     ReportRow:
       description: One host of one rolling job. Its last success and last reboot outlive its runs and firings.
+      title: ReportRow
       type: object
       required:
       - job
@@ -13893,7 +13943,9 @@ components:
           format: int64
     ReportRowLastResult:
       description: Its running turn, or else its newest one; null before the first.
+      title: ReportRowLastResult
       type: object
+      nullable: true
       required:
       - state
       - at
@@ -13928,9 +13980,9 @@ components:
         progress:
           description: Only in a round, if there is more to say than the state. A text for people, such as `waits for stage 1`.
           type: string
-      nullable: true
     ResetEvent:
       description: The events after the requested id are not retained. Some may have been missed, so read the state again.
+      title: ResetEvent
       type: object
       required:
       - generation
@@ -13945,6 +13997,7 @@ components:
           type: integer
           format: int64
     Resumed:
+      title: Resumed
       type: object
       required:
       - resumed
@@ -13953,7 +14006,19 @@ components:
           description: The number of hosts whose halt has ended or was waived.
           type: integer
           format: int64
+    Revocation:
+      title: Revocation
+      type: object
+      required:
+      - revoked
+      properties:
+        revoked:
+          description: Ordered by fencing token.
+          type: array
+          items:
+            $ref: '#/components/schemas/Run'
     RevokeRequest:
+      title: RevokeRequest
       type: object
       required:
       - actor
@@ -13974,18 +14039,9 @@ components:
           description: 'Frees the slot immediately. Use it only if the job has definitely stopped. Default: false.'
           type: boolean
           nullable: true
-    Revoked:
-      type: object
-      required:
-      - revoked
-      properties:
-        revoked:
-          description: Ordered by fencing token.
-          type: array
-          items:
-            $ref: '#/components/schemas/Run'
     RevokedEvent:
       description: A lock was revoked.
+      title: RevokedEvent
       type: object
       required:
       - at
@@ -14073,6 +14129,7 @@ components:
           type: string
     Round:
       description: One firing of a rolling job on all of its hosts.
+      title: Round
       type: object
       required:
       - occurrence
@@ -14160,6 +14217,7 @@ components:
             $ref: '#/components/schemas/RecentFiring'
     RoundList:
       description: The rounds of a job.
+      title: RoundList
       type: object
       required:
       - rounds
@@ -14175,7 +14233,9 @@ components:
           type: boolean
     RoundOrNull:
       description: One firing of a rolling job on all of its hosts.
+      title: RoundOrNull
       type: object
+      nullable: true
       required:
       - occurrence
       - planned_at
@@ -14260,9 +14320,9 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/RecentFiring'
-      nullable: true
     Run:
       description: The record of a grant and its outcome.
+      title: Run
       type: object
       required:
       - token
@@ -14343,6 +14403,7 @@ components:
           type: string
     RunEvent:
       description: A lock was released or has expired. Also sent when a holder reports its job's outcome late (`late_outcome`).
+      title: RunEvent
       type: object
       required:
       - at
@@ -14439,6 +14500,7 @@ components:
           description: Only if the schedule belongs to a rolling job. That job's id.
           type: string
     RunList:
+      title: RunList
       type: object
       required:
       - runs
@@ -14450,7 +14512,9 @@ components:
             $ref: '#/components/schemas/Run'
     RunOrNull:
       description: The record of a grant and its outcome.
+      title: RunOrNull
       type: object
+      nullable: true
       required:
       - token
       - holder
@@ -14528,9 +14592,9 @@ components:
         message:
           description: Only if the release reported one.
           type: string
-      nullable: true
     Schedule:
       description: A policy.
+      title: Schedule
       type: object
       required:
       - schedule_id
@@ -14592,6 +14656,7 @@ components:
           $ref: '#/components/schemas/Timetable'
     ScheduleDetails:
       description: A policy and the schedule's latest results.
+      title: ScheduleDetails
       type: object
       required:
       - schedule_id
@@ -14690,6 +14755,7 @@ components:
         timetable:
           $ref: '#/components/schemas/Timetable'
     ScheduleList:
+      title: ScheduleList
       type: object
       required:
       - schedules
@@ -14709,6 +14775,7 @@ components:
           type: string
           nullable: true
     ScheduleRequest:
+      title: ScheduleRequest
       type: object
       properties:
         estimated_duration_ms:
@@ -14761,6 +14828,7 @@ components:
           nullable: true
     StatusEntry:
       description: A problem or a note.
+      title: StatusEntry
       type: object
       required:
       - kind
@@ -14831,6 +14899,7 @@ components:
           $ref: '#/components/schemas/AdvisedAction'
     StopRequest:
       description: Who stops a job and why, for its runs and the log.
+      title: StopRequest
       type: object
       properties:
         actor:
@@ -14842,6 +14911,7 @@ components:
           type: string
           nullable: true
     Stopped:
+      title: Stopped
       type: object
       required:
       - runs
@@ -14858,6 +14928,7 @@ components:
           format: int64
     Timetable:
       description: When a schedule fires.
+      title: Timetable
       type: object
       required:
       - schedule_id
@@ -14969,6 +15040,7 @@ components:
           $ref: '#/components/schemas/Constraints'
     TimetableEvent:
       description: A timetable was set, changed or deleted.
+      title: TimetableEvent
       type: object
       required:
       - at
@@ -15034,6 +15106,7 @@ components:
           type: string
     TimetableList:
       description: A page of timetables.
+      title: TimetableList
       type: object
       required:
       - timetables
@@ -15054,6 +15127,7 @@ components:
           nullable: true
     TimetableRequest:
       description: A timetable. Exactly one of `cron` and `every_ms` is required.
+      title: TimetableRequest
       type: object
       properties:
         cron:
@@ -15154,6 +15228,7 @@ components:
           $ref: '#/components/schemas/ConstraintsRequest'
     Transfer:
       description: The target of a leadership transfer.
+      title: Transfer
       type: object
       required:
       - to
@@ -15164,6 +15239,7 @@ components:
           nullable: true
     TransferRequest:
       description: The target of a leadership transfer.
+      title: TransferRequest
       type: object
       properties:
         to:
@@ -15172,6 +15248,7 @@ components:
           nullable: true
     TriggerRequest:
       description: Who triggers a firing and why, for the event and the log.
+      title: TriggerRequest
       type: object
       properties:
         actor:
@@ -15200,6 +15277,7 @@ components:
           nullable: true
     TriggeredEvent:
       description: An admin triggered an extra firing. The fields are those of an open record that has not run yet.
+      title: TriggeredEvent
       type: object
       required:
       - at
@@ -15297,7 +15375,9 @@ components:
           type: string
     UnplannedOrNull:
       description: A request for an instant that is not in the timetable.
+      title: UnplannedOrNull
       type: object
+      nullable: true
       required:
       - occurrence
       - holder
@@ -15309,9 +15389,9 @@ components:
           description: 'The client that acquires the lock, as shown to others: 1 to 256 bytes of printable ASCII without spaces. Use
             the host name, or a name that is unique to the host.'
           type: string
-      nullable: true
     WithdrawnTimetable:
       description: A timetable after a withdrawal.
+      title: WithdrawnTimetable
       type: object
       required:
       - schedule_id

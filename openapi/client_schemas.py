@@ -17,7 +17,7 @@ from contract import COMPONENT
 
 Schema = dict[str, Any]
 
-# An object without a name in baton.yaml is named after its place, as in JobCause. These places get a better name.
+# An object keeps its name from baton.yaml, or else is named after its place, as in JobCause. These places get a better name.
 NAMES = {
     "AcquireRequest.timetable": "AcquireTimetable",
     "AcquireRequest.constraints": "ConstraintsRequest",
@@ -39,6 +39,7 @@ NAMES = {
     "JobList.member_health": "MemberHealth",
     "JobList.quiet_since": "QuietSince",
     "FleetlockRequest.client_params": "FleetlockClientParams",
+    "revokeLock.200": "Revocation",  # in a generated Python class `Revoked`, the field `revoked` clashes with a variable
     "deleteSchedule.200": "DeletedSchedule",
     "fleetlockLock.200": "FleetlockDone",
     "fleetlockUnlock.200": "FleetlockDone",
@@ -129,6 +130,19 @@ def merged_description(owners: list[Schema], fields: list[Schema], branches: lis
     return "\n\n".join(f"In {code_list(cases)}{': ' + text if text else '.'}" for text, cases in meanings.items())
 
 
+def name_of(schema: Schema, place: str) -> str:
+    """The name of an object's component."""
+    if place in NAMES:
+        return NAMES[place]
+    if COMPONENT in schema:
+        # `nullable` has no effect beside a $ref, so a component that may be null gets a nullable twin.
+        return schema[COMPONENT] + ("OrNull" if "null" in types_of(schema) else "")
+    owner, _, field = place.partition(".")
+    field_name = field.title().replace("_", "")
+    # A free-form object, such as `metadata`, is the same in every owner.
+    return owner + field_name if "properties" in schema else field_name
+
+
 class Components:
     """The named schemas of the derived file. `convert` adds each object that it meets."""
 
@@ -139,7 +153,7 @@ class Components:
     def convert(self, schema: Schema, place: str, use: Use) -> Schema:
         """Returns the OpenAPI 3.0 form of a resolved schema. `place` is `Object.field` or `operation.status`."""
         schema = without_union(schema)
-        if "properties" in schema:
+        if "object" in types_of(schema):
             return self.reference(schema, place, use)
         kinds = types_of(schema) - {"null"}
         description = schema.get("description", "")
@@ -155,8 +169,6 @@ class Components:
             result["nullable"] = True
         if result["type"] == "array":
             result["items"] = self.convert(schema["items"], place, use)
-        if result["type"] == "object":
-            result["additionalProperties"] = True
 
         values = [value for value in values_of(schema) if isinstance(value, str)]
         if values and use is Use.REQUEST:
@@ -165,15 +177,16 @@ class Components:
         return described(result, description, known_values(values))
 
     def reference(self, schema: Schema, place: str, use: Use) -> Schema:
-        name = NAMES.get(place) or schema.get(COMPONENT) or place.split(".")[0] + place.split(".")[1].title().replace("_", "")
-        body: Schema = {"type": "object"}
-        if schema.get("required"):
-            body["required"] = schema["required"]
-        body["properties"] = {field: self.convert(value, f"{name}.{field}", use) for field, value in schema["properties"].items()}
+        name = name_of(schema, place)
+        body: Schema = {"title": name, "type": "object"}  # without a title, some generators add a suffix to a nullable object
         if "null" in types_of(schema):
             body["nullable"] = True
-            if COMPONENT in schema:  # `nullable` has no effect beside a $ref, so the component gets a nullable twin
-                name += "OrNull"
+        if schema.get("required"):
+            body["required"] = schema["required"]
+        if "properties" in schema:
+            body["properties"] = {field: self.convert(value, f"{name}.{field}", use) for field, value in schema["properties"].items()}
+        else:
+            body["additionalProperties"] = True
         # A reference to a component may have replaced the component's own description.
         self.add(name, described(body, self.source_schemas.get(schema.get(COMPONENT, ""), schema).get("description", "")))
         return {"$ref": f"#/components/schemas/{name}"}

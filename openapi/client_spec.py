@@ -55,7 +55,7 @@ class ClientSpec:
             "openapi": "3.0.3",
             "info": {"title": source["info"]["title"], "version": self.contract.version, "description": DESCRIPTION, "license": licence},
             "servers": [{"url": "http://127.0.0.1:7420", "description": "Any node of the cluster."}],
-            "security": [],
+            "security": [{"token": []}, {}],  # {} is a node that needs no API token
             "tags": [described({"name": tag["name"]}, tag["description"]) for tag in source["tags"]],
             "paths": paths,
             "components": {
@@ -67,9 +67,10 @@ class ClientSpec:
 
     def operation(self, operation: Operation) -> Schema:
         result: Schema = {"operationId": operation.name, "tags": [operation.tag], "summary": operation.summary}
-        result |= described({}, operation.description)
-        if operation.role is not None:  # 3.0 allows roles only for OAuth; {} is a node that needs no API token
-            result["security"] = [{"token": []}, {}]
+        result |= described({}, operation.description, f"An API token needs the role `{operation.role}`." if operation.role else "")
+        # The other operations inherit the document's `security`. With their own, some generated clients would demand a token.
+        if operation.role is None:
+            result["security"] = []
         parameters = [*operation.path_parameters, *operation.query.values(), *operation.headers.values()]
         if parameters:
             result["parameters"] = [self.parameter(parameter) for parameter in parameters]

@@ -14,7 +14,7 @@ import yaml
 OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "openapi"
 sys.path.insert(0, str(OPENAPI))
 
-from contract import TEXT, Contract
+from contract import TEXT, Contract  # noqa: E402
 
 SOURCE = Contract()
 DERIVED_TEXT = (OPENAPI / "baton-client.yaml").read_text(encoding="utf-8")
@@ -91,7 +91,7 @@ def test_every_example_fits():
 
 
 def test_a_response_fixes_only_types():
-    allowed = {"description", "type", "format", "required", "properties", "items", "additionalProperties"}
+    allowed = {"title", "description", "type", "format", "required", "properties", "items", "additionalProperties"}
     for place, schemas in response_schemas():
         for schema in with_nested(schemas[0]):
             assert set(schema) <= allowed, f"{place} has {set(schema) - allowed}"
