@@ -37,9 +37,9 @@ import jsonschema
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "e2e"))
 
-import harness  # noqa: E402
-from harness import Failure, Node, check, equal  # noqa: E402
-from openapi import CONTRACT  # noqa: E402
+import harness
+from harness import Failure, Node, check, equal
+from openapi import CONTRACT
 
 UNKNOWN_VALUE = "from_the_future"
 UNKNOWN_FIELD = {"added_later": {"values": [1, "two", None]}}
