@@ -7,7 +7,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit ordinary e2e languages compat web clients node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
+ALL='unit ordinary e2e languages generator compat web clients node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -32,6 +32,10 @@ packages() {
     languages)
         echo faketime golang-go golang-github-robfig-cron-dev redis-server "$(packages releases)" "$(packages python)" \
             "$(packages harness)" "$(packages node)"
+        ;;
+    generator) # for the clients of OpenAPI Generator, which is not installed
+        echo libjackson2-databind-java libjsr305-java libgeronimo-annotation-1.3-spec-java "$(packages harness)"
+        command -v javac >/dev/null || echo default-jdk-headless
         ;;
     compat) echo "$(packages e2e)" "$(packages languages)" ;;
     web) echo chromium fonts-dejavu-core nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)" ;;
