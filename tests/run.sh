@@ -68,6 +68,12 @@ steps() {
     step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/deploy/release/scripts.sh
     step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh
     step openapi-types node - 'type-checks requests against generated TypeScript types' tests/openapi/types.sh
+    step clients-fetch clients build 'a client from openapi-typescript and openapi-fetch, against a real node' \
+        tests/openapi/clients/run.sh "$batond" openapi-fetch
+    step clients-typescript clients build 'clients from @hey-api/openapi-ts and orval, against a real node' \
+        tests/openapi/clients/run.sh "$batond" hey-api orval
+    step clients-generator unit build "the same with OpenAPI Generator's Java and Python, if BATON_OPENAPI_GENERATOR names it" \
+        tests/openapi/clients/openapi-generator.sh "$batond"
     step licenses unit build 'docs/reference/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
     step cppcheck analysis - 'cppcheck' tests/checks/cppcheck.sh
     step tidy analysis build "clang-tidy, and clang's warnings" tests/checks/tidy.sh
@@ -125,10 +131,10 @@ DEFAULT_BACKGROUND='model sim unit' # the many short unit tests come last, becau
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
 EXTRA_BESIDE='format shell spelling includes modules limits runner deps other-systems lint lint-self-test openapi openapi-types licenses alerts
-    chart workflow release-scripts web monitoring packages docs quickstart'
+    clients-fetch chart workflow release-scripts web monitoring packages docs quickstart'
 EXTRA_BACKGROUND='asan-build cppcheck tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
-SLOW='containers kubernetes'
+SLOW='clients-typescript clients-generator containers kubernetes'
 SLOW_BACKGROUND='fleet-sim-all model-older fuzz install libraft client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
