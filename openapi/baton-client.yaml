@@ -5032,7 +5032,6 @@ paths:
         description: Cancels the planned pause with this start instead. If that pause has begun, the response is 404.
         schema:
           type: string
-          format: date-time
       responses:
         '200':
           description: The deleted freeze.
@@ -5376,7 +5375,6 @@ paths:
         description: Only hosts whose `last_down_at` is later than this instant.
         schema:
           type: string
-          format: date-time
       - name: limit
         in: query
         description: |-
@@ -6505,7 +6503,6 @@ paths:
         description: Only jobs whose `last_problem.at` is later.
         schema:
           type: string
-          format: date-time
       - name: detail
         in: query
         description: |-

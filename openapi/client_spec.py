@@ -84,6 +84,8 @@ class ClientSpec:
         """A parameter has no `default`, because some generated clients would always send it, and older nodes may refuse that."""
         schema = self.components.convert(parameter["schema"], parameter["name"], Use.REQUEST)
         schema.pop("description", None)
+        if schema.get("format") == "date-time":  # generated Python would write the offset without the colon that RFC 3339 needs
+            del schema["format"]
         default = parameter["schema"].get("default")
         result = {key: parameter[key] for key in ("name", "in", "required") if key in parameter}
         result |= described({}, parameter["description"], "" if default is None else f"Default: `{json.dumps(default)}`.")
