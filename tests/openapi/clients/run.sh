@@ -19,7 +19,8 @@ check() (
         cp "$here/$1"/* "$here/tsconfig.json" "$repository/openapi/baton-client.yaml" . &&
         npm run --silent generate &&
         node_modules/.bin/tsc &&
-        "$here/scenario.py" "$batond" node out/scenario.js
+        "$here/scenario.py" "$batond" node out/scenario.js &&
+        if [ -f job.ts ]; then "$here/job.py" "$batond" node out/job.js; fi
 )
 
 failed=0
