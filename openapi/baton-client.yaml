@@ -5,7 +5,7 @@ info:
   version: 0.9.0
   description: |
     baton is a lock service that makes each firing of a scheduled job run on one host. This file is for code generators.
-    The reference is baton.yaml, which every node shows at `/docs`.
+    The reference is baton.yaml, which every node shows at `/docs`. Only that file has the forms that some descriptions mention.
   license:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0
@@ -77,6 +77,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -216,7 +218,7 @@ paths:
         - `occurrence`, so that a late host does not repeat a firing that has already succeeded.
         - `wait_ms`, to wait for the lock instead of skipping the job.
 
-        If several errors apply, the order of checks decides which one you get.
+        If several errors apply, the order of checks (see `/docs`) decides which one you get.
 
         An API token needs the role `lock`.
       parameters:
@@ -569,7 +571,10 @@ paths:
       - name: token
         in: query
         required: true
-        description: The fencing token that the acquire returned.
+        description: |-
+          The fencing token that the acquire returned.
+
+          Range: 1 to 9007199254740991.
         schema:
           type: integer
           format: int64
@@ -591,8 +596,10 @@ paths:
           - ended
       - name: exit_code
         in: query
-        description: The job's exit code, shown with the run and the firing. Without `outcome`, 0 means `succeeded` and any other code
-          `failed`.
+        description: |-
+          The job's exit code, shown with the run and the firing. Without `outcome`, 0 means `succeeded` and any other code `failed`.
+
+          Range: -2147483648 to 2147483647.
         schema:
           type: integer
           format: int64
@@ -1111,6 +1118,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -1728,6 +1737,8 @@ paths:
         description: |-
           The maximum number of items in the response.
 
+          Range: 1 to 1000.
+
           Default: `1000`.
         schema:
           type: integer
@@ -2338,6 +2349,8 @@ paths:
         description: |-
           The maximum number of items in the response.
 
+          Range: 1 to 1000.
+
           Default: `1000`.
         schema:
           type: integer
@@ -2496,6 +2509,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -2888,7 +2903,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old for this operation.
+            There is no such job, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -3041,7 +3056,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old for this operation.
+            There is no such job, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -3194,7 +3209,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, it has no problem or no acknowledgement, or the cluster is too old for this operation.
+            There is no such job, it has no problem or no acknowledgement, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -3354,7 +3369,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, it has no problem or no acknowledgement, or the cluster is too old for this operation.
+            There is no such job, it has no problem or no acknowledgement, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -3446,6 +3461,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -3992,6 +4009,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -4593,6 +4612,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -5248,7 +5269,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            The cluster is too old for this operation.
+            The cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -5380,6 +5401,8 @@ paths:
         description: |-
           The maximum number of items in the response.
 
+          Range: 1 to 1000.
+
           Default: `1000`.
         schema:
           type: integer
@@ -5455,7 +5478,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            The cluster is too old for this operation.
+            The cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -5596,7 +5619,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such host or drain, or the cluster is too old for this operation.
+            There is no such host or drain, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -5728,7 +5751,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such host or drain, or the cluster is too old for this operation.
+            There is no such host or drain, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -5895,7 +5918,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            The cluster is too old for this operation.
+            The cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6055,7 +6078,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such host or drain, or the cluster is too old for this operation.
+            There is no such host or drain, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6216,7 +6239,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            The cluster is too old for this operation.
+            The cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6398,7 +6421,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such notifier, or the cluster is too old for this operation.
+            There is no such notifier, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6516,6 +6539,8 @@ paths:
         description: |-
           The maximum number of items in the response.
 
+          Range: 1 to 1000.
+
           Default: `1000`.
         schema:
           type: integer
@@ -6591,7 +6616,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old for this operation.
+            There is no such job, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6732,7 +6757,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old for this operation.
+            There is no such job, or the cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6838,6 +6863,8 @@ paths:
         description: |-
           The maximum number of items in the response.
 
+          Range: 1 to 1000.
+
           Default: `1000`.
         schema:
           type: integer
@@ -6908,7 +6935,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            The cluster is too old for this operation.
+            The cluster is too old (see `/docs`) for this operation.
 
             Codes: `not_found`.
           headers:
@@ -6986,6 +7013,8 @@ paths:
         in: query
         description: |-
           The maximum number of items in the response.
+
+          Range: 1 to 1000.
 
           Default: `1000`.
         schema:
@@ -7286,8 +7315,10 @@ paths:
           type: boolean
       - name: recent
         in: query
-        description: Starts by replaying this many recent events, as far as they are retained. The count is taken before filtering and
-          includes renewals. `Last-Event-ID` takes precedence. If omitted, the stream has only new events.
+        description: |-
+          Starts by replaying this many recent events, as far as they are retained. The count is taken before filtering and includes renewals. `Last-Event-ID` takes precedence. If omitted, the stream has only new events.
+
+          Range: 1 to 65536.
         schema:
           type: integer
           format: int64
@@ -9139,8 +9170,10 @@ components:
           type: string
           nullable: true
         ttl_ms:
-          description: How long the acknowledgement lasts, even if the job succeeds. By default it ends at the job's next success, or
-            after a week.
+          description: |-
+            How long the acknowledgement lasts, even if the job succeeds. By default it ends at the job's next success, or after a week.
+
+            Range: 1 to 31536000000.
           type: integer
           format: int64
           nullable: true
@@ -9176,6 +9209,19 @@ components:
           items:
             $ref: '#/components/schemas/AcquireResult'
     AcquireBatchItem:
+      description: |-
+        `metadata`: Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels deep. Numbers must fit in 64 bits, and strings must not contain NUL.
+
+        `timetable`: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+
+        `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
+        cover the ids in `job`, `group` and `after`.
+
+        - Constraints are stored with the schedule and apply to every later acquire. If the field is omitted, the stored ones
+          stay.
+        - `{}` clears `group` and `after`, once no other active declarer has them.
+        - While a running agent has the job, only agents change the stored constraints. The `group` and `after` of an acquire
+          then apply only to that acquire.
       title: AcquireBatchItem
       type: object
       required:
@@ -9222,11 +9268,16 @@ components:
 
             The minimum is that estimate plus the policy's `safety_margin_ms` (30 s by default), so that a normal run never
             outlives its lock. The maximum is the policy's `max_ttl_ms` (7 days by default).
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
         estimated_duration_ms:
-          description: How long the job is expected to run. If the policy has an estimate too, the larger one applies.
+          description: |-
+            How long the job is expected to run. If the policy has an estimate too, the larger one applies.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -9242,8 +9293,10 @@ components:
         constraints:
           $ref: '#/components/schemas/ConstraintsRequest'
         stage:
-          description: 'The host''s current stage. Requires `constraints` with `"stage": "reported"`. Determine it again before each
-            request.'
+          description: |-
+            The host's current stage. Requires `constraints` with `"stage": "reported"`. Determine it again before each request.
+
+            Range: 0 to 1000000.
           type: integer
           format: int64
           nullable: true
@@ -9295,9 +9348,10 @@ components:
           type: boolean
           nullable: true
         start_within_ms:
-          description: 'Guards against a host''s wrong clock. The lock is granted only from 60 s before the firing''s planned time until
-            this long after it, by the cluster''s clock. At other times the response is `outside_window`. A trigger''s time is the second
-            in which it was made. While the nodes don''t agree on the time, only triggers are checked. Default: at any time.'
+          description: |-
+            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second in which it was made. While the nodes don't agree on the time, only triggers are checked. Default: at any time.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -9313,6 +9367,19 @@ components:
           items:
             $ref: '#/components/schemas/AcquireBatchItem'
     AcquireRequest:
+      description: |-
+        `metadata`: Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels deep. Numbers must fit in 64 bits, and strings must not contain NUL.
+
+        `timetable`: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+
+        `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
+        cover the ids in `job`, `group` and `after`.
+
+        - Constraints are stored with the schedule and apply to every later acquire. If the field is omitted, the stored ones
+          stay.
+        - `{}` clears `group` and `after`, once no other active declarer has them.
+        - While a running agent has the job, only agents change the stored constraints. The `group` and `after` of an acquire
+          then apply only to that acquire.
       title: AcquireRequest
       type: object
       properties:
@@ -9329,11 +9396,16 @@ components:
 
             The minimum is that estimate plus the policy's `safety_margin_ms` (30 s by default), so that a normal run never
             outlives its lock. The maximum is the policy's `max_ttl_ms` (7 days by default).
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
         estimated_duration_ms:
-          description: How long the job is expected to run. If the policy has an estimate too, the larger one applies.
+          description: |-
+            How long the job is expected to run. If the policy has an estimate too, the larger one applies.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -9372,6 +9444,8 @@ components:
               once. It gets 503 `overloaded` if it would have had to wait.
 
             Default: 0.
+
+            Range: 0 to 3600000.
           type: integer
           format: int64
           nullable: true
@@ -9400,8 +9474,10 @@ components:
         constraints:
           $ref: '#/components/schemas/ConstraintsRequest'
         stage:
-          description: 'The host''s current stage. Requires `constraints` with `"stage": "reported"`. Determine it again before each
-            request.'
+          description: |-
+            The host's current stage. Requires `constraints` with `"stage": "reported"`. Determine it again before each request.
+
+            Range: 0 to 1000000.
           type: integer
           format: int64
           nullable: true
@@ -9453,43 +9529,53 @@ components:
           type: boolean
           nullable: true
         start_within_ms:
-          description: 'Guards against a host''s wrong clock. The lock is granted only from 60 s before the firing''s planned time until
-            this long after it, by the cluster''s clock. At other times the response is `outside_window`. A trigger''s time is the second
-            in which it was made. While the nodes don''t agree on the time, only triggers are checked. Default: at any time.'
+          description: |-
+            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second in which it was made. While the nodes don't agree on the time, only triggers are checked. Default: at any time.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
     AcquireResult:
-      description: The body that the single-lock route would return. Only a problem has `status` and `code`.
+      description: |-
+        The body that the single-lock route would return. Only a problem has `status` and `code`.
+
+        `metadata`: In a grant: The holder's metadata, with its keys sorted; null if none was given.
+
+        `timetable`: In a grant, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`: Only if the request had a timetable, and the cluster supports timetables.
+
+        `run`: In `grant_ended`: The run of that grant.
+
+        In `occurrence_done`, `attempts_exhausted`: The run; null if it is no longer retained.
       title: AcquireResult
       type: object
       properties:
         schedule_id:
-          description: 'In `Grant`: The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter
+          description: 'In a grant: The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter
             or a digit.'
           type: string
         holder:
           description: |-
-            In `Grant`: The client that acquires the lock, as shown to others: 1 to 256 bytes of printable ASCII without spaces. Use the host name, or a name that is unique to the host.
+            In a grant: The client that acquires the lock, as shown to others: 1 to 256 bytes of printable ASCII without spaces. Use the host name, or a name that is unique to the host.
 
             In `lock_held`: The holder of the grant that expires first.
           type: string
         token:
           description: |-
-            In `Grant`: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure. It is below 2^53.
+            In a grant: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure. It is below 2^53.
 
             In `lock_held`: The fencing token of the grant that expires first.
           type: integer
           format: int64
         ttl_ms:
-          description: 'In `Grant`: The TTL of the grant, or of the renewal that set its deadline, in milliseconds; null for a non-expiring
+          description: 'In a grant: The TTL of the grant, or of the renewal that set its deadline, in milliseconds; null for a non-expiring
             lock.'
           type: integer
           format: int64
           nullable: true
         remaining_ms:
           description: |-
-            In `Grant`: The time until the deadline, in milliseconds. Measure it from before the request was sent. Null for a non-expiring lock.
+            In a grant: The time until the deadline, in milliseconds. Measure it from before the request was sent. Null for a non-expiring lock.
 
             In `frozen`: The remaining time of the freeze, in milliseconds.
 
@@ -9501,100 +9587,89 @@ components:
           nullable: true
         acquired_at:
           description: |-
-            In `Grant`: When the lock was granted.
+            In a grant: When the lock was granted.
 
             In `lock_held`: When the grant that expires first was acquired.
           type: string
           format: date-time
         expires_at:
-          description: 'In `Grant`: When the lock expires unless it is renewed; null for a non-expiring lock.'
+          description: 'In a grant: When the lock expires unless it is renewed; null for a non-expiring lock.'
           type: string
           format: date-time
           nullable: true
         occurrence:
-          description: 'In `Grant`: The occurrence that identifies the firing, as it was written; null if none was given.'
+          description: 'In a grant: The occurrence that identifies the firing, as it was written; null if none was given.'
           type: string
           nullable: true
         attempt:
-          description: 'In `Grant`: The attempt number for this occurrence, starting at 1; null without an occurrence.'
+          description: 'In a grant: The attempt number for this occurrence, starting at 1; null without an occurrence.'
           type: integer
           format: int64
           nullable: true
         metadata:
           $ref: '#/components/schemas/Metadata'
         provisional:
-          description: 'In `Grant`: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.'
+          description: 'In a grant: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.'
           type: boolean
         release:
-          description: 'In `Grant`: Only if the lock was acquired with `"release": false`, so that its holder will let it expire.'
+          description: 'In a grant: Only if the lock was acquired with `"release": false`, so that its holder will let it expire.'
           type: boolean
         phase:
           description: |-
-            In `Grant`: Only after a renewal with `phase`.
+            In a grant: Only after a renewal with `phase`.
 
             Known values: `verifying`, `rebooting`, `waiting_to_reboot`. A later release may add others.
           type: string
         phase_since:
-          description: 'In `Grant`: Only with `phase`. When that phase began.'
+          description: 'In a grant: Only with `phase`. When that phase began.'
           type: string
           format: date-time
         attempts_left:
-          description: 'In `Grant`, `lock_held`, `cooling_down`: Only with an occurrence. The number of attempts that remain if the
+          description: 'In a grant, `lock_held`, `cooling_down`: Only with an occurrence. The number of attempts that remain if the
             current one fails.'
           type: integer
           format: int64
         start_left_ms:
-          description: 'In `Grant`: Only if the request had `start_within_ms` and it was checked, which a retry skips. The time that
+          description: 'In a grant: Only if the request had `start_within_ms` and it was checked, which a retry skips. The time that
             is left to start the job.'
           type: integer
           format: int64
         ahead:
-          description: 'In `Grant`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`,
+          description: 'In a grant, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`,
             `group_full`: Only if the occurrence is more than an hour ahead of the cluster''s clock.'
           type: boolean
         unplanned:
-          description: 'In `Grant`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`,
+          description: 'In a grant, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`,
             `group_full`: Only if the occurrence is an instant that is not in the timetable.'
           type: boolean
         timetable:
           $ref: '#/components/schemas/Declaration'
         planned_at:
-          description: 'In `Grant`: Only for a trigger. The time of the firing that it repeats (`rerun_of`), or else when it was triggered.'
+          description: 'In a grant: Only for a trigger. The time of the firing that it repeats (`rerun_of`), or else when it was triggered.'
           type: string
           format: date-time
         rerun_of:
-          description: 'In `Grant`: Only for a trigger that runs an earlier firing again. That firing''s planned instant.'
+          description: 'In a grant: Only for a trigger that runs an earlier firing again. That firing''s planned instant.'
           type: string
           format: date-time
         type:
-          description: |-
-            In `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`.
-
-            Known values: `urn:baton:problem:invalid_field`, `urn:baton:problem:unknown_field`, `urn:baton:problem:forbidden`, `urn:baton:problem:idempotency_conflict`, `urn:baton:problem:grant_ended`, `urn:baton:problem:outside_window`, `urn:baton:problem:occurrence_done`, `urn:baton:problem:attempts_exhausted`, `urn:baton:problem:frozen`, `urn:baton:problem:lock_held`, `urn:baton:problem:cooling_down`, `urn:baton:problem:group_full`, `urn:baton:problem:ttl_too_short`, `urn:baton:problem:ttl_too_long`, `urn:baton:problem:no_timetable`, `urn:baton:problem:no_leader`, `urn:baton:problem:not_ready`, `urn:baton:problem:overloaded`, `urn:baton:problem:outcome_unknown`, `urn:baton:problem:capacity`. A later release may add others.
+          description: 'In an error: `urn:baton:problem:`, followed by the code.'
           type: string
         title:
-          description: 'In `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`,
-            `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`,
-            `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`: A short summary of the code, identical in every response
-            with this code.'
+          description: 'In an error: A short summary of the code.'
           type: string
         status:
-          description: In `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`,
-            `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`,
-            `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`.
+          description: 'In an error: The HTTP status.'
           type: integer
           format: int64
         code:
           description: |-
-            In `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`.
+            In an error: Identifies the error.
 
             Known values: `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`. A later release may add others.
           type: string
         detail:
-          description: |-
-            In `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`: A human-readable sentence that says what to do.
-
-            In `lock_held`: Always in exactly this format.
+          description: 'In an error: A sentence for people, which says what to do.'
           type: string
         field:
           description: 'In `invalid_field`, `unknown_field`: The invalid part of the request: a body field (in a batch, `locks[3].token`),
@@ -9698,8 +9773,8 @@ components:
           type: integer
           format: int64
         feature_version:
-          description: 'In `not_ready`: Only if the request needs this feature version, 5 or later, and a node does not support it yet.
-            The cluster refuses the request until that node is upgraded.'
+          description: 'In `not_ready`: Only if the request needs this feature version (see `/docs`), 5 or later, and a node does not
+            support it yet. The cluster refuses the request until that node is upgraded.'
           type: integer
           format: int64
         idempotency_key:
@@ -9707,7 +9782,7 @@ components:
           type: string
     AcquireTimetable:
       description: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable`
-        does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+        (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
       title: AcquireTimetable
       type: object
       nullable: true
@@ -9725,7 +9800,10 @@ components:
           type: string
           nullable: true
         every_ms:
-          description: A period of whole seconds, at most 366 days, aligned to 1970-01-01T00:00:00Z.
+          description: |-
+            A period of whole seconds, at most 366 days, aligned to 1970-01-01T00:00:00Z.
+
+            Range: 1000 to 316224000000.
           type: integer
           format: int64
           nullable: true
@@ -9735,24 +9813,34 @@ components:
           type: string
           nullable: true
         window_ms:
-          description: 'How long after its planned instant a firing may start. Null means until the next firing. Default: null.'
+          description: |-
+            How long after its planned instant a firing may start. Null means until the next firing. Default: null.
+
+            Range: 1 to 316224000000.
           type: integer
           format: int64
           nullable: true
         max_attempts:
-          description: 'The maximum number of attempts per firing. The policy''s `max_attempts` applies if it is larger, unless the
-            timetable is enforced. Default: 1.'
+          description: |-
+            The maximum number of attempts per firing. The policy's `max_attempts` applies if it is larger, unless the timetable is enforced. Default: 1.
+
+            Range: 1 to 1000000.
           type: integer
           format: int64
           nullable: true
         retry_delay_ms:
-          description: 'The minimum time from the end of one attempt to the start of the next. Default: 0.'
+          description: |-
+            The minimum time from the end of one attempt to the start of the next. Default: 0.
+
+            Range: 0 to 316224000000.
           type: integer
           format: int64
           nullable: true
         estimated_duration_ms:
-          description: How long the job is expected to run, for its status. 0 clears it. Like `description` and `source`, it is kept
-            if omitted, and hosts that differ in it are not in conflict.
+          description: |-
+            How long the job is expected to run, for its status. 0 clears it. Like `description` and `source`, it is kept if omitted, and hosts that differ in it are not in conflict.
+
+            Range: 0 to 604800000.
           type: integer
           format: int64
           nullable: true
@@ -9765,8 +9853,8 @@ components:
           type: string
           nullable: true
         calendar:
-          description: Send true if `cron` has a weekday offset or a period with a start. A node that is too old for these then rejects
-            an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+          description: Send true if `cron` has a weekday offset or a period with a start. A node that is too old (see `/docs`) for these
+            then rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
           type: boolean
           nullable: true
         replace:
@@ -9988,7 +10076,10 @@ components:
         cleared:
           type: boolean
     Cluster:
-      description: One node's view of the membership.
+      description: |-
+        One node's view of the membership.
+
+        `change`: The change that is in progress; null when there is none.
       title: Cluster
       type: object
       required:
@@ -10195,7 +10286,10 @@ components:
 
             Its type is integer or string.
         pause_ms:
-          description: 'Requires `job`. The gap between turns: how long a slot stays unused after a run. Default: 0.'
+          description: |-
+            Requires `job`. The gap between turns: how long a slot stays unused after a run. Default: 0.
+
+            Range: 0 to 604800000.
           type: integer
           format: int64
           nullable: true
@@ -10281,6 +10375,7 @@ components:
             description: A holder that declared a timetable. The empty string stands for all anonymous declarations.
             type: string
     DeletedSchedule:
+      description: '`timetable`: In the response without `purge`: Only in `GET` responses, if the schedule has one.'
       title: DeletedSchedule
       type: object
       required:
@@ -10290,53 +10385,54 @@ components:
           description: 'The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter or a digit.'
           type: string
         estimated_duration_ms:
-          description: 'In `Schedule`: The job''s expected duration, in milliseconds. This plus `safety_margin_ms` is at most `max_ttl_ms`.'
+          description: 'In the response without `purge`: The job''s expected duration, in milliseconds. This plus `safety_margin_ms`
+            is at most `max_ttl_ms`.'
           type: integer
           format: int64
         safety_margin_ms:
-          description: 'In `Schedule`: The amount by which a TTL must exceed the estimate, in milliseconds.'
+          description: 'In the response without `purge`: The amount by which a TTL must exceed the estimate, in milliseconds.'
           type: integer
           format: int64
         max_ttl_ms:
-          description: 'In `Schedule`: The maximum TTL of a grant, in milliseconds; at most 7 days.'
+          description: 'In the response without `purge`: The maximum TTL of a grant, in milliseconds; at most 7 days.'
           type: integer
           format: int64
         min_hold_ms:
-          description: 'In `Schedule`: The minimum time between two grants, in milliseconds, unless the first was abandoned. An earlier
-            acquire gets `cooling_down`.'
+          description: 'In the response without `purge`: The minimum time between two grants, in milliseconds, unless the first was
+            abandoned. An earlier acquire gets `cooling_down`.'
           type: integer
           format: int64
         slots:
-          description: 'In `Schedule`: The maximum number of concurrent holders.'
+          description: 'In the response without `purge`: The maximum number of concurrent holders.'
           type: integer
           format: int64
         group:
-          description: 'In `Schedule`: The name of an existing group. Each grant occupies one of its slots in addition to one of the
-            schedule''s. Null means none.'
+          description: 'In the response without `purge`: The name of an existing group. Each grant occupies one of its slots in addition
+            to one of the schedule''s. Null means none.'
           type: string
           nullable: true
         max_attempts:
-          description: 'In `Schedule`: The maximum number of attempts per occurrence, after which an acquire gets `attempts_exhausted`.
-            Failed, expired and revoked attempts count; abandoned ones don''t.'
+          description: 'In the response without `purge`: The maximum number of attempts per occurrence, after which an acquire gets
+            `attempts_exhausted`. Failed, expired and revoked attempts count; abandoned ones don''t.'
           type: integer
           format: int64
         expected_every_ms:
-          description: 'In `Schedule`: The expected interval between successful runs, in milliseconds. The schedule is `overdue` after
-            this long without a success, counted at the earliest from the policy''s creation. Null means never.'
+          description: 'In the response without `purge`: The expected interval between successful runs, in milliseconds. The schedule
+            is `overdue` after this long without a success, counted at the earliest from the policy''s creation. Null means never.'
           type: integer
           format: int64
           nullable: true
         description:
-          description: 'In `Schedule`: Free text; null if none was given.'
+          description: 'In the response without `purge`: Free text; null if none was given.'
           type: string
           nullable: true
         timetable:
           $ref: '#/components/schemas/Timetable'
         purged:
-          description: In `Purged`.
+          description: In the response with `purge`.
           type: boolean
         hosts:
-          description: 'In `Purged`: How many hosts of a rolling job were purged with it. Absent if none.'
+          description: 'In the response with `purge`: How many hosts of a rolling job were purged with it. Absent if none.'
           type: integer
           format: int64
     Drain:
@@ -10442,7 +10538,10 @@ components:
           type: string
           nullable: true
         ttl_ms:
-          description: 'The duration from now, at most 365 days. Null means until the drain is deleted. Default: null.'
+          description: |-
+            The duration from now, at most 365 days. Null means until the drain is deleted. Default: null.
+
+            Range: 1 to 31536000000.
           type: integer
           format: int64
           nullable: true
@@ -10526,7 +10625,7 @@ components:
           format: date-time
         pending_reason:
           description: |-
-            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it.
+            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it (see `/docs`).
 
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
@@ -10769,7 +10868,7 @@ components:
           format: date-time
         pending_reason:
           description: |-
-            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it.
+            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it (see `/docs`).
 
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
@@ -10845,7 +10944,10 @@ components:
           description: A human-readable sentence.
           type: string
     FleetlockRequest:
-      description: A FleetLock request, which identifies the machine. Unknown fields and query parameters are ignored.
+      description: |-
+        A FleetLock request, which identifies the machine. Unknown fields and query parameters are ignored.
+
+        `client_params`: The machine.
       title: FleetlockRequest
       type: object
       required:
@@ -11001,7 +11103,10 @@ components:
           description: 'The reason for the freeze: 1 to 1024 bytes of UTF-8. Shown to rejected clients.'
           type: string
         ttl_ms:
-          description: The duration from now, in milliseconds; at most 365 days.
+          description: |-
+            The duration from now, in milliseconds; at most 365 days.
+
+            Range: 1 to 31536000000.
           type: integer
           format: int64
         starts_at:
@@ -11011,8 +11116,12 @@ components:
           format: date-time
           nullable: true
     Grant:
-      description: The response to a successful acquire. Most optional fields appear only if the request had `timetable`, `constraints`,
-        `provisional` or `standby`. The exceptions are `release`, `planned_at`, `rerun_of`, `start_left_ms` and the phase.
+      description: |-
+        The response to a successful acquire. Most optional fields appear only if the request had `timetable`, `constraints`, `provisional` or `standby`. The exceptions are `release`, `planned_at`, `rerun_of`, `start_left_ms` and the phase.
+
+        `metadata`: The holder's metadata, with its keys sorted; null if none was given.
+
+        `timetable`: Only if the request had a timetable, and the cluster supports timetables.
       title: Grant
       type: object
       required:
@@ -11282,7 +11391,10 @@ components:
       - slots
       properties:
         slots:
-          description: How many locks of the group's schedules may be held at once.
+          description: |-
+            How many locks of the group's schedules may be held at once.
+
+            Range: 0 to 10000.
           type: integer
           format: int64
     HaltEvent:
@@ -11450,7 +11562,7 @@ components:
           items:
             type: string
         details:
-          description: Each of `reasons` and then each of `notes`, as fields. Only an older node leaves it out.
+          description: Each of `reasons` and then each of `notes`, as fields. Only an older node (see `/docs`) leaves it out.
           type: array
           items:
             $ref: '#/components/schemas/HealthDetail'
@@ -11463,57 +11575,59 @@ components:
       properties:
         status:
           description: |-
-            The node can't serve; `reasons` lists why.
+            In a health report: The node can't serve; `reasons` lists why.
+
+            In an error: The HTTP status.
 
             Its type is integer or string.
 
             Known values: `unavailable`, `503`. A later release may add others.
         node:
-          description: 'In `HealthUnavailable`: The name of this node.'
+          description: 'In a health report: The name of this node.'
           type: string
         role:
           description: |-
-            In `HealthUnavailable`: The node's current role. `starting` and `founding` (bootstrapping) occur before it is a member of its cluster.
+            In a health report: The node's current role. `starting` and `founding` (bootstrapping) occur before it is a member of its cluster.
 
             Known values: `starting`, `founding`, `follower`, `candidate`, `leader`. A later release may add others.
           type: string
         leader:
-          description: 'In `HealthUnavailable`: The name of the leader; null when none is known.'
+          description: 'In a health report: The name of the leader; null when none is known.'
           type: string
           nullable: true
         term:
-          description: 'In `HealthUnavailable`: The node''s current Raft term.'
+          description: 'In a health report: The node''s current Raft term.'
           type: integer
           format: int64
         commit_index:
-          description: 'In `HealthUnavailable`: The highest log index that the node knows to be committed.'
+          description: 'In a health report: The highest log index that the node knows to be committed.'
           type: integer
           format: int64
         applied_index:
-          description: 'In `HealthUnavailable`: The highest log index applied to the node''s state.'
+          description: 'In a health report: The highest log index applied to the node''s state.'
           type: integer
           format: int64
         members:
-          description: 'In `HealthUnavailable`: The names of the members known to this node.'
+          description: 'In a health report: The names of the members known to this node.'
           type: array
           items:
             description: The name of a node, with the same syntax as a schedule id.
             type: string
         version:
-          description: 'In `HealthUnavailable`: The node''s software version.'
+          description: 'In a health report: The node''s software version.'
           type: string
         uptime_ms:
-          description: 'In `HealthUnavailable`: The uptime of the process, in milliseconds.'
+          description: 'In a health report: The uptime of the process, in milliseconds.'
           type: integer
           format: int64
         certificate_expires_at:
-          description: 'In `HealthUnavailable`: When the node''s TLS certificate expires; null without TLS.'
+          description: 'In a health report: When the node''s TLS certificate expires; null without TLS.'
           type: string
           format: date-time
           nullable: true
         reasons:
           description: |-
-            In `HealthUnavailable`: Why the node is unavailable, and any other problems, each as `CODE: SENTENCE`. Reasons that make it unavailable:
+            In a health report: Why the node is unavailable, and any other problems, each as `CODE: SENTENCE`. Reasons that make it unavailable:
             - `starting`, `stopping`: the process is starting or shutting down;
             - `waiting`: the cluster is bootstrapping, or this node has not joined it yet;
             - `no_leader`: no leader is known;
@@ -11542,28 +11656,25 @@ components:
           items:
             type: string
         details:
-          description: 'In `HealthUnavailable`: Each of `reasons` and then each of `notes`, as fields. Only an older node leaves it
-            out.'
+          description: 'In a health report: Each of `reasons` and then each of `notes`, as fields. Only an older node (see `/docs`)
+            leaves it out.'
           type: array
           items:
             $ref: '#/components/schemas/HealthDetail'
         type:
-          description: |-
-            In `overloaded`.
-
-            Known values: `urn:baton:problem:overloaded`. A later release may add others.
+          description: 'In an error: `urn:baton:problem:`, followed by the code.'
           type: string
         title:
-          description: 'In `overloaded`: A short summary of the code, identical in every response with this code.'
+          description: 'In an error: A short summary of the code.'
           type: string
         code:
           description: |-
-            In `overloaded`.
+            In an error: Identifies the error.
 
             Known values: `overloaded`. A later release may add others.
           type: string
         detail:
-          description: 'In `overloaded`: A human-readable sentence that says what to do.'
+          description: 'In an error: A sentence for people, which says what to do.'
           type: string
     Heartbeat:
       description: The response to a heartbeat.
@@ -11650,7 +11761,10 @@ components:
           type: string
           nullable: true
         forget_after_ms:
-          description: How long the agent is remembered once it is not up; 7 days if omitted.
+          description: |-
+            How long the agent is remembered once it is not up; 7 days if omitted.
+
+            Range: 1000 to 31536000000.
           type: integer
           format: int64
           nullable: true
@@ -11695,8 +11809,10 @@ components:
           type: string
           nullable: true
         clock_error_ms:
-          description: 'By how much the host''s clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`.
-            It is a part of the report, so it excludes `revision`. Default: 0.'
+          description: |-
+            By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`. It is a part of the report, so it excludes `revision`. Default: 0.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -11712,7 +11828,10 @@ components:
           items:
             $ref: '#/components/schemas/CannotStart'
         instance:
-          description: Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
+          description: |-
+            Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -11798,7 +11917,10 @@ components:
           type: string
           format: date-time
     Host:
-      description: A holder name with its agents and its drain.
+      description: |-
+        A holder name with its agents and its drain.
+
+        `drain`: Null unless the host is drained.
       title: Host
       type: object
       required:
@@ -11912,7 +12034,10 @@ components:
           type: integer
           format: int64
     HostDrain:
-      description: A drain that was set or ended.
+      description: |-
+        A drain that was set or ended.
+
+        `drain`: A drain.
       title: HostDrain
       type: object
       required:
@@ -11957,7 +12082,10 @@ components:
             Known values: `up`, `stopped`, `down`, `forgotten`. A later release may add others.
           type: string
     HostList:
-      description: A page of hosts.
+      description: |-
+        A page of hosts.
+
+        `counts`: All hosts that the API token and `prefix` select, whatever the other parameters say.
       title: HostList
       type: object
       required:
@@ -12008,7 +12136,23 @@ components:
           type: string
           format: date-time
     Job:
-      description: The state of one job. In a list, `recent`, `upcoming` and `hosts` need `detail=true`.
+      description: |-
+        The state of one job. In a list, `recent`, `upcoming` and `hosts` need `detail=true`.
+
+        `cause`: Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
+
+        `last_problem`: The newest retained problem, also after a recovery.
+
+        `acknowledgement`: Present while an acknowledgement covers all causes and hosts of the job's problem.
+
+        `freeze`: The freeze that pauses the job, also if it is `failing` as `overdue`; of several, the one that ends last.
+
+        `constraints`: The constraints in force; null if there are none.
+
+        `halt`: The halt that keeps this job's hosts out; null if there is none, also while `max_failures` is not exceeded.
+
+        `round`: The newest round for all hosts that is running, or else the newest, with each host's newest retry in place of its turn.
+        If the job has had only retries, the newest of those. Null if there is no round.
       title: Job
       type: object
       required:
@@ -12216,7 +12360,10 @@ components:
           description: Whether the job's next success ends it.
           type: boolean
     JobCause:
-      description: Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
+      description: |-
+        Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
+
+        `parent`: Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor that it waits for.
       title: JobCause
       type: object
       nullable: true
@@ -12532,7 +12679,14 @@ components:
           type: string
           nullable: true
     JobList:
-      description: A page of jobs.
+      description: |-
+        A page of jobs.
+
+        `counts`: Jobs by state, within the API token's prefixes, `prefix`, `search` and `timetabled`. The other parameters do not affect it.
+
+        `member_health`: Only on the first page. The members whose health is among `problems` and `notes`, where a change can take a second to appear.
+
+        `quiet_since`: Only on the first page. The earliest values of `changed_since` that would select nothing. They may be rounded up.
       title: JobList
       type: object
       required:
@@ -12661,7 +12815,7 @@ components:
           format: int64
         pending_reason:
           description: |-
-            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it.
+            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it (see `/docs`).
 
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
@@ -12733,7 +12887,10 @@ components:
           description: The name of a node, with the same syntax as a schedule id.
           type: string
     ListedLock:
-      description: A grant as shown to other clients.
+      description: |-
+        A grant as shown to other clients.
+
+        `metadata`: The holder's metadata, with its keys sorted; null if none was given.
       title: ListedLock
       type: object
       required:
@@ -12824,7 +12981,12 @@ components:
             Known values: `ok`. A later release may add others.
           type: string
     Lock:
-      description: A granted lock.
+      description: |-
+        A granted lock.
+
+        `metadata`: The holder's metadata, with its keys sorted; null if none was given.
+
+        `waits_for`: Only while a reboot has to wait. One of the things that it waits for.
       title: Lock
       type: object
       required:
@@ -12921,6 +13083,7 @@ components:
           type: string
           nullable: true
     LockStatus:
+      description: '`last_run`: The newest retained run, which may still be running; null if there is none.'
       title: LockStatus
       type: object
       required:
@@ -13050,7 +13213,7 @@ components:
             type: string
         missing:
           description: The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, have yet
-            to report the end of an election, or are too old to report their health. Read `/health` of each.
+            to report the end of an election, or are too old (see `/docs`) to report their health. Read `/health` of each.
           type: array
           items:
             type: string
@@ -13144,7 +13307,10 @@ components:
       type: object
       properties:
         token:
-          description: The fencing token of the notifier's lock.
+          description: |-
+            The fencing token of the notifier's lock.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -13254,7 +13420,14 @@ components:
           description: Whether the policy was deleted. The other fields then show its last state.
           type: boolean
     Problem:
-      description: An error (RFC 9457). Decide by `code`, which also determines the optional fields that are present.
+      description: |-
+        An error (RFC 9457). Decide by `code`, which also determines the optional fields that are present.
+
+        `timetable`: In `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`: Only if the request had a timetable, and the cluster supports timetables.
+
+        `run`: In `grant_ended`: The run of that grant.
+
+        In `occurrence_done`, `attempts_exhausted`, `lock_lost`: The run; null if it is no longer retained.
       title: Problem
       type: object
       required:
@@ -13268,22 +13441,20 @@ components:
           description: '`urn:baton:problem:`, followed by the code.'
           type: string
         title:
-          description: A short summary of the code, identical in every response with this code.
+          description: A short summary of the code.
           type: string
         status:
           description: The HTTP status.
           type: integer
           format: int64
         code:
-          description: 'Known values: `invalid_field`, `unknown_field`, `unauthenticated`, `forbidden`, `body_too_large`, `too_many_failures`,
-            `no_leader`, `not_ready`, `overloaded`, `malformed_json`, `invalid_name`, `idempotency_conflict`, `grant_ended`, `outside_window`,
-            `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`,
-            `no_timetable`, `outcome_unknown`, `capacity`, `lock_lost`, `unknown_group`, `not_found`, `firing_open`, `none_remaining`,
-            `group_in_use`, `unknown_revision`, `host_is_up`, `name_in_use`, `change_in_progress`, `last_voter`, `would_lose_quorum`.
-            A later release may add others.'
+          description: |-
+            Identifies the error.
+
+            Known values: `invalid_field`, `unknown_field`, `unauthenticated`, `forbidden`, `body_too_large`, `too_many_failures`, `no_leader`, `not_ready`, `overloaded`, `malformed_json`, `invalid_name`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `outcome_unknown`, `capacity`, `lock_lost`, `unknown_group`, `not_found`, `firing_open`, `none_remaining`, `group_in_use`, `unknown_revision`, `host_is_up`, `name_in_use`, `change_in_progress`, `last_voter`, `would_lose_quorum`. A later release may add others.
           type: string
         detail:
-          description: A human-readable sentence that says what to do.
+          description: A sentence for people, which says what to do.
           type: string
         field:
           description: 'In `invalid_field`, `unknown_field`, `malformed_json`, `invalid_name`: The invalid part of the request: a body
@@ -13291,8 +13462,8 @@ components:
             or a header. Truncated to 64 bytes.'
           type: string
         feature_version:
-          description: 'In `not_ready`: Only if the request needs this feature version, 5 or later, and a node does not support it yet.
-            The cluster refuses the request until that node is upgraded.'
+          description: 'In `not_ready`: Only if the request needs this feature version (see `/docs`), 5 or later, and a node does not
+            support it yet. The cluster refuses the request until that node is upgraded.'
           type: integer
           format: int64
         timetable:
@@ -13461,7 +13632,10 @@ components:
           format: date-time
           nullable: true
     RecentFiring:
-      description: A record of the ledger, or a run in the same shape.
+      description: |-
+        A record of the ledger, or a run in the same shape.
+
+        `waits_for`: Only while a reboot has to wait. One of the things that it waits for.
       title: RecentFiring
       type: object
       required:
@@ -13541,7 +13715,7 @@ components:
           format: date-time
         pending_reason:
           description: |-
-            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it.
+            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it (see `/docs`).
 
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
@@ -13669,13 +13843,17 @@ components:
           description: 'The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter or a digit.'
           type: string
         token:
-          description: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure.
-            It is below 2^53.
+          description: |-
+            The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure. It is below 2^53.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
         ttl_ms:
-          description: How long the lock lasts from now, by default the grant's current TTL. The minimum is what remains of the grant's
-            estimate, plus its safety margin. The maximum is the one that applied when the lock was granted.
+          description: |-
+            How long the lock lasts from now, by default the grant's current TTL. The minimum is what remains of the grant's estimate, plus its safety margin. The maximum is the one that applied when the lock was granted.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -13697,13 +13875,17 @@ components:
       - token
       properties:
         token:
-          description: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure.
-            It is below 2^53.
+          description: |-
+            The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure. It is below 2^53.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
         ttl_ms:
-          description: How long the lock lasts from now, by default the grant's current TTL. The minimum is what remains of the grant's
-            estimate, plus its safety margin. The maximum is the one that applied when the lock was granted.
+          description: |-
+            How long the lock lasts from now, by default the grant's current TTL. The minimum is what remains of the grant's estimate, plus its safety margin. The maximum is the one that applied when the lock was granted.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -13723,15 +13905,18 @@ components:
           - verifying
           - rebooting
         sequence:
-          description: 'Numbers the requests for a reboot: a request changes nothing unless its number is higher than the last. Requires
-            `"phase": "rebooting"` and `reboot_ttl_ms`. With it, the lock also stays in `waiting_to_reboot` for the jobs that were running
-            at the first request, and can return to that phase. From the phase `rebooting` on, only a request with `sequence` moves
-            the deadline.'
+          description: |-
+            Numbers the requests for a reboot: a request changes nothing unless its number is higher than the last. Requires `"phase": "rebooting"` and `reboot_ttl_ms`. With it, the lock also stays in `waiting_to_reboot` for the jobs that were running at the first request, and can return to that phase. From the phase `rebooting` on, only a request with `sequence` moves the deadline.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
         reboot_ttl_ms:
-          description: Requires `sequence`. In phase `rebooting`, the lock expires after at most this time, even if that shortens it.
+          description: |-
+            Requires `sequence`. In phase `rebooting`, the lock expires after at most this time, even if that shortens it.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -13740,98 +13925,98 @@ components:
           type: string
           nullable: true
     RenewResult:
-      description: The lock if it was renewed, otherwise the problem that a single renewal would return.
+      description: |-
+        The lock if it was renewed, otherwise the problem that a single renewal would return.
+
+        `run`: In `lock_lost`: The run; null if it is no longer retained.
       title: RenewResult
       type: object
       properties:
         schedule_id:
-          description: 'In `HeldLock`: The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter
-            or a digit.'
+          description: 'In a renewed lock: The name of a schedule: 1 to 256 characters of `A-Z a-z 0-9 . _ : @ ~ -`, starting with a
+            letter or a digit.'
           type: string
         holder:
           description: |-
-            In `HeldLock`: The client that acquires the lock, as shown to others: 1 to 256 bytes of printable ASCII without spaces. Use the host name, or a name that is unique to the host.
+            In a renewed lock: The client that acquires the lock, as shown to others: 1 to 256 bytes of printable ASCII without spaces. Use the host name, or a name that is unique to the host.
 
             In `lock_lost`: The current holder; null if the lock is free.
           type: string
           nullable: true
         token:
-          description: 'In `HeldLock`: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules
+          description: 'In a renewed lock: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules
             and after any failure. It is below 2^53.'
           type: integer
           format: int64
         ttl_ms:
-          description: 'In `HeldLock`: The TTL of the grant, or of the renewal that set its deadline, in milliseconds; null for a non-expiring
-            lock.'
+          description: 'In a renewed lock: The TTL of the grant, or of the renewal that set its deadline, in milliseconds; null for
+            a non-expiring lock.'
           type: integer
           format: int64
           nullable: true
         remaining_ms:
-          description: 'In `HeldLock`: The time until the deadline, in milliseconds. Measure it from before the request was sent. Null
-            for a non-expiring lock.'
+          description: 'In a renewed lock: The time until the deadline, in milliseconds. Measure it from before the request was sent.
+            Null for a non-expiring lock.'
           type: integer
           format: int64
           nullable: true
         acquired_at:
-          description: 'In `HeldLock`: When the lock was granted.'
+          description: 'In a renewed lock: When the lock was granted.'
           type: string
           format: date-time
         expires_at:
-          description: 'In `HeldLock`: When the lock expires unless it is renewed; null for a non-expiring lock.'
+          description: 'In a renewed lock: When the lock expires unless it is renewed; null for a non-expiring lock.'
           type: string
           format: date-time
           nullable: true
         occurrence:
-          description: 'In `HeldLock`: The occurrence that identifies the firing, as it was written; null if none was given.'
+          description: 'In a renewed lock: The occurrence that identifies the firing, as it was written; null if none was given.'
           type: string
           nullable: true
         attempt:
-          description: 'In `HeldLock`: The attempt number for this occurrence, starting at 1; null without an occurrence.'
+          description: 'In a renewed lock: The attempt number for this occurrence, starting at 1; null without an occurrence.'
           type: integer
           format: int64
           nullable: true
         revoking:
-          description: 'In `HeldLock`: True while the lock is being revoked: it can''t be renewed, and its slot is freed when the holder
-            releases it or the deadline passes. Absent otherwise.'
+          description: 'In a renewed lock: True while the lock is being revoked: it can''t be renewed, and its slot is freed when the
+            holder releases it or the deadline passes. Absent otherwise.'
           type: boolean
         provisional:
-          description: 'In `HeldLock`: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.'
+          description: 'In a renewed lock: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm
+            it.'
           type: boolean
         release:
-          description: 'In `HeldLock`: Only if the lock was acquired with `"release": false`, so that its holder will let it expire.'
+          description: 'In a renewed lock: Only if the lock was acquired with `"release": false`, so that its holder will let it expire.'
           type: boolean
         phase:
           description: |-
-            In `HeldLock`: Only after a renewal with `phase`.
+            In a renewed lock: Only after a renewal with `phase`.
 
             Known values: `verifying`, `rebooting`, `waiting_to_reboot`. A later release may add others.
           type: string
         phase_since:
-          description: 'In `HeldLock`: Only with `phase`. When that phase began.'
+          description: 'In a renewed lock: Only with `phase`. When that phase began.'
           type: string
           format: date-time
         type:
-          description: |-
-            In `forbidden`, `lock_lost`, `ttl_too_short`, `ttl_too_long`.
-
-            Known values: `urn:baton:problem:forbidden`, `urn:baton:problem:lock_lost`, `urn:baton:problem:ttl_too_short`, `urn:baton:problem:ttl_too_long`. A later release may add others.
+          description: 'In an error: `urn:baton:problem:`, followed by the code.'
           type: string
         title:
-          description: 'In `forbidden`, `lock_lost`, `ttl_too_short`, `ttl_too_long`: A short summary of the code, identical in every
-            response with this code.'
+          description: 'In an error: A short summary of the code.'
           type: string
         status:
-          description: In `forbidden`, `lock_lost`, `ttl_too_short`, `ttl_too_long`.
+          description: 'In an error: The HTTP status.'
           type: integer
           format: int64
         code:
           description: |-
-            In `forbidden`, `lock_lost`, `ttl_too_short`, `ttl_too_long`.
+            In an error: Identifies the error.
 
             Known values: `forbidden`, `lock_lost`, `ttl_too_short`, `ttl_too_long`. A later release may add others.
           type: string
         detail:
-          description: 'In `forbidden`, `lock_lost`, `ttl_too_short`, `ttl_too_long`: A human-readable sentence that says what to do.'
+          description: 'In an error: A sentence for people, which says what to do.'
           type: string
         run:
           $ref: '#/components/schemas/RunOrNull'
@@ -13874,7 +14059,10 @@ components:
           type: string
           nullable: true
     ReportRow:
-      description: One host of one rolling job. Its last success and last reboot outlive its runs and firings.
+      description: |-
+        One host of one rolling job. Its last success and last reboot outlive its runs and firings.
+
+        `last_result`: Its running turn, or else its newest one; null before the first.
       title: ReportRow
       type: object
       required:
@@ -14028,7 +14216,10 @@ components:
           description: 'The reason for the revocation: 1 to 1024 bytes of UTF-8. Shown in the run.'
           type: string
         token:
-          description: The fencing token of the grant to revoke. If omitted, all grants of the schedule.
+          description: |-
+            The fencing token of the grant to revoke. If omitted, all grants of the schedule.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -14590,7 +14781,10 @@ components:
           description: Only if the release reported one.
           type: string
     Schedule:
-      description: A policy.
+      description: |-
+        A policy.
+
+        `timetable`: Only in `GET` responses, if the schedule has one.
       title: Schedule
       type: object
       required:
@@ -14652,7 +14846,12 @@ components:
         timetable:
           $ref: '#/components/schemas/Timetable'
     ScheduleDetails:
-      description: A policy and the schedule's latest results.
+      description: |-
+        A policy and the schedule's latest results.
+
+        `last_run`: The newest retained run, which may still be running; null if there is none.
+
+        `timetable`: Only in `GET` responses, if the schedule has one.
       title: ScheduleDetails
       type: object
       required:
@@ -14776,29 +14975,42 @@ components:
       type: object
       properties:
         estimated_duration_ms:
-          description: 'The job''s expected duration, in milliseconds. This plus `safety_margin_ms` must not exceed `max_ttl_ms`. Default:
-            0.'
+          description: |-
+            The job's expected duration, in milliseconds. This plus `safety_margin_ms` must not exceed `max_ttl_ms`. Default: 0.
+
+            Range: 0 to 604800000.
           type: integer
           format: int64
           nullable: true
         safety_margin_ms:
-          description: 'The amount by which a TTL must exceed the estimate, in milliseconds. Default: 30000.'
+          description: |-
+            The amount by which a TTL must exceed the estimate, in milliseconds. Default: 30000.
+
+            Range: 0 to 604800000.
           type: integer
           format: int64
           nullable: true
         max_ttl_ms:
-          description: 'The maximum TTL of a grant, in milliseconds; at most 7 days. Default: 604800000.'
+          description: |-
+            The maximum TTL of a grant, in milliseconds; at most 7 days. Default: 604800000.
+
+            Range: 1 to 604800000.
           type: integer
           format: int64
           nullable: true
         min_hold_ms:
-          description: 'The minimum time between two grants, in milliseconds, unless the first was abandoned. An earlier acquire gets
-            `cooling_down`. Default: 0.'
+          description: |-
+            The minimum time between two grants, in milliseconds, unless the first was abandoned. An earlier acquire gets `cooling_down`. Default: 0.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
         slots:
-          description: 'The maximum number of concurrent holders. Default: 1.'
+          description: |-
+            The maximum number of concurrent holders. Default: 1.
+
+            Range: 1 to 256.
           type: integer
           format: int64
           nullable: true
@@ -14808,14 +15020,18 @@ components:
           type: string
           nullable: true
         max_attempts:
-          description: 'The maximum number of attempts per occurrence, after which an acquire gets `attempts_exhausted`. Failed, expired
-            and revoked attempts count; abandoned ones don''t. Default: 1.'
+          description: |-
+            The maximum number of attempts per occurrence, after which an acquire gets `attempts_exhausted`. Failed, expired and revoked attempts count; abandoned ones don't. Default: 1.
+
+            Range: 1 to 1000000.
           type: integer
           format: int64
           nullable: true
         expected_every_ms:
-          description: 'The expected interval between successful runs, in milliseconds. The schedule is `overdue` after this long without
-            a success, counted at the earliest from the policy''s creation. Null means never. Default: null.'
+          description: |-
+            The expected interval between successful runs, in milliseconds. The schedule is `overdue` after this long without a success, counted at the earliest from the policy's creation. Null means never. Default: null.
+
+            Range: 1 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -14824,7 +15040,10 @@ components:
           type: string
           nullable: true
     StatusEntry:
-      description: A problem or a note.
+      description: |-
+        A problem or a note.
+
+        `alternative_action`: Only with `alternative`. Its command as data.
       title: StatusEntry
       type: object
       required:
@@ -14924,7 +15143,16 @@ components:
           type: integer
           format: int64
     Timetable:
-      description: When a schedule fires.
+      description: |-
+        When a schedule fires.
+
+        `last_unplanned`: The last request for an instant that is not in this timetable; null if there was none.
+
+        `last_firing`: The newest record that is not `ahead`; null if there is none.
+
+        `last_problem`: The newest missed or failed firing in the ledger; null if there is none.
+
+        `constraints`: Only if the schedule has any. As it declared them, with defaults filled in.
       title: Timetable
       type: object
       required:
@@ -15123,7 +15351,17 @@ components:
           type: string
           nullable: true
     TimetableRequest:
-      description: A timetable. Exactly one of `cron` and `every_ms` is required.
+      description: |-
+        A timetable. Exactly one of `cron` and `every_ms` is required.
+
+        `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
+        cover the ids in `job`, `group` and `after`.
+
+        - Constraints are stored with the schedule and apply to every later acquire. If the field is omitted, the stored ones
+          stay.
+        - `{}` clears `group` and `after`, once no other active declarer has them.
+        - While a running agent has the job, only agents change the stored constraints. The `group` and `after` of an acquire
+          then apply only to that acquire.
       title: TimetableRequest
       type: object
       properties:
@@ -15140,7 +15378,10 @@ components:
           type: string
           nullable: true
         every_ms:
-          description: A period of whole seconds, at most 366 days, aligned to 1970-01-01T00:00:00Z.
+          description: |-
+            A period of whole seconds, at most 366 days, aligned to 1970-01-01T00:00:00Z.
+
+            Range: 1000 to 316224000000.
           type: integer
           format: int64
           nullable: true
@@ -15150,37 +15391,50 @@ components:
           type: string
           nullable: true
         window_ms:
-          description: 'How long after its planned instant a firing may start. Null means until the next firing. Default: null.'
+          description: |-
+            How long after its planned instant a firing may start. Null means until the next firing. Default: null.
+
+            Range: 1 to 316224000000.
           type: integer
           format: int64
           nullable: true
         max_attempts:
-          description: 'The maximum number of attempts per firing. The policy''s `max_attempts` applies if it is larger, unless the
-            timetable is enforced. Default: 1.'
+          description: |-
+            The maximum number of attempts per firing. The policy's `max_attempts` applies if it is larger, unless the timetable is enforced. Default: 1.
+
+            Range: 1 to 1000000.
           type: integer
           format: int64
           nullable: true
         retry_delay_ms:
-          description: 'The minimum time from the end of one attempt to the start of the next. Default: 0.'
+          description: |-
+            The minimum time from the end of one attempt to the start of the next. Default: 0.
+
+            Range: 0 to 316224000000.
           type: integer
           format: int64
           nullable: true
         estimated_duration_ms:
-          description: How long the job is expected to run, for its status. 0 clears it. Like `description` and `source`, it is kept
-            if omitted, and hosts that differ in it are not in conflict.
+          description: |-
+            How long the job is expected to run, for its status. 0 clears it. Like `description` and `source`, it is kept if omitted, and hosts that differ in it are not in conflict.
+
+            Range: 0 to 604800000.
           type: integer
           format: int64
           nullable: true
         expected_every_ms:
-          description: The longest acceptable time without a success. After that, the job is `failing` with the cause `overdue`, even
-            while it is paused or skipped. It is kept if omitted, and 0 clears it.
+          description: |-
+            The longest acceptable time without a success. After that, the job is `failing` with the cause `overdue`, even while it is paused or skipped. It is kept if omitted, and 0 clears it.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
         first_request_within_ms:
-          description: 'How long after a firing''s planned time its hosts may still send their first acquire. After that, the firing
-            counts as lost. 0 means until its window ends. This field, `last_request_within_ms` and `expected_every_ms` are set together:
-            if one is given, the others default to 0.'
+          description: |-
+            How long after a firing's planned time its hosts may still send their first acquire. After that, the firing counts as lost. 0 means until its window ends. This field, `last_request_within_ms` and `expected_every_ms` are set together: if one is given, the others default to 0.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -15192,6 +15446,8 @@ components:
             In a rolling job, a host's firing that came due during a freeze is missed if the freeze still holds 60 s before this
             limit. The same applies to a drain, but after at least an hour. A request with `start_within_ms` then gets
             `outside_window`.
+
+            Range: 0 to 9007199254740991.
           type: integer
           format: int64
           nullable: true
@@ -15204,8 +15460,8 @@ components:
           type: string
           nullable: true
         calendar:
-          description: Send true if `cron` has a weekday offset or a period with a start. A node that is too old for these then rejects
-            an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+          description: Send true if `cron` has a weekday offset or a period with a start. A node that is too old (see `/docs`) for these
+            then rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
           type: boolean
           nullable: true
         replace:
@@ -15324,7 +15580,7 @@ components:
           format: int64
         pending_reason:
           description: |-
-            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it.
+            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as `nobody_asked`, and later events replace it (see `/docs`).
 
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
@@ -15387,7 +15643,16 @@ components:
             the host name, or a name that is unique to the host.'
           type: string
     WithdrawnTimetable:
-      description: A timetable after a withdrawal.
+      description: |-
+        A timetable after a withdrawal.
+
+        `last_unplanned`: The last request for an instant that is not in this timetable; null if there was none.
+
+        `last_firing`: The newest record that is not `ahead`; null if there is none.
+
+        `last_problem`: The newest missed or failed firing in the ledger; null if there is none.
+
+        `constraints`: Only if the schedule has any. As it declared them, with defaults filled in.
       title: WithdrawnTimetable
       type: object
       required:

@@ -46,6 +46,21 @@ NAMES = {
     "getHealth.503": "HealthUnavailable",
     "getReady.503": "HealthUnavailable",
 }
+# The description of a merged object's field names the branches that have it: an error by its code, and the others like this.
+BRANCHES = {
+    "Grant": "a grant",
+    "HeldLock": "a renewed lock",
+    "HealthUnavailable": "a health report",
+    "Schedule": "the response without `purge`",
+    "Purged": "the response with `purge`",
+}
+ERROR_FIELDS = {
+    "type": "`urn:baton:problem:`, followed by the code.",
+    "title": "A short summary of the code.",
+    "status": "The HTTP status.",
+    "code": "Identifies the error.",
+    "detail": "A sentence for people, which says what to do.",
+}
 TYPES = {bool: "boolean", int: "integer", str: "string", type(None): "null"}
 
 
@@ -77,6 +92,10 @@ def known_values(values: list[Any]) -> str:
     return f"Known values: {code_list(values)}. A later release may add others." if values else ""
 
 
+def number_range(schema: Schema) -> str:
+    return f"Range: {schema['minimum']} to {schema['maximum']}." if "minimum" in schema and "maximum" in schema else ""
+
+
 def without_descriptions(node: Any) -> Any:
     if not isinstance(node, dict):
         return node
@@ -84,9 +103,9 @@ def without_descriptions(node: Any) -> Any:
 
 
 def described(schema: Schema, *paragraphs: str) -> Schema:
-    """Adds a description. Links to sections of the page at /docs become plain text."""
+    """Adds a description. A link to a section of the page at /docs becomes plain text."""
     text = "\n\n".join(paragraph.strip() for paragraph in paragraphs if paragraph)
-    text = re.sub(r"\[([^]]+)\]\(#[^)]*\)", r"\1", text)
+    text = re.sub(r"\[([^]]+)\]\(#[^)]*\)", r"\1 (see `/docs`)", text)
     return {"description": text, **schema} if text else schema
 
 
@@ -105,29 +124,41 @@ def merge_objects(branches: list[Schema]) -> Schema:
     """One object with the fields of all branches. A field is required only if every branch requires it."""
     properties = {}
     for name in dict.fromkeys(name for branch in branches for name in branch["properties"]):
-        owners = [branch for branch in branches if name in branch["properties"]]
-        fields = [without_union(owner["properties"][name]) for owner in owners]
-        properties[name] = {**merge_fields(fields), "description": merged_description(owners, fields, branches)}
+        fields = [without_union(branch["properties"][name]) for branch in branches if name in branch["properties"]]
+        properties[name] = {**merge_fields(name, fields), "description": merged_description(name, branches)}
     required = [name for name in properties if all(name in branch["required"] for branch in branches)]
     return {"type": "object", "required": required, "properties": properties}
 
 
-def merge_fields(fields: list[Schema]) -> Schema:
+def merge_fields(name: str, fields: list[Schema]) -> Schema:
     merged = {key: value for key, value in fields[0].items() if key not in ("const", "enum")}
     merged["type"] = sorted(set().union(*map(types_of, fields)))
-    if all(values_of(field) for field in fields):
+    if name != "type" and all(values_of(field) for field in fields):  # an error's `type` would only repeat the codes
         merged["enum"] = [value for field in fields for value in values_of(field)]
     return merged
 
 
-def merged_description(owners: list[Schema], fields: list[Schema], branches: list[Schema]) -> str:
-    """Says in which branches a field occurs, and what it means in each. A field of all branches keeps its first description."""
-    if len(owners) == len(branches):
-        return fields[0].get("description", "")
+def merged_description(name: str, branches: list[Schema]) -> str:
+    """Says in which branches a field occurs, and what it means in each."""
     meanings: dict[str, list[str]] = {}
-    for owner, field in zip(owners, fields, strict=True):
-        meanings.setdefault(field.get("description", "").strip(), []).append(code_of(owner) or owner[COMPONENT])
-    return "\n\n".join(f"In {code_list(cases)}{': ' + text if text else '.'}" for text, cases in meanings.items())
+    owners = [branch for branch in branches if name in branch["properties"]]
+    for owner in owners:
+        code = code_of(owner)
+        if code and name in ERROR_FIELDS:
+            case, text = "an error", ERROR_FIELDS[name]
+        else:
+            case = f"`{code}`" if code else BRANCHES[owner[COMPONENT]]
+            text = owner["properties"][name].get("description", "").strip()
+        meanings.setdefault(text, []).append(case)
+    if len(owners) == len(branches) and len(meanings) == 1:
+        return next(iter(meanings))
+    return "\n\n".join(f"In {', '.join(dict.fromkeys(cases))}{': ' + text if text else '.'}" for text, cases in meanings.items())
+
+
+def object_fields(schema: Schema, body: Schema) -> str:
+    """OpenAPI 3.0 ignores a description beside a $ref, so the owner describes its fields that are objects."""
+    texts = {name: schema["properties"][name].get("description") for name, field in body.get("properties", {}).items() if "$ref" in field}
+    return "\n\n".join(f"`{name}`: {text.strip()}" for name, text in texts.items() if text)
 
 
 def name_of(schema: Schema, place: str) -> str:
@@ -174,7 +205,7 @@ class Components:
         if values and use is Use.REQUEST:
             # In a request, null means the same as a missing field. Generators would make it a member of the enum.
             return described({"type": "string", "enum": values}, description)
-        return described(result, description, known_values(values))
+        return described(result, description, known_values(values), number_range(schema) if use is Use.REQUEST else "")
 
     def reference(self, schema: Schema, place: str, use: Use) -> Schema:
         name = name_of(schema, place)
@@ -187,9 +218,12 @@ class Components:
             body["properties"] = {field: self.convert(value, f"{name}.{field}", use) for field, value in schema["properties"].items()}
         else:
             body["additionalProperties"] = True
-        # A reference to a component may have replaced the component's own description.
-        self.add(name, described(body, self.source_schemas.get(schema.get(COMPONENT, ""), schema).get("description", "")))
+        self.add(name, described(body, self.own_description(schema), object_fields(schema, body)))
         return {"$ref": f"#/components/schemas/{name}"}
+
+    def own_description(self, schema: Schema) -> str:
+        """A reference to a component may have replaced the component's description with that of a field."""
+        return self.source_schemas.get(schema.get(COMPONENT, ""), schema).get("description", "")
 
     def add(self, name: str, schema: Schema) -> None:
         if without_descriptions(self.schemas.setdefault(name, schema)) != without_descriptions(schema):

@@ -14,14 +14,14 @@ import sys
 from typing import Any
 
 import yaml
-from client_schemas import Components, Schema, Use, code_list, described, merge_objects
+from client_schemas import Components, Schema, Use, code_list, described, merge_objects, number_range
 from contract import COMPONENT, FILE, TEXT, Contract, Operation, Response
 
 OUTPUT = FILE.with_name("baton-client.yaml")
 HEADER = "# Generated from baton.yaml by client_spec.py. Do not edit: change baton.yaml, and run openapi/client_spec.py.\n"
 DESCRIPTION = """\
 baton is a lock service that makes each firing of a scheduled job run on one host. This file is for code generators.
-The reference is baton.yaml, which every node shows at `/docs`.
+The reference is baton.yaml, which every node shows at `/docs`. Only that file has the forms that some descriptions mention.
 """
 JSON = "application/json"
 PROBLEM_JSON = "application/problem+json"
@@ -32,10 +32,7 @@ def all_errors(contract: Contract) -> Schema:
     """The schema `Problem`, which can hold every error of every operation."""
     errors = [error for operation in contract.operations for response in operation.responses.values() for error in response.problems.values()]
     distinct = {error[COMPONENT]: error for error in errors}
-    problem = merge_objects(list(distinct.values()))
-    problem["properties"]["type"] = {"type": "string", "description": "`urn:baton:problem:`, followed by the code."}
-    problem["properties"]["status"]["description"] = "The HTTP status."
-    return {**problem, COMPONENT: "Problem", "description": PROBLEM}
+    return {**merge_objects(list(distinct.values())), COMPONENT: "Problem", "description": PROBLEM}
 
 
 class ClientSpec:
@@ -88,7 +85,7 @@ class ClientSpec:
             del schema["format"]
         default = parameter["schema"].get("default")
         result = {key: parameter[key] for key in ("name", "in", "required") if key in parameter}
-        result |= described({}, parameter["description"], "" if default is None else f"Default: `{json.dumps(default)}`.")
+        result |= described({}, parameter["description"], number_range(parameter["schema"]), "" if default is None else f"Default: `{json.dumps(default)}`.")
         return {**result, "schema": schema}
 
     def response(self, place: str, response: Response) -> Schema:
