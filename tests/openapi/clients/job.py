@@ -28,7 +28,7 @@ def main(batond, *job):
         freeze = {"actor": "test", "reason": "maintenance", "ttl_ms": 600000}
         equal(node.request("PUT", "/freezes/backup", freeze).status, 200, "the freeze")
         result = run()
-        check(result.returncode == 0 and "started" not in result.stdout, f"a refused host skips the job: {result}")
+        check(result.returncode == 0 and not result.stdout + result.stderr, f"a refused host skips the job silently: {result}")
     result = run()
     check(result.returncode != 0 and "started" not in result.stdout, f"without a node, the job fails and does not start: {result}")
 

@@ -3,22 +3,19 @@ import { hostname } from "node:os";
 import createClient from "openapi-fetch";
 import type { paths } from "./baton.js";
 
-const baton = createClient<paths>({ baseUrl: process.env.BATON_URL ?? "http://127.0.0.1:7420" });
+const baseUrl = process.env.BATON_URL ?? "http://127.0.0.1:7420";
+const baton = createClient<paths>({ baseUrl, fetch: (request) => fetch(request, { signal: AbortSignal.timeout(10_000) }) });
 const path = { schedule_id: "backup" };
-const { data: grant, error, response } = await baton.POST("/locks/{schedule_id}", {
-    params: { path },
-    body: { holder: hostname(), ttl_ms: 3_600_000, occurrence: "@firing", timetable: { cron: "0 3 * * *", timezone: "UTC" } },
-    signal: AbortSignal.timeout(10_000),
-});
+const body = { holder: hostname(), ttl_ms: 3_600_000, occurrence: "@firing", timetable: { cron: "0 3 * * *", timezone: "UTC" } };
+
+const { data: grant, error, response } = await baton.POST("/locks/{schedule_id}", { params: { path }, body });
 if (grant && response.status === 201) {
-    // Nothing renews the lock, so kill the command before the lock can expire.
-    const run = spawnSync(process.argv[2], process.argv.slice(3), { stdio: "inherit", timeout: 3_500_000, killSignal: "SIGKILL" });
+    // Nothing renews the lock, so `timeout` kills the command and its children before the lock can expire.
+    const run = spawnSync("timeout", ["--verbose", "--signal=KILL", "3500", ...process.argv.slice(2)], { stdio: "inherit" });
     const query = { token: grant.token, exit_code: run.status ?? 1 };
-    const released = await baton.DELETE("/locks/{schedule_id}", { params: { path, query }, signal: AbortSignal.timeout(10_000) });
-    if (!released.response.ok) throw new Error(`The result was not recorded: ${released.error?.detail}`);
+    const release = await baton.DELETE("/locks/{schedule_id}", { params: { path, query } }).catch((error) => ({ error }));
+    if (release.error) console.error("The job ran, but its result was not recorded:", release.error);
     process.exitCode = query.exit_code;
-} else if (response.status === 409) {
-    console.debug(error?.detail);
-} else {
+} else if (response.status !== 409) {
     throw new Error(`The job did not run: ${response.status} ${error?.detail}`);
 }
