@@ -123,6 +123,7 @@ def test_next_merges_firings_and_marks_meetings() -> None:
 
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_next_and_schedule_work_with_0_7_0() -> None:
     with server(released("0.7.0")) as endpoint:
         client = Client(BATON_ENDPOINT=endpoint)

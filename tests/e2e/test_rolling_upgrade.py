@@ -10,6 +10,7 @@ import time
 import harness
 import marks
 import upgrade_fleet
+import upgrade_misses
 import upgrade_reboots
 import upgrade_scripts
 import upgrade_stages
@@ -167,6 +168,14 @@ def has_version_9(node):
     return rules_of(node) >= 9
 
 
+def has_version_10(node):
+    """Before it, both programs apply all that version 9 added, and their hashes are compared."""
+    check(has_version_9(node), "version 9 is in force throughout")
+    if rules_of(node) < 10:
+        upgrade_misses.fill(node, unique("mixed"))
+    return rules_of(node) >= 10
+
+
 def upgrade_from(version, has_what_is_new):
     old = released(version)
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
@@ -217,10 +226,15 @@ def upgrade_from(version, has_what_is_new):
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
 
 
+def test_0_9_0_and_this_version_share_paused_firings_and_earlier_triggers():
+    return upgrade_from("0.9.0", has_version_10)
+
+
 def test_0_8_0_and_this_version_share_planned_expiries_and_overlap_skips():
     return upgrade_from("0.8.0", has_version_9)
 
 
+@marks.long
 def test_0_7_0_and_this_version_share_waiting_reboots_and_planned_pauses():
     return upgrade_from("0.7.0", has_version_8)
 
@@ -318,8 +332,8 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
 
 
-def test_jobs_of_0_8_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.8.0", leader_first=False)
+def test_jobs_of_0_9_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.9.0", leader_first=False)
 
 
 def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
@@ -328,6 +342,16 @@ def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
 
 def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=False)
+
+
+@marks.long
+def test_jobs_of_0_9_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.9.0", leader_first=True)
+
+
+@marks.long
+def test_jobs_of_0_8_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.8.0", leader_first=False)
 
 
 @marks.long
@@ -393,6 +417,16 @@ def upgrade_with_curl(version: str, leader_first: bool) -> str:
             cluster.wait_rules()
             equal(hosts.next_firing(), [], "hosts with errors under the new feature version")
             return hosts.audit(cluster.nodes[0])
+
+
+@marks.long
+def test_the_curl_line_runs_each_firing_once_from_0_9_0_with_the_leader_first() -> str:
+    return upgrade_with_curl("0.9.0", leader_first=True)
+
+
+@marks.long
+def test_the_curl_line_runs_each_firing_once_from_0_9_0_with_the_leader_last() -> str:
+    return upgrade_with_curl("0.9.0", leader_first=False)
 
 
 @marks.long

@@ -10,6 +10,7 @@ import time
 import marks
 import upgrade
 import upgrade_fleet
+import upgrade_misses
 import upgrade_reboots
 import upgrade_scripts
 import upgrade_stages
@@ -77,6 +78,9 @@ def check_release(version):
     scripts = expected.get("scripts")  # from 0.8.0 on
     if scripts:
         covers(upgrade_scripts.state_of(node), scripts, f"{version}.scripts")
+    misses = expected.get("misses")  # from 0.9.0 on
+    if misses:
+        covers(upgrade_misses.state_of(node), misses, f"{version}.misses")
     found = upgrade.hashes(node)
     for index, value in expected["hashes"].items():
         equal(found.get(int(index)), {value}, f"hash of the state at index {index}")
@@ -110,6 +114,8 @@ def check_release(version):
             upgrade_reboots.check_in_force(node, part)
         if scripts:
             upgrade_scripts.check_in_force(node, part)
+        if misses:
+            upgrade_misses.check_in_force(node, part)
     if scripts:
         equal(node.stop(), 0, "exit")
         node.start(env=clock_after(expected["state"], seconds=8 * DAY // 1000)).wait_ready()

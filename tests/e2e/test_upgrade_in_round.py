@@ -37,6 +37,11 @@ def upgrade_during_round(version: str, agent_versions: tuple[str, str]) -> str:
         return f"{order}; {len(granted)} grants"
 
 
+def test_a_round_goes_on_while_0_9_0_is_upgraded() -> str:
+    return upgrade_during_round("0.9.0", ("0.9.0", "0.9.0"))
+
+
+@marks.long
 def test_a_round_goes_on_while_0_8_0_is_upgraded() -> str:
     return upgrade_during_round("0.8.0", ("0.8.0", "0.8.0"))
 
@@ -112,11 +117,17 @@ def upgrade_during_reboots(version: str) -> None:
 
 
 @marks.root
+def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_9_0() -> None:
+    upgrade_during_reboots("0.9.0")
+
+
+@marks.root
 def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_8_0() -> None:
     upgrade_during_reboots("0.8.0")
 
 
 @marks.root
+@marks.long
 def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_7_0() -> None:
     upgrade_during_reboots("0.7.0")
 

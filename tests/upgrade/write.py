@@ -17,6 +17,7 @@ sys.path.insert(0, os.path.join(HERE, "../e2e"))
 import harness  # noqa: E402
 import upgrade  # noqa: E402
 import upgrade_fleet  # noqa: E402
+import upgrade_misses  # noqa: E402
 import upgrade_reboots  # noqa: E402
 import upgrade_scripts  # noqa: E402
 import upgrade_stages  # noqa: E402
@@ -98,11 +99,13 @@ def main():
     fill_ledger(node, "ledger-in-snapshot")
     in_snapshot, in_log = upgrade_fleet.PARTS
     upgrade_stages.fill_with_tokens(node, in_snapshot)
+    upgrade_misses.fill_outage(node, in_snapshot)
     upgrade_reboots.match_node(node, in_snapshot)
     occurrences = {in_snapshot: upgrade_fleet.fill(node, in_snapshot)}
     upgrade_stages.fill(node, in_snapshot)
     upgrade_reboots.fill(node, in_snapshot)
     upgrade_scripts.fill(node, in_snapshot)
+    upgrade_misses.fill(node, in_snapshot)
     upgrade_reboots.forget_agent(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
@@ -111,11 +114,13 @@ def main():
     snapshots = sorted(os.listdir(os.path.join(node.directory, "snapshot")))
     fill_ledger(node, "ledger-in-log")
     upgrade_stages.fill_with_tokens(node, in_log)
+    upgrade_misses.fill_outage(node, in_log)
     upgrade_reboots.match_node(node, in_log)
     occurrences[in_log] = upgrade_fleet.fill(node, in_log)
     upgrade_stages.fill(node, in_log)
     upgrade_reboots.fill(node, in_log)
     upgrade_scripts.fill(node, in_log)
+    upgrade_misses.fill(node, in_log)
     upgrade_reboots.forget_agent(node, in_log)
     upgrade_fleet.wait_down(node)  # an agent that is up would go down while a test compares the state
     for i in range(10):  # so that a hash is logged after it
@@ -127,6 +132,7 @@ def main():
     expected["stages"] = upgrade_stages.state_of(node)
     expected["reboots"] = upgrade_reboots.state_of(node)
     expected["scripts"] = upgrade_scripts.state_of(node)
+    expected["misses"] = upgrade_misses.state_of(node)
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}
