@@ -102,9 +102,9 @@ steps() {
 }
 
 # Each test would build the release that it needs, but then the compiler would starve the tests beside it. Only long tests run
-# 0.1.0, 0.2.0, 0.5.0 and 0.6.0.
+# 0.1.0, 0.2.0 and 0.5.0 to 0.7.0.
 build_releases() {
-    awk '/^[0-9]/ && $1 !~ /^0\.[1256]\./ { print $1 }' tests/upgrade/releases | xargs -n 1 tests/upgrade/build.sh
+    awk '/^[0-9]/ && $1 !~ /^0\.[12567]\./ { print $1 }' tests/upgrade/releases | xargs -n 1 tests/upgrade/build.sh
 }
 
 # Only what CI runs with sanitizers. tests/full.sh builds and runs the rest.
