@@ -72,7 +72,7 @@ steps() {
         tests/openapi/clients/run.sh "$batond" openapi-fetch
     step clients-typescript clients build 'clients from @hey-api/openapi-ts and orval, against a real node' \
         tests/openapi/clients/run.sh "$batond" hey-api orval
-    step clients-generator unit build "the same with OpenAPI Generator's Java and Python, if BATON_OPENAPI_GENERATOR names it" \
+    step clients-generator clients build "the same with OpenAPI Generator's Java and Python, if BATON_OPENAPI_GENERATOR names it" \
         tests/openapi/clients/openapi-generator.sh "$batond"
     step licenses unit build 'docs/reference/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
     step cppcheck analysis - 'cppcheck' tests/checks/cppcheck.sh
