@@ -12,6 +12,10 @@ const zoneDirectory = "/usr/share/zoneinfo"
 
 // loadZone accepts a name in any letter case, as the service does. Without a time zone database it cannot judge the name, and returns nil.
 func loadZone(name string) (*time.Location, error) {
+	// The service reads no file for these names. A mount on /etc/localtime can cover Etc/UTC with another zone's rules.
+	if strings.EqualFold(name, "UTC") || strings.EqualFold(name, "Etc/UTC") {
+		return time.UTC, nil
+	}
 	if zone, err := time.LoadLocation(name); err == nil {
 		return zone, nil
 	}

@@ -47,7 +47,7 @@ static bool open_zone(struct naming *naming, const struct run_options *options, 
 {
     const char *given = options->spec.timezone;
     const char *place = place_of(given, "--timezone", "BATON_TIMEZONE");
-    if (written[0] != 0 && given != NULL && place[0] == '-' && strcasecmp(written, given) != 0) {
+    if (written[0] != 0 && given != NULL && place[0] == '-' && !zone_names_match(written, given)) {
         command_complain("--cron names the time zone %s, and --timezone names %.100s: remove one", written, given);
         return false;
     }

@@ -98,7 +98,7 @@ static bool load_timetable(const struct baton_timetable *declaration, struct tim
     }
     const char *zone_name = name[0] != 0 || declaration->timezone == NULL ? name : declaration->timezone;
     timetable->zone = zone;
-    return strcasecmp(zone_name, "UTC") != 0 &&
+    return !zone_is_utc(zone_name) &&
            zone_make(zone, zone_name, (int64_t)(clock_wall_ms() / CLOCK_SECOND_MS), why, sizeof why);
 }
 

@@ -122,7 +122,7 @@ static bool take_every(uint64_t every_ms, struct cron_normal *normal, struct cro
 
 static bool is_utc(const char *name)
 {
-    return name[0] == 0 || strcasecmp(name, "UTC") == 0 || strcasecmp(name, "Etc/UTC") == 0;
+    return name[0] == 0 || zone_is_utc(name);
 }
 
 /* Determines the time zone from the `given` field and from the expression's prefix, which take_cron has stored. The two

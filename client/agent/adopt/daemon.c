@@ -271,7 +271,7 @@ void daemon_find(struct daemon *cron)
     char why[256];
     struct stat status;
     if (!zone_host_name(cron->has_own_zone, cron->zone, why, sizeof why) ||
-        (strcmp(cron->zone, "UTC") != 0 && !zone_stat(cron->zone, &status))) {
+        (!zone_is_utc(cron->zone) && !zone_stat(cron->zone, &status))) {
         cron->zone[0] = 0;
         cron->doubt = "can't tell cron's time zone";
     }

@@ -165,7 +165,7 @@ static const char *check_cronie(const struct daemon *cron, const struct source *
     if (delay != NULL && strtol(delay, NULL, 10) > 0 && source_setting(source, job, "jitter") == NULL) {
         return "cronie delays it by RANDOM_DELAY, and the agent doesn't: add # baton: jitter=DURATION";
     }
-    return zone != NULL && zone[0] != 0 && strcmp(zone, "UTC") != 0 && !zone_stat(zone, &status)
+    return zone != NULL && zone[0] != 0 && !zone_is_utc(zone) && !zone_stat(zone, &status)
                ? "can't tell its time zone: CRON_TZ names none"
                : NULL;
 }

@@ -143,7 +143,7 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
 {
     const struct value *own = value_get(mapping, "timezone");
     bool is_in_cron = cron_zone[0] != 0;
-    if (is_in_cron && own != NULL && strcasecmp(cron_zone, own->text) != 0) {
+    if (is_in_cron && own != NULL && !zone_names_match(cron_zone, own->text)) {
         return loader_fail(loader, own->place, "timezone: \"%.60s\" contradicts \"%s\" in cron: remove one of them",
                            own->text, cron_zone);
     }
@@ -151,7 +151,7 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
     const char *name = is_in_cron ? cron_zone : source != NULL ? source->text : "UTC";
     struct timetable *timetable = &job->timetable;
     timetable->zone = zone_load(loader, name, source);
-    if (timetable->zone != NULL && timetable->every_s != 0 && source != NULL && strcasecmp(name, "UTC") != 0 &&
+    if (timetable->zone != NULL && timetable->every_s != 0 && source != NULL && !zone_is_utc(name) &&
         (own != NULL || is_in_cron || zone_offset(timetable->zone, loader->now_s) % timetable->every_s != 0)) {
         loader_warn(loader, source->place,
                     "job \"%.60s\": timezone does not move every, which is aligned to 1970-01-01T00:00:00Z: use a cron "

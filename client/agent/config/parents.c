@@ -63,7 +63,7 @@ static bool inherit_timetable(struct loader *loader, struct config_job *job, con
                    job->spec.constraints.after[0], job->spec.id);
     }
     loader->involved = parent->file;
-    if (job->timetable.zone != NULL && job->timetable.zone != parent->timetable.zone) {
+    if (job->timetable.zone != NULL && !zone_names_match(job->timetable.zone->name, parent->timetable.zone->name)) {
         return loader_fail(loader, place_of_after(job),
                            "after: job \"%.60s\" takes the timetable of \"%.60s\", which is in %s: remove its timezone",
                            job->spec.id, parent->spec.id, parent->timetable.zone->name);

@@ -20,6 +20,16 @@ static bool is_name(const char *name)
            name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_+-/")] == 0;
 }
 
+bool zone_is_utc(const char *name)
+{
+    return strcasecmp(name, "UTC") == 0 || strcasecmp(name, "Etc/UTC") == 0;
+}
+
+bool zone_names_match(const char *a, const char *b)
+{
+    return strcasecmp(a, b) == 0 || (zone_is_utc(a) && zone_is_utc(b));
+}
+
 static void span_add(struct zone *zone, int64_t from_s, int64_t offset_s)
 {
     int64_t shown_s = from_s + offset_s;
@@ -67,9 +77,10 @@ bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, si
         (void)snprintf(why, why_size, "\"%.100s\" is no name of a time zone, such as Europe/Berlin", name);
         return false;
     }
+    /* The name stays as given. A job's definition includes it, and must not differ between versions of baton. */
     memcpy(zone->name, name, strlen(name) + 1);
     int64_t from_s = now_s - (int64_t)ZONE_REACH_DAYS * DAY_S;
-    if (strcasecmp(name, "UTC") == 0) {
+    if (zone_is_utc(name)) {
         span_add(zone, from_s, 0);
         return true;
     }

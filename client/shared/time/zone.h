@@ -41,9 +41,16 @@ struct zone {
     struct zone_past_span past[ZONE_PAST_SPANS]; /* the spans from 1970 to the start of `spans` */
 };
 
+/* Whether `name` is "UTC" or "Etc/UTC", in any letter case. No file is read for these names: an image may have no
+ * tzdata, and a mount on /etc/localtime follows the link and covers Etc/UTC with another zone's rules. */
+bool zone_is_utc(const char *name);
+
+/* Whether two names differ only in letter case, or are both names of UTC. */
+bool zone_names_match(const char *a, const char *b);
+
 /* Builds the table of the zone `name` for the years around `now_s`. `name` is a path below TZDIR or
- * /usr/share/zoneinfo, such as "Europe/Berlin", or "UTC", which needs no file. Letter case doesn't matter. On failure,
- * returns false and writes the reason to `why`, worded so that it can end the caller's message. */
+ * /usr/share/zoneinfo, such as "Europe/Berlin", or a name of UTC, which needs no file. Letter case doesn't matter.
+ * On failure, returns false and writes the reason to `why`, worded so that it can end the caller's message. */
 bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, size_t why_size);
 
 struct stat;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -50,6 +51,34 @@ static void test_tzdir_is_honoured_and_every_truncation_is_refused(void **state)
         assert_non_null(strstr(why, "truncated"));
     }
     assert_int_equal(unsetenv("TZDIR") | close(file) | unlink(path), 0);
+}
+
+/* TZDIR first has no Etc/UTC, as in an image without tzdata, and then a mounted /etc/localtime in its place. */
+static void test_utc_needs_no_file(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"UTC", "Etc/UTC", "etc/utc"};
+    char folder[] = "/tmp/baton-utc-XXXXXX";
+    char etc[64];
+    char covered[64];
+    assert_non_null(mkdtemp(folder));
+    (void)snprintf(etc, sizeof etc, "%s/Etc", folder);
+    (void)snprintf(covered, sizeof covered, "%s/Etc/UTC", folder);
+    assert_int_equal(mkdir(etc, 0700) | setenv("TZDIR", folder, 1), 0);
+    for (int is_covered = 0; is_covered <= 1; is_covered++) {
+        assert_true(!is_covered || symlink("/usr/share/zoneinfo/Asia/Tokyo", covered) == 0);
+        for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+            struct zone zone;
+            char why[256];
+            assert_true(zone_make(&zone, names[i], WINTER_S, why, sizeof why));
+            assert_int_equal(zone_offset(&zone, WINTER_S), 0);
+            assert_string_equal(zone.name, names[i]);
+            assert_true(zone_names_match(names[i], "UTC"));
+        }
+    }
+    assert_int_equal(unsetenv("TZDIR") | unlink(covered), 0);
+    assert_int_equal(rmdir(etc), 0);
+    assert_int_equal(rmdir(folder), 0);
 }
 
 /* zic's default, which Alpine and others ship: no transition that the footer's rule implies. */
@@ -104,6 +133,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_letter_case_does_not_matter),
         cmocka_unit_test(test_tzdir_is_honoured_and_every_truncation_is_refused),
+        cmocka_unit_test(test_utc_needs_no_file),
         cmocka_unit_test(test_slim_files_equal_the_system_ones),
         cmocka_unit_test(test_a_file_without_transitions_follows_its_footer),
     };
