@@ -1,6 +1,5 @@
 /* flags: a setter for each of batond's flags, and the table of all flags. */
 #include "config/flags.h"
-#include "base/edit_cost.h"
 #include "base/names.h"
 
 #include <ctype.h>
@@ -421,20 +420,4 @@ void flag_variable(const char *flag, char name[FLAG_NAME_BYTES])
     for (char *at = name; *at != 0; at++) {
         *at = *at == '-' ? '_' : (char)toupper((unsigned char)*at);
     }
-}
-
-const char *flag_nearest(struct slice text)
-{
-    const char *nearest = "help";
-    text.len = text.len < FLAG_NAME_BYTES ? text.len : FLAG_NAME_BYTES;
-    size_t least = edit_cost(text, nearest);
-    for (int i = -1; i < flag_count; i++) {
-        const char *name = i < 0 ? "version" : flag_table[i].name;
-        size_t cost = edit_cost(text, name);
-        if (cost < least) {
-            least = cost;
-            nearest = name;
-        }
-    }
-    return nearest;
 }

@@ -22,8 +22,5 @@ extern const int flag_count;
 
 /* Writes the name of a flag's environment variable, such as BATON_DATA_DIR for "data-dir". */
 void flag_variable(const char *flag, char name[FLAG_NAME_BYTES]);
-/* Returns the flag name, including "help" and "version", that is most similar to `text`; never NULL. `text` has no
- * leading dashes. */
-const char *flag_nearest(struct slice text);
 
 #endif

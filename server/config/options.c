@@ -6,6 +6,7 @@
 
 #include "base/names.h"
 #include "base/text.h"
+#include "config/flag_hint.h"
 #include "config/flags.h"
 
 enum { FLAGS_MAX = 40 }; /* an upper bound for `flag_count` */
@@ -96,8 +97,10 @@ static enum options_verdict argument_refuse(const char *argument, struct slice n
         (void)error_set(error, ERROR_INVALID, "\"%.100s\" is not a flag: batond accepts only flags, see --help",
                         argument);
     } else {
-        (void)error_set(error, ERROR_INVALID, "there is no flag %.*s: did you mean --%s? See --help",
-                        (int)strcspn(argument, "="), argument, flag_nearest(name));
+        char hint[FLAG_HINT_BYTES];
+        flag_hint(name, hint);
+        (void)error_set(error, ERROR_INVALID, "there is no flag %.*s%s See --help", (int)strcspn(argument, "="),
+                        argument, hint);
     }
     return OPTIONS_WRONG;
 }
@@ -118,6 +121,7 @@ static struct argument argument_split(const char *text)
     } else if (text[0] == '-' && text[1] != 0) {
         /* A flag with one dash is rejected, but its name is used to suggest the right flag. */
         argument.name = slice_of(text + 1);
+        argument.name.len = strcspn(text + 1, "=");
     }
     return argument;
 }
