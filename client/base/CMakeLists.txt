@@ -6,6 +6,7 @@ add_library(baton_common STATIC
     environment.c
     global_options.c
     options.c
+    options_hint.c
     options_nearest.c
     request_path.c
     sandbox.c

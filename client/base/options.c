@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/global_options.h"
+#include "base/options_hint.h"
 #include "base/words.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -133,13 +134,33 @@ static void complain_unknown(const struct parser *parser, const char *option)
     names[parser->count] = "help";
     char name[64];
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(option, "="), option);
-    const char *nearest = strncmp(name, "--", 2) == 0 ? options_nearest(name + 2, names) : NULL;
+    const char *nearest = strncmp(name, "--", 2) == 0 ? options_hint_option(name + 2, names) : NULL;
     if (nearest != NULL) {
         command_complain("there is no option %.200s: did you mean --%s? (see baton %s --help)", option, nearest,
                          parser->usage->name);
     } else {
         command_complain("there is no option %.200s (see baton %s --help)", option, parser->usage->name);
     }
+}
+
+static void complain_surplus(const struct parser *parser, const char *text)
+{
+    const struct usage *usage = parser->usage;
+    const char *names[ENTRIES_MAX + 1] = {NULL};
+    for (int i = 0; i < parser->count; i++) {
+        names[i] = parser->entries[i]->name;
+    }
+    const char *option = options_hint_argument(text, names);
+    for (int i = 0; option != NULL && i < parser->count; i++) {
+        const struct option_entry *entry = parser->entries[i];
+        if (strcmp(entry->name, option) == 0 && entry->value != NULL && !parser->is_given[i]) {
+            command_complain("\"%.200s\" is one argument too many: did you mean --%s %s? (see baton %s --help)", text,
+                             option, entry->value, usage->name);
+            return;
+        }
+    }
+    command_complain("\"%.200s\" is one argument too many: baton %s %s (see baton %s --help)", text, usage->name,
+                     usage->arguments[0] != 0 ? usage->arguments : "takes only options", usage->name);
 }
 
 /* ---- help ---- */
@@ -363,8 +384,7 @@ static enum step take_argument(struct parser *parser, const char *text)
         if (parser->usage->command_follows) {
             return STEP_REST;
         }
-        command_complain("\"%.200s\" is one argument too many: baton %s %s (see baton %s --help)", text,
-                         parser->usage->name, parser->usage->arguments, parser->usage->name);
+        complain_surplus(parser, text);
         return STEP_WRONG;
     }
     arguments->list[arguments->count++] = text;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/options.h"
+#include "base/options_hint.h"
 
 /* The Levenshtein distance between the first MOST bytes of `a` and of `b`. */
 static size_t distance(const char *a, const char *b)
@@ -39,16 +40,24 @@ static bool is_shortened(const char *text, const char *name)
     return *text == 0;
 }
 
-const char *options_nearest(const char *text, const char *const *names)
+/* Whether `text` is `name` with two adjacent letters swapped. */
+static bool is_swapped(const char *text, const char *name)
+{
+    while (*text != 0 && *text == *name) {
+        text++;
+        name++;
+    }
+    return text[0] != 0 && name[0] != 0 && text[0] == name[1] && text[1] == name[0] && strcmp(text + 2, name + 2) == 0;
+}
+
+/* `most` is the largest distance that counts as similar. */
+static const char *nearest_within(const char *text, const char *const *names, size_t most)
 {
     const char *nearest = NULL;
     const size_t len = strlen(text);
-    /* The largest distance that counts as similar. It grows with the length, so that "lst" finds "list", but "foo"
-     * finds nothing. */
-    const size_t most = len < 12 ? len / 3 + 1 : 4;
     size_t least = most + 1;
     for (; *names != NULL; names++) {
-        size_t cost = distance(text, *names);
+        size_t cost = is_swapped(text, *names) ? 1 : distance(text, *names);
         if (cost > 1 && len >= 2 && is_shortened(text, *names)) {
             cost = strncmp(text, *names, len) == 0 ? 1 : most;
         }
@@ -58,4 +67,17 @@ const char *options_nearest(const char *text, const char *const *names)
         }
     }
     return nearest;
+}
+
+const char *options_nearest(const char *text, const char *const *names)
+{
+    /* The limit grows with the length, so that "lst" finds "list", but "foo" finds nothing. */
+    const size_t len = strlen(text);
+    return nearest_within(text, names, len < 12 ? len / 3 + 1 : 4);
+}
+
+const char *options_hint_typo(const char *text, const char *const *names)
+{
+    const size_t len = strlen(text);
+    return len < 2 ? NULL : nearest_within(text, names, len < 8 ? 1 : 2);
 }

@@ -36,6 +36,7 @@ add_library(baton_command STATIC
     cmd/run.c
     cmd/schedule.c
     cmd/setup.c
+    cmd/synonyms.c
     cmd/token.c
     cmd/watch.c
     fleet/ack.c

@@ -110,6 +110,28 @@ def test_help_and_usage():
     at_once(lambda arguments: client.refused(*arguments, code=USAGE), wrong)
 
 
+def test_a_usage_error_says_what_was_meant() -> None:
+    client = Client()
+    hints = {
+        "jobs": "did you mean baton status?",
+        "unlock x": "did you mean baton release, or baton revoke",
+        "member list": "did you mean baton cluster?",
+        "sotp x": "did you mean baton stop?",
+        "unpick": '"unpick" (see',
+        "list --cacert x": "did you mean --ca-file?",
+        "agent jobs.yaml": "did you mean --config FILE?",
+        "agent /etc/crontab": "did you mean --crontab FILE?",
+        "agent --config a.yaml b.yaml": "baton agent takes only options",
+        "acquire x 1h": "did you mean --ttl DUR?",
+        "drain x 2h": "did you mean --for DUR?",
+        "schedule set x @daily": "did you mean --cron ",
+        "health http://127.0.0.1:1": "did you mean --endpoint ",
+    }
+    for line, hint in hints.items():
+        said = client.refused(*line.split(), code=USAGE)
+        check(hint in said, f"baton {line}: {said}")
+
+
 def test_common_options_may_stand_in_front():
     leader, _ = leader_and_follower()
     endpoint = f"http://127.0.0.1:{leader.http_port}"

@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "base/options.h"
+#include "base/options_hint.h"
 #include "baton.h"
 #include "cli/cmd/command.h"
+#include "cli/cmd/synonyms.h"
 
 static void print_commands(const char *program, const struct command *table)
 {
@@ -30,7 +32,7 @@ static void print_commands(const char *program, const struct command *table)
     }
 }
 
-/* Reports an unknown command or option, and suggests the most similar command. Returns the exit code. */
+/* Reports an unknown command or option, and suggests the command that was probably meant. Returns the exit code. */
 static int complain_unknown(const char *program, const struct command *table, const char *name)
 {
     enum { MOST = 64 };
@@ -40,9 +42,12 @@ static int complain_unknown(const char *program, const struct command *table, co
             names[n++] = table->name;
         }
     }
-    const char *nearest = options_nearest(name, names);
+    const char *nearest = options_hint_typo(name + strspn(name, "-"), names);
+    const char *meant = synonym_find(program, name);
     const char *what = name[0] == '-' ? "option" : "command";
-    if (nearest != NULL) {
+    if (meant != NULL) {
+        command_complain("there is no %s \"%.200s\": did you mean %s? (see %s --help)", what, name, meant, program);
+    } else if (nearest != NULL) {
         command_complain("there is no %s \"%.200s\": did you mean %s %s? (see %s --help)", what, name, program, nearest,
                          program);
     } else {
