@@ -79,7 +79,7 @@ struct ancestors {
         struct slice id;
         bool is_rolling;
         bool has_round;   /* the job is rolling, and its newest round is the one that the child depends on */
-        bool is_scripted; /* as in struct job_status */
+        bool is_scripted; /* its `naming` is NAMING_BY_SERVICE */
         bool is_pending;  /* the job is running or may be waiting to run, so no trigger is advised */
         bool lacks_host;  /* one of the job's hosts that has a stage is absent */
         /* The drain or else the pause that keeps the job from succeeding; hidden if the permit does not cover it. */
@@ -114,6 +114,8 @@ struct retry_facts {
     struct pending_run pending;
     bool awaits_parent;   /* an open firing was last refused because of a parent (`dependency`) */
     bool has_open_firing; /* a firing is open, and an acquire for `@firing` would get it */
+    /* The name of the newest open firing, which may be a rerun; empty: none is open. */
+    char open_firing[FIRING_NAME_BYTES];
     struct slice job;
     struct slice host;
     bool has_agent; /* `host` has an agent that would run a trigger of JOB@HOST when it is up */
@@ -273,6 +275,15 @@ struct job_causes {
     uint64_t success_ms;  /* cluster time of the newest success among the schedules with a problem; 0: none */
 };
 
+/* How the newest run of a job with a timetable and no agent named its firing. That shows what kind of client runs the
+ * job, and so how the job can be retried. */
+enum run_naming {
+    NAMING_UNKNOWN,    /* the job has an agent, no timetable or no run */
+    NAMING_BY_SERVICE, /* a script asked for `@firing`, and so takes a trigger when it next runs */
+    NAMING_BY_CLIENT,  /* as `baton run --cron` does, which takes a trigger only with --occurrence */
+    NAMING_OMITTED,    /* the run named no firing, and so counted for none */
+};
+
 /* The status of one job, as status_of_job fills it. */
 struct job_status {
     struct slice id;
@@ -303,7 +314,7 @@ struct job_status {
     bool is_participant;       /* the id is JOB@HOST */
     bool is_caused_by_plain;   /* the job is rolling, but its state comes from a host that uses plain JOB */
     bool has_agent;            /* an agent would run a trigger */
-    bool is_scripted;          /* the job has no agent, so a trigger waits until its script is run */
+    enum run_naming naming;
     /* In the state `no_host`, the host to name as the reason: one that is down and not drained, or else one that is up
      * but drained. Zeroed if neither is found. */
     struct job_host absent_host;

@@ -60,6 +60,18 @@ static struct slice halting_host(const struct job_status *job)
     return recorded.len > 0 ? recorded : job->halt.host;
 }
 
+static bool job_has_script(const struct job_status *job)
+{
+    return job->naming == NAMING_BY_SERVICE;
+}
+
+/* Whether the job's client may be a script that forgets to release its lock. An agent and `baton run` release their
+ * locks themselves. Without a timetable, `baton run` can't be told from a script. */
+static bool release_may_be_forgotten(const struct job_status *job)
+{
+    return job->has_timetable ? job_has_script(job) : !job->has_agent;
+}
+
 /* Explains how to release a lock, for a client that just lets its lock expire. Even a release after the expiry records
  * the outcome. */
 static void describe_release(const struct job_status *job, struct buffer *text)
@@ -82,7 +94,7 @@ static void describe_release(const struct job_status *job, struct buffer *text)
  * host that gives its grant back by itself reports why, and the miss then names that host. */
 static bool grant_was_given_back(const struct job_status *job)
 {
-    return job->is_scripted && job_missed_for(job, FIRING_REASON_COULD_NOT_START) &&
+    return job_has_script(job) && job_missed_for(job, FIRING_REASON_COULD_NOT_START) &&
            !slice_is_present(job->history.problem.view.record.holder);
 }
 
@@ -100,7 +112,7 @@ static bool describe_miss_of_script(const struct job_status *job, struct buffer 
         buffer_printf(text, lock->has_expired ? "." : ", had not expired.");
         return true;
     }
-    if (job->is_scripted && job_missed_for(job, FIRING_REASON_NOBODY_ASKED) && record->rerun_of_s != 0) {
+    if (job_has_script(job) && job_missed_for(job, FIRING_REASON_NOBODY_ASKED) && record->rerun_of_s != 0) {
         buffer_printf(text, "The last firing was missed because it is a rerun, which the job's script did not take.");
         return true;
     }
@@ -110,6 +122,18 @@ static bool describe_miss_of_script(const struct job_status *job, struct buffer 
         return true;
     }
     return false;
+}
+
+/* Explains how a firing can be missed as `nobody_asked` although a host sent a request. */
+static void describe_uncounted_requests(const struct job_status *job, struct buffer *text)
+{
+    if (job->naming == NAMING_OMITTED) {
+        buffer_printf(text, " The newest run named no firing, so it did not count: a JSON request needs "
+                            "\"occurrence\": \"@firing\".");
+    }
+    buffer_printf(text,
+                  " A rejected request, as for a wrong TTL, time zone or API token, does not count as asking. "
+                  "Check cron's mail, or send the host's request by hand at its usual time and read the response.");
 }
 
 static void describe_problem(const struct job_status *job, struct buffer *text)
@@ -150,12 +174,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
         buffer_printf(text, " (%.*s)", SLICE_PRINT(problem->view.message));
     }
     buffer_printf(text, ".");
-    if (record->reason == FIRING_REASON_HOLDER_LOST && !job->has_agent) {
+    if (record->reason == FIRING_REASON_HOLDER_LOST && release_may_be_forgotten(job)) {
         describe_release(job, text);
     } else if (record->reason == FIRING_REASON_NOBODY_ASKED && !job->has_agent) {
-        buffer_printf(text,
-                      " A rejected request, as for a wrong TTL, time zone or API token, does not count as asking. "
-                      "Check cron's mail, or send the host's request by hand at its usual time and read the response.");
+        describe_uncounted_requests(job, text);
     }
 }
 
@@ -323,16 +345,23 @@ static void describe_retry(const struct job_status *job, struct buffer *text)
     }
 }
 
-bool job_awaits_script(const struct job_status *job)
+/* Whether another run is the remedy for a failing job that is not rolling, and no such run is under way. */
+static bool job_needs_run(const struct job_status *job)
 {
-    if (job->state != JOB_FAILING || !job->is_scripted || slice_is_present(job->constraints.job) ||
+    if (job->state != JOB_FAILING || slice_is_present(job->constraints.job) ||
         job->cause.retry.state == RETRY_RUNNING) {
         return false;
     }
     bool has_failed =
         job->cause.kind == CAUSE_LAST_PROBLEM && firing_reason_is_failure(job->history.problem.view.record.reason);
-    return has_failed || grant_was_given_back(job) || job_missed_for(job, FIRING_REASON_NOBODY_ASKED) ||
-           job_missed_for(job, FIRING_REASON_SERVICE_DOWN) || job->cause.kind == CAUSE_OVERDUE;
+    return has_failed || job_missed_for(job, FIRING_REASON_COULD_NOT_START) ||
+           job_missed_for(job, FIRING_REASON_NOBODY_ASKED) || job_missed_for(job, FIRING_REASON_SERVICE_DOWN) ||
+           job->cause.kind == CAUSE_OVERDUE;
+}
+
+bool job_awaits_script(const struct job_status *job)
+{
+    return job_has_script(job) && job_needs_run(job);
 }
 
 static void describe_script_retry(const struct job_status *job, struct buffer *text)
@@ -344,6 +373,22 @@ static void describe_script_retry(const struct job_status *job, struct buffer *t
     }
 }
 
+/* Explains how to retry a job that `baton run --cron` starts. That line names its firing by the clock, so it takes any
+ * other firing only with --occurrence. */
+static void describe_line_retry(const struct job_status *job, struct buffer *text)
+{
+    const char *open_firing = job->cause.retry.open_firing;
+    if (open_firing[0] != 0) {
+        buffer_printf(text,
+                      " A firing is open, and no agent has this job: run its baton run line on one host, and add "
+                      "--occurrence %s to the options.",
+                      open_firing);
+    } else {
+        buffer_printf(text, " No agent has this job: to retry, run baton trigger, and then its baton run line on one "
+                            "host, with --occurrence and the trigger's name.");
+    }
+}
+
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
@@ -352,6 +397,8 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
     describe_retry(job, text);
     if (job_awaits_script(job)) {
         describe_script_retry(job, text);
+    } else if (job->naming == NAMING_BY_CLIENT && job_needs_run(job)) {
+        describe_line_retry(job, text);
     }
     if (job->cause.is_revoked) {
         buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");

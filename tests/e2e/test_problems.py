@@ -40,10 +40,12 @@ def test_pages_have_each_problem_once() -> None:
 
 def test_an_expired_lock_names_the_request_that_releases_it() -> None:
     node, _ = leader_and_follower()
-    plain, planned, rolling, of_agent = (unique(name) for name in ("plain", "planned", "rolling", "of-agent"))
+    plain, planned, rolling, of_agent, of_line = (unique(name) for name in ("plain", "planned", "rolling", "of-agent", "of-line"))
+    ledger.declare_daily(node, planned)
     for job, lock, fields in (
         (plain, plain, {}),
-        (planned, planned, {"occurrence": ledger.declare_daily(node, planned)}),
+        (planned, planned, {"occurrence": "@firing"}),
+        (of_line, of_line, {"occurrence": ledger.declare_daily(node, of_line)}),
         (rolling, f"{rolling}@db-1", {"constraints": {"job": rolling}}),
         (of_agent, of_agent, {"occurrence": ledger.declare_daily(node, of_agent, source="agent.yaml:3")}),
     ):
@@ -59,6 +61,7 @@ def test_an_expired_lock_names_the_request_that_releases_it() -> None:
         equal(node.request("DELETE", advised[1]).json["code"], "lock_lost", "the late release")
         equal(node.request("GET", f"/status/{job}").json["state"], "ok", f"{job} after the late release")
     equal(cause(of_agent), "The last firing lost its lock without a result on db-1.", "an agent releases its locks itself")
+    check("DELETE" not in cause(of_line) and "release=no" not in cause(of_line), f"so does baton run: {cause(of_line)}")
 
 
 @marks.takes(10)

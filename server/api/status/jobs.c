@@ -278,7 +278,7 @@ static void put_job_fields(struct json_writer *json, const struct job_status *jo
     json_put_text_or_null(json, "description", job->info.description);
     json_put_text_or_null(json, "source", job->info.source);
     json_put_flag_if_set(json, "agentless", !job->has_agent);
-    json_put_flag_if_set(json, "scripted", job->is_scripted);
+    json_put_flag_if_set(json, "scripted", job->naming == NAMING_BY_SERVICE);
     put_freeze(json, job);
     put_planned_pauses(json, job);
     render_ack(json, "acknowledgement", job->ack);

@@ -4,6 +4,7 @@
  * *participants*, the schedules JOB@HOST. The *draft* is the schedule that is currently unpacked. */
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
+#include "core/model/instant.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"
 #include "core/store/draft.h"
@@ -18,10 +19,24 @@ static bool job_has_agent(const struct lock_table *table, const struct schedule_
     return job_is_listed(table, image->id) || (image->has_timetable && image->timetable.info.source.len > 0);
 }
 
+static enum run_naming job_naming(const struct lock_table *table, const struct schedule_image *image)
+{
+    if (!image->has_timetable || image->n_runs == 0 || job_has_agent(table, image)) {
+        return NAMING_UNKNOWN;
+    }
+    const struct run_image *newest = &image->runs[image->n_runs - 1];
+    if (newest->takes_triggers) {
+        return NAMING_BY_SERVICE;
+    }
+    struct instant instant;
+    bool names_firing = instant_parse(newest->occurrence, &instant) ||
+                        slice_begins(newest->occurrence, slice_of(FIRING_TRIGGER_PREFIX));
+    return names_firing ? NAMING_BY_CLIENT : NAMING_OMITTED;
+}
+
 bool job_is_scripted(const struct lock_table *table, const struct schedule_image *image)
 {
-    return image->has_timetable && image->n_runs > 0 && image->runs[image->n_runs - 1].takes_triggers &&
-           !job_has_agent(table, image);
+    return job_naming(table, image) == NAMING_BY_SERVICE;
 }
 
 static void describe_definition(const struct lock_table *table, struct job_status *status)
@@ -35,7 +50,7 @@ static void describe_definition(const struct lock_table *table, struct job_statu
         notes_name_differing(&status->notes, conflicts[i]);
     }
     status->has_agent = job_has_agent(table, image);
-    status->is_scripted = job_is_scripted(table, image);
+    status->naming = job_naming(table, image);
     status->has_timetable = image->has_timetable;
     status->definition = image->has_timetable ? timetable->definition : (struct timetable_definition){0};
     status->next_s = image->has_timetable && timetable->next_s < FIRING_NEVER_S ? timetable->next_s : 0;

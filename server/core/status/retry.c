@@ -76,6 +76,16 @@ static bool schedule_has_open_firing(const struct schedule_image *image)
     return false;
 }
 
+static void name_open_firing(const struct schedule_image *image, char name[FIRING_NAME_BYTES])
+{
+    for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
+        if (firing_is_waiting(record) && !record->is_ahead) {
+            (void)firing_name(record, name);
+            return;
+        }
+    }
+}
+
 struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_FAULT, job), 0);
@@ -103,6 +113,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     facts.state = retry_state_of(&table->draft);
     facts.awaits_parent = schedule_awaits_parent(image);
     facts.has_open_firing = schedule_has_open_firing(image);
+    name_open_firing(image, facts.open_firing);
     facts.job = schedule_job(image);
     if (!slice_is_present(name)) {
         /* A drain lets a run finish, so it is no obstacle while the job is running. */

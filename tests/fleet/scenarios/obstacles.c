@@ -398,9 +398,16 @@ SCENARIO(a_job_without_an_agent_is_failing_when_its_retry_is_late)
     advance_to("03:01:28");
     expect_int(baton("status")->exit_code, 0);
     advance_to("03:01:32");
-    expect_problem("T03:01:30", " No retry started in time, but one may still follow.", "baton firings backup");
+    expect_problem("T03:01:30",
+                   format(" No retry started in time, but one may still follow. A firing is open, and no agent has "
+                          "this job: run its baton run line on one host, and add --occurrence %s to the options.",
+                          occurrence_of("03:00")),
+                   "baton firings backup");
     advance_to("03:11");
-    expect_problem("T03:01:30", "", "baton firings backup");
+    expect_problem("T03:01:30",
+                   " No agent has this job: to retry, run baton trigger, and then its baton run line on one "
+                   "host, with --occurrence and the trigger's name.",
+                   "baton firings backup");
 }
 
 SCENARIO(an_outage_does_not_make_a_retry_late)

@@ -1,7 +1,9 @@
 /* Jobs that a script guards with HTTP requests: locks that are left to expire, and advice that needs no agent. */
 #include "scenario.h"
 
-#define FIRING     "'occurrence': '@firing', 'timetable': {'cron': '0 3 * * *', 'timezone': 'UTC'}"
+#define TIMETABLE  "'timetable': {'cron': '0 3 * * *', 'timezone': 'UTC'}"
+#define FIRING     "'occurrence': '@firing', " TIMETABLE
+#define RUN_LINE   "run backup --cron '0 3 * * *'"
 #define NO_RELEASE "'release': false"
 #define ACQUIRE    "POST /locks/%s {'holder': '%s', 'ttl_ms': 3600000, %s}"
 
@@ -146,14 +148,55 @@ SCENARIO(no_trigger_is_advised_while_a_firing_is_open)
     baton_ok("status");
 }
 
-/* Like `baton run --cron`, this client names the firing itself. */
-SCENARIO(no_trigger_is_advised_to_a_client_that_would_not_get_it)
+/* Runs the job's line with the --occurrence that status names. */
+static void follow_advice_for_line(void)
+{
+    const char *option = strstr(cause_of("backup"), "--occurrence ");
+    expect(option != NULL);
+    const char *name = option + strlen("--occurrence ");
+    int n_before = (int)execution_count("work");
+    baton_ok(RUN_LINE " --occurrence %.*s -- work 1s", (int)strcspn(name, " "), name);
+    expect_int(execution_count("work"), n_before + 1);
+    baton_ok("status");
+}
+
+SCENARIO(a_failed_baton_run_line_is_retried_with_the_name_of_a_trigger)
 {
     advance_to("03:00:01");
-    const char *fields = format("'occurrence': '%s', 'timetable': {'cron': '0 3 * * *'}", occurrence_of("03:00"));
-    release("backup", acquire("backup", fields), "outcome=failed", 200);
+    baton(RUN_LINE " -- fail 1s");
+    expect_contains(cause_of("backup"),
+                    "run baton trigger, and then its baton run line on one host, with --occurrence");
     expect_json(http("GET /status/backup"), "{'next_commands': ['baton firings backup']}");
+    baton_ok("trigger backup");
+    follow_advice_for_line();
+
+    advance_to("03:00:01+1d");
+    baton(RUN_LINE " -- fail 1s");
+    baton_ok("trigger backup --firing %s", occurrence_of("03:00+1d"));
+    follow_advice_for_line();
+}
+
+SCENARIO(a_baton_run_line_that_missed_a_firing_is_told_the_open_one)
+{
+    advance_to("03:00:01");
+    baton_ok(RUN_LINE " -- work 1s");
+    advance_to("03:10+2d");
     expect_lacks(cause_of("backup"), "trigger");
+    expect_lacks(cause_of("backup"), "@firing");
+    follow_advice_for_line();
+}
+
+SCENARIO(json_without_an_occurrence_is_told_to_name_the_firing)
+{
+    advance_to("03:00:01");
+    release("backup", acquire("backup", TIMETABLE), "outcome=succeeded", 200);
+    release("named", acquire("named", FIRING), "outcome=succeeded", 200);
+    advance_to("03:10+2d");
+    expect_json(http("GET /status/backup"), "{'cause': {'code': 'nobody_asked'}, 'notes': []}");
+    expect_contains(cause_of("backup"), "\"occurrence\": \"@firing\"");
+    expect_lacks(cause_of("named"), "@firing");
+    release("backup", acquire("backup", FIRING), "outcome=succeeded", 200);
+    expect_json(http("GET /status/backup"), "{'state': 'ok'}");
 }
 
 SCENARIO(the_trigger_of_a_scripted_parent_is_not_waited_for)
