@@ -4,8 +4,10 @@
  * Some optimizations rely on behaviour that MHD's manual doesn't promise (docs/internals/libmicrohttpd.md). They are
  * enabled only for the versions with which tests/unit/server/http has passed. Other versions run in *compatibility
  * mode*, without these optimizations. */
+#include <ctype.h>
 #include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/limits.h"
@@ -141,6 +143,26 @@ static void server_log_mhd(void *cls, const char *format, va_list arguments)
     }
 }
 
+/* Percent-decodes a path, or a name or value of the query, in place, and returns the new length. A % without two hex
+ * digits stands for itself. After such a %, MHD 1.0's own decoder would return an empty string. */
+static size_t server_unescape(void *cls, struct MHD_Connection *mhd, char *text)
+{
+    (void)cls;
+    (void)mhd;
+    size_t len = 0;
+    for (const char *at = text; *at != 0; at++) {
+        if (at[0] == '%' && isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
+            const char digits[] = {at[1], at[2], 0};
+            text[len++] = (char)strtoul(digits, NULL, 16);
+            at += 2;
+        } else {
+            text[len++] = *at;
+        }
+    }
+    text[len] = 0;
+    return len;
+}
+
 struct MHD_Daemon *library_start(struct http_server *server)
 {
     struct MHD_OptionItem tls[CERTIFICATE_OPTIONS] = {{.option = MHD_OPTION_END}};
@@ -163,6 +185,6 @@ struct MHD_Daemon *library_start(struct http_server *server)
                             exchange_completed, server, MHD_OPTION_NOTIFY_CONNECTION, server_notify_connection, server,
                             MHD_OPTION_CONNECTION_LIMIT, (unsigned)server->options.connections,
                             MHD_OPTION_CONNECTION_MEMORY_LIMIT, pool_bytes, MHD_OPTION_CONNECTION_TIMEOUT,
-                            server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_ARRAY, tls,
-                            MHD_OPTION_END);
+                            server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_UNESCAPE_CALLBACK,
+                            server_unescape, NULL, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 }

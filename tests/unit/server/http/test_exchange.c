@@ -32,28 +32,33 @@ static void the_path_stays_as_it_was_sent(void **state)
     assert_exchange("GET /locks/a%2Fb%41?x=1 HTTP/1.1\r\nHost: h\r\n\r\n", "GET /locks/a%2Fb%41\n[1:x]=[1:1]");
 }
 
-/* Newer libraries reject these themselves; the path must never arrive cut short or altered. */
-static void a_bad_escape_stays_as_it_was_sent_or_is_rejected(void **state)
+/* Newer libraries reject this path themselves; it must never arrive cut short or altered. */
+static void an_escaped_zero_byte_in_a_path_stays_or_is_rejected(void **state)
 {
     (void)state;
-    static const char *const lines[] = {"GET /locks/a%00b", "GET /locks/a%zz"};
     struct harness harness;
+    struct client client;
     harness_open(&harness, NULL);
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
-        struct client client;
-        size_t before = harness.requests;
-        client_open(&client, &harness);
-        client_send(&client, lines[i]);
-        client_send(&client, " HTTP/1.1\r\nHost: h\r\n\r\n");
-        WAIT_FOR(&harness, client_answers(&client) == 1);
-        if (harness.requests > before) {
-            assert_body(&client, 0, lines[i]);
-        } else {
-            assert_int_equal(client_status(&client, 0), 400);
-        }
-        client_close(&client);
+    client_open(&client, &harness);
+    client_send(&client, "GET /locks/a%00b HTTP/1.1\r\nHost: h\r\n\r\n");
+    WAIT_FOR(&harness, client_answers(&client) == 1);
+    if (harness.requests > 0) {
+        assert_body(&client, 0, "GET /locks/a%00b");
+    } else {
+        assert_int_equal(client_status(&client, 0), 400);
     }
+    client_close(&client);
     harness_close(&harness);
+}
+
+static void a_percent_sign_without_two_hex_digits_is_kept(void **state)
+{
+    (void)state;
+    assert_exchange("GET /locks/a%zz% HTTP/1.1\r\nHost: h\r\n\r\n", "GET /locks/a%zz%");
+    assert_exchange("GET /q?a=db%&b=100%+full&c=%4&d%=%4g&% HTTP/1.1\r\nHost: h\r\n\r\n",
+                    "GET /q\n[1:a]=[3:db%]\n[1:b]=[9:100% full]\n[1:c]=[2:%4]\n[2:d%]=[3:%4g]\n[1:%]");
+    assert_exchange("GET /q?a=5%%20b&b=%4%41&c=%2541 HTTP/1.1\r\nHost: h\r\n\r\n",
+                    "GET /q\n[1:a]=[4:5% b]\n[1:b]=[3:%4A]\n[1:c]=[3:%41]");
 }
 
 static void an_absolute_target_is_its_path(void **state)
@@ -294,7 +299,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_path_stays_as_it_was_sent),
-        cmocka_unit_test(a_bad_escape_stays_as_it_was_sent_or_is_rejected),
+        cmocka_unit_test(an_escaped_zero_byte_in_a_path_stays_or_is_rejected),
+        cmocka_unit_test(a_percent_sign_without_two_hex_digits_is_kept),
         cmocka_unit_test(an_absolute_target_is_its_path),
         cmocka_unit_test(query_parameters_are_decoded_and_keep_order_and_duplicates),
         cmocka_unit_test(a_zero_byte_in_a_query_value_is_part_of_it),
