@@ -8373,7 +8373,8 @@ paths:
       - monitoring
       summary: Check the node's health
       description: Returns 200 if the node knows a leader and has applied everything that was committed when it started, otherwise 503.
-        `reasons` lists why it is unavailable, and any other problems.
+        `reasons` lists why it is unavailable, and any other problems. Query parameters are ignored, here and in the other two health
+        checks.
       security: []
       responses:
         '200':
@@ -9212,7 +9213,7 @@ components:
       description: |-
         `metadata`: Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels deep. Numbers must fit in 64 bits, and strings must not contain NUL.
 
-        `timetable`: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+        `timetable`: Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and run the job. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
 
         `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
         cover the ids in `job`, `group` and `after`.
@@ -9370,7 +9371,7 @@ components:
       description: |-
         `metadata`: Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels deep. Numbers must fit in 64 bits, and strings must not contain NUL.
 
-        `timetable`: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+        `timetable`: Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and run the job. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
 
         `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
         cover the ids in `job`, `group` and `after`.
@@ -9781,8 +9782,9 @@ components:
           description: 'In `outcome_unknown`: The same as in the header.'
           type: string
     AcquireTimetable:
-      description: Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable`
-        (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+      description: 'Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and
+        run the job. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable`
+        (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.'
       title: AcquireTimetable
       type: object
       nullable: true

@@ -76,7 +76,8 @@ info:
     - **Any node accepts any request**, and no API call is redirected. The header `Baton-Node` names the node that responded.
       `Baton-Leader` has the leader's address, if that is known.
     - **A request body is JSON** in UTF-8, whatever its `Content-Type` says. Acquire and renew also accept a [form](#forms). An
-      unknown field or query parameter gets 400. `null` in an optional field is the same as omitting the field.
+      unknown field or query parameter gets 400, but the health checks ignore the query. `null` in an optional field is the same
+      as omitting the field.
     - **Durations** end in `_ms` and are whole milliseconds. Remaining times are rounded down.
     - **Timestamps** end in `_at` and are RFC 3339 in UTC, with milliseconds. They are for information only, because no lock
       depends on a wall clock. Firings follow the wall clock that a majority of the voting nodes agree on.
@@ -91,7 +92,7 @@ info:
 
     | Status | When | What to do |
     |---|---|---|
-    | 503 | The node is not ready or is overloaded, or it has waited two election timeouts for a leader. | Try another node, or wait for `Retry-After`. |
+    | 503 | The node is not ready or is overloaded, or it has waited 0.6 s for a leader (twice `--election-timeout`). An acquire that is a [form](#forms) without an `Idempotency-Key` waits for a leader for 5 s (`--commit-timeout`). | Try another node, or wait for `Retry-After`. |
     | 504 | A write was not committed within 5 s (`--commit-timeout`), or the leader was lost. It may still take effect. | Retry, as after a lost response. |
 
     Every request is safe to retry unchanged, except for these:
@@ -3306,7 +3307,8 @@ paths:
       summary: Check the node's health
       description: >-
         Returns 200 if the node knows a leader and has applied everything that was committed when it started, otherwise 503.
-        `reasons` lists why it is unavailable, and any other problems.
+        `reasons` lists why it is unavailable, and any other problems. Query parameters are ignored, here and in the other two
+        health checks.
       responses:
         "200": {$ref: "#/components/responses/HealthServing"}
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -5299,7 +5301,8 @@ components:
           examples: [{pid: 4711}]
         timetable: &acquire_timetable
           description: >-
-            Declares this timetable for `holder` before the acquire is processed, as
+            Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and run the
+            job. The node declares the timetable for `holder` before it processes the acquire, as
             [`PUT /schedules/{schedule_id}/timetable`](#putTimetable) does. If the timetable is not accepted, the acquire proceeds
             and the response gives the reason.
           type: [object, "null"]

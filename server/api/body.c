@@ -232,6 +232,9 @@ bool body_parse(const struct api_input *input, struct arena *arena, struct api_r
     if (body.len == 0 && body_is_optional(row->route)) {
         return complete_command(request, answer);
     }
+    if (body.len == 0 && row->route == API_ACQUIRE) {
+        return refuse(answer, API_MALFORMED_JSON, slice_of("body"), "The body is empty. " ACQUIRE_BODY_ADVICE);
+    }
     if (form_is_multipart(input, request->route)) {
         return refuse(answer, API_MALFORMED_JSON, slice_of("body"),
                       "Send a URL-encoded form or JSON, not a multipart form: with curl, use -d instead of -F.");

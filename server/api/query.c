@@ -417,6 +417,10 @@ static size_t find_parameter(const struct api_route_row *row, struct slice name)
 
 static bool refuse_unknown(const struct api_route_row *row, struct slice name, struct api_answer *answer)
 {
+    /* Without -d, curl sends GET, so an acquire that is typed as ?ttl=1h may arrive as a read of the lock. */
+    if (row->route == API_ACQUIRE || (row->route == API_LOCK_STATUS && slice_begins(name, slice_of("ttl")))) {
+        return refuse(answer, API_UNKNOWN_FIELD, name, "The query parameter is unknown. " ACQUIRE_BODY_ADVICE);
+    }
     const char *known[N_PARAMETERS];
     size_t n = 0;
     for (size_t i = 0; i < N_PARAMETERS; i++) {

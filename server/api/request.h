@@ -15,6 +15,9 @@
 void parse_last_event_id(struct slice header, struct api_events *events);
 extern const char *const event_type_names[API_EVENT_TYPES]; /* NULL for a number that is no event type */
 
+/* Ends the error for an acquire whose fields are not in its body. */
+#define ACQUIRE_BODY_ADVICE "An acquire has its fields in the body, as a form or JSON: with curl, send -d ttl=1h."
+
 /* ---- query.c ---- */
 
 /* Fills `request` from the query parameters. `row` lists those that the route accepts. */

@@ -147,8 +147,9 @@ const char *api_route_path(struct slice path)
     return NULL;
 }
 
-/* OPTIONS is the default method of haproxy's health check, so the health routes treat it as GET. */
-static bool takes_options(const struct api_route_row *row)
+/* The health routes accept what monitors send. They treat OPTIONS, the default method of haproxy's check, as GET. They
+ * also ignore the query, to which uptime monitors add a parameter that defeats caches. */
+static bool is_health(const struct api_route_row *row)
 {
     return row->route == API_HEALTH || row->route == API_HEALTH_LIVE || row->route == API_HEALTH_READY;
 }
@@ -158,7 +159,7 @@ static bool takes_method(const struct api_route_row *row, struct slice method)
 {
     return slice_equal(method, slice_of(row->method)) ||
            (slice_equal(method, slice_of("HEAD")) && strcmp(row->method, "GET") == 0) ||
-           (slice_equal(method, slice_of("OPTIONS")) && takes_options(row));
+           (slice_equal(method, slice_of("OPTIONS")) && is_health(row));
 }
 
 /* Returns the row that matches the method and the path, or NULL. */
@@ -182,7 +183,7 @@ static bool refuse_route(struct slice path, struct api_answer *answer)
         if (path_matches(path, rows[i].path, &name)) {
             len += (size_t)snprintf(answer->allow + len, API_ALLOW_BYTES - len, "%s%s%s%s", len == 0 ? "" : ", ",
                                     rows[i].method, strcmp(rows[i].method, "GET") == 0 ? ", HEAD" : "",
-                                    takes_options(&rows[i]) ? ", OPTIONS" : "");
+                                    is_health(&rows[i]) ? ", OPTIONS" : "");
             CHECK(len < API_ALLOW_BYTES);
         }
     }
@@ -290,7 +291,7 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
     if (answer->is_fleetlock) {
         return fleetlock_parse(input, arena, request, answer);
     }
-    return parse_subject(row, name, arena, request, answer) && query_parse(input, row, request, answer) &&
-           parse_key(input, request, answer) && parse_origin(input, arena, &request->origin, answer) &&
-           body_parse(input, arena, request, answer);
+    return parse_subject(row, name, arena, request, answer) &&
+           (is_health(row) || query_parse(input, row, request, answer)) && parse_key(input, request, answer) &&
+           parse_origin(input, arena, &request->origin, answer) && body_parse(input, arena, request, answer);
 }

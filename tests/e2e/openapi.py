@@ -132,6 +132,8 @@ def _check_name(operation, path):
 def _check_query(operation, query):
     if operation.body is not None and operation.body["additionalProperties"]:
         return  # another protocol, in which what isn't known is left alone
+    if operation.name in ("getHealth", "getLive", "getReady"):
+        return  # the health routes ignore the query
     seen = set()
     for piece in query.split("&") if query else []:
         name, _, value = piece.replace("+", " ").partition("=")

@@ -191,8 +191,11 @@ def test_every_operation_refuses_what_no_request_may_have():
                 problem(node.request(method, where, sent, {"Origin": "http://evil.example"}), 403, "forbidden")
             most = LIMIT["BATCH_BODY_BYTES" if operation.name in LARGE else "BODY_BYTES"]
             problem(node.request(method, where, b" " * (most + 1)), 413, "body_too_large")
-            found = problem(node.request(method, target(operation, nonsense=1), sent), 400, "unknown_field")
-            equal(found["field"], "nonsense", f"the place, {operation.name}")
+            answer = node.request(method, target(operation, nonsense=1), sent)
+            if where.startswith("/health"):
+                equal(answer.status, 200, f"an unknown parameter, {operation.name}")
+            else:
+                equal(problem(answer, 400, "unknown_field")["field"], "nonsense", f"the place, {operation.name}")
             if operation.path_parameters:
                 invalid = "a%20b" if "{host}" in operation.path else "-a"
                 problem(node.request(method, target(operation, invalid), sent), 400, "invalid_name")

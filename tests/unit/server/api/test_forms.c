@@ -153,7 +153,9 @@ static void an_unknown_name_gets_the_nearest(void **state)
         {"GET /locks", "Limit=1", NULL, "mean limit?"},
         {"GET /events", "schedule_id=a", NULL, "mean schedule?"},
         {"GET /locks/a", "stale=true", NULL, "accepts consistency."},
-        {"GET /health", "verbose=1", NULL, "accepts none."},
+        {"GET /metrics", "verbose=1", NULL, "accepts none."},
+        {ACQUIRE, "ttl=1h", NULL, "send -d ttl=1h."},
+        {"GET /locks/a", "ttl=1h", NULL, "send -d ttl=1h."},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct parsed parsed;
@@ -162,6 +164,16 @@ static void an_unknown_name_gets_the_nearest(void **state)
         assert_detail(&parsed, cases[i].detail);
         parsed_close(&parsed);
     }
+}
+
+static void an_acquire_without_a_body_is_shown_a_form(void **state)
+{
+    (void)state;
+    struct parsed parsed;
+    parsed_request(&parsed, ACQUIRE, NULL, "");
+    assert_problem(&parsed.answer, 400, "malformed_json", "body");
+    assert_detail(&parsed, "send -d ttl=1h.");
+    parsed_close(&parsed);
 }
 
 static void only_an_instant_may_have_spaces(void **state)
@@ -214,6 +226,7 @@ int main(void)
         cmocka_unit_test(what_only_rounds_to_a_whole_number_is_refused),
         cmocka_unit_test(null_gives_the_default),
         cmocka_unit_test(an_unknown_name_gets_the_nearest),
+        cmocka_unit_test(an_acquire_without_a_body_is_shown_a_form),
         cmocka_unit_test(only_an_instant_may_have_spaces),
         cmocka_unit_test(periods_expand_to_their_start),
     };

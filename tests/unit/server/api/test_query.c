@@ -107,6 +107,11 @@ static void words_are_exact(void **state)
     }
 }
 
+static bool row_ignores_query(const struct api_route_row *row)
+{
+    return row_is_fleetlock(row) || slice_begins(slice_of(row->path), slice_of("/health"));
+}
+
 static void every_read_can_be_stale(void **state)
 {
     (void)state;
@@ -117,7 +122,7 @@ static void every_read_can_be_stale(void **state)
         char line[128];
         line_of(line, sizeof line, &rows[i]);
         if (rows[i].kind != API_KIND_READ) {
-            if (strcmp(rows[i].method, "GET") == 0) {
+            if (strcmp(rows[i].method, "GET") == 0 && !row_ignores_query(&rows[i])) {
                 assert_refused(line, "consistency=stale", NULL, 400, "unknown_field", "consistency");
             }
             continue;
@@ -281,7 +286,7 @@ static void each_route_takes_its_parameters_only(void **state)
     size_t n;
     const struct api_route_row *rows = api_route_rows(&n);
     for (size_t i = 0; i < n; i++) {
-        for (size_t q = 0; q < sizeof queries / sizeof queries[0] && !row_is_fleetlock(&rows[i]); q++) {
+        for (size_t q = 0; q < sizeof queries / sizeof queries[0] && !row_ignores_query(&rows[i]); q++) {
             char line[128];
             char name[32];
             char body[256];
@@ -304,6 +309,14 @@ static void each_route_takes_its_parameters_only(void **state)
     }
 }
 
+static void the_health_routes_ignore_the_query(void **state)
+{
+    (void)state;
+    assert_taken("GET /health", "_=1767225600", NULL);
+    assert_taken("HEAD /health/live", "x&x&=", NULL);
+    assert_taken("OPTIONS /health/ready", "consistency=fast", NULL);
+}
+
 static void what_is_given_twice_is_named_even_when_it_differs(void **state)
 {
     (void)state;
@@ -322,7 +335,7 @@ static void an_unknown_name_is_shown_in_part(void **state)
     char shown[65];
     memset(shown, 'q', 64);
     shown[64] = 0;
-    assert_refused("GET /health", query, NULL, 400, "unknown_field", shown);
+    assert_refused(LOCKS, query, NULL, 400, "unknown_field", shown);
 }
 
 int main(void)
@@ -339,6 +352,7 @@ int main(void)
         cmocka_unit_test(a_page_begins_behind_an_id_or_a_token),
         cmocka_unit_test(groups_and_freezes_go_on_behind_a_name),
         cmocka_unit_test(each_route_takes_its_parameters_only),
+        cmocka_unit_test(the_health_routes_ignore_the_query),
         cmocka_unit_test(what_is_given_twice_is_named_even_when_it_differs),
         cmocka_unit_test(an_unknown_name_is_shown_in_part),
     };
