@@ -261,9 +261,9 @@ void request_refuse_status(struct request *request, enum operation_status status
         request_refuse(request, API_NOT_READY, not_ready_detail(request));
         return;
     case OPERATION_OVERLOADED:
-        request_refuse(
-            request, API_OVERLOADED,
-            "Too many requests are pending on this node, so nothing was changed. Send the request again later.");
+        request_refuse(request, API_OVERLOADED,
+                       "A disk in the cluster is slow or hung, or too many requests are pending. Nothing was changed. "
+                       "Send the request again later.");
         return;
     case OPERATION_CANCELLED: /* only a client that has half-closed its connection reads this */
         request_refuse(request, API_NOT_READY,
