@@ -231,6 +231,7 @@ struct api_request {
     bool only_planned;   /* API_FREEZE_LIST: the query has planned=true */
     bool purges;         /* API_SCHEDULE_DELETE: the query has purge=true */
     bool has_enforced;   /* API_TIMETABLE_PUT: the body has the field `enforced` */
+    bool is_form;        /* the body is a URL-encoded form */
     bool wants_text;     /* the body is a form, and the client doesn't ask for JSON */
     bool has_release;    /* the body of an acquire has the field `release` */
     bool release;

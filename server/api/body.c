@@ -240,6 +240,7 @@ bool body_parse(const struct api_input *input, struct arena *arena, struct api_r
                       "Send a URL-encoded form or JSON, not a multipart form: with curl, use -d instead of -F.");
     }
     if (form_is_sent(input, request->route)) {
+        request->is_form = true;
         request->wants_text = !media_types_include(input->accept, "application/json");
         answer->is_text = request->wants_text;
         return form_parse(body, arena, request, answer);

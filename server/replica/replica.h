@@ -148,6 +148,8 @@ struct operation {
      * unknown, the replica submits the command again, until the commit timeout of the first attempt. The operation then
      * ends as OPERATION_APPLIED or OPERATION_UNKNOWN, and a grant from an earlier attempt has `repeated` set. */
     bool repeats_if_unknown;
+    /* The client can't try another node, so the operation waits for a leader for its whole commit timeout. */
+    bool waits_for_leader;
     /* Called once, never from inside replica_submit. `outcome` is set only with OPERATION_APPLIED, may be a refusal,
      * and is valid until the callback returns. */
     void (*done)(struct operation *operation, enum operation_status status, const struct outcome *outcome);

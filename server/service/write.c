@@ -10,7 +10,8 @@
  * which makes a retry safe.
  *
  * A client that sends no key, such as curl in a crontab line, usually doesn't retry. So if the outcome of its
- * acquire is unknown, the replica normally retries on its behalf (request_is_repeated_for_client decides).
+ * acquire is unknown, the replica normally retries on its behalf (request_is_repeated_for_client decides). If that
+ * acquire is a form, it also waits longer for a leader (request_waits_for_leader).
  *
  * An *outcome* is the lock table's decision about a command. A *portion* is one of several commands into which a
  * costly request is split. A *firing* is one time at which a job is due. A *halt* keeps the other hosts of a job
@@ -473,6 +474,14 @@ static bool request_is_repeated_for_client(const struct request *request)
            request->batch == NULL;
 }
 
+/* Whether this acquire should wait for a leader for the whole commit timeout. A form without a key usually comes from a
+ * crontab line, which knows one node and skips its job on a 503. Other clients prefer an early 503, and try another
+ * node. */
+static bool request_waits_for_leader(const struct request *request)
+{
+    return request->parsed.route == API_ACQUIRE && request->parsed.is_form && request->key_is_made;
+}
+
 static void request_submit(struct request *request, uint64_t wait_ms)
 {
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
@@ -496,9 +505,12 @@ static void request_submit(struct request *request, uint64_t wait_ms)
                                             .wait_ms = wait_ms,
                                             .permit = request_permit(request),
                                             .repeats_if_unknown = request_is_repeated_for_client(request),
+                                            .waits_for_leader = request_waits_for_leader(request),
                                             .done = operation_done,
                                             .data = request};
-    if (stale_write_can_undo(&request->parsed.command)) {
+    /* If a client gives up during an election, its acquire must not take the lock from a client that is still there.
+     * For an acquire with a wait, waiting_client_gone prevents that. */
+    if (stale_write_can_undo(&request->parsed.command) || (request->operation.waits_for_leader && wait_ms == 0)) {
         request->operation.is_abandoned = operation_is_abandoned;
     }
     replica_submit(request->service->replica, &request->operation);

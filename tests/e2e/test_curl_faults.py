@@ -119,6 +119,39 @@ def leader_is_frozen(cluster: Cluster, firing: Firing) -> None:
     leader.signal(signal.SIGCONT)
 
 
+def outlast_other_requests(node: Node) -> None:
+    """Returns when a request that was sent after the hosts' requests has given up waiting for a leader."""
+    wait_for(lambda: b"\nbaton_operations_queued 0\n" not in node.request("GET", "/metrics").body, "a host's request waits")
+    equal(node.acquire(unique("json")).code, "no_leader", "the response to an acquire in JSON")
+
+
+def election_is_slow(cluster: Cluster, firing: Firing) -> None:
+    """The election can't end while one of the two remaining nodes is frozen."""
+    leader, (asked, voter) = roles(cluster)
+    voter.signal(signal.SIGSTOP)
+    leader.kill()
+    wait_for(lambda: asked.request("GET", "/health").status == 503, "the node has no leader")
+    firing.start(ports_of([asked, asked]))
+    outlast_other_requests(asked)
+    voter.signal(signal.SIGCONT)
+    firing.finish()
+    start(leader)
+
+
+def all_nodes_restart(cluster: Cluster, firing: Firing) -> None:
+    """The hosts ask the first node that is back, which doesn't know the cluster's feature version yet."""
+    asked, *others = cluster.nodes
+    for node in cluster.nodes:
+        node.kill()
+    start(asked)
+    wait_for(lambda: getattr(asked.try_request("GET", "/locks"), "code", None) == "no_leader", "the node waits for a leader")
+    firing.start(ports_of([asked, asked]))
+    outlast_other_requests(asked)
+    for node in others:
+        start(node)
+    firing.finish()
+
+
 def leaders_disk_hangs(cluster: Cluster, firing: Firing) -> None:
     leader, followers = roles(cluster)
     with hanging_disk(leader):
@@ -176,6 +209,8 @@ Events = dict[str, tuple[Callable[[Cluster, Firing], None], int]]  # each event,
 EVENTS: Events = {
     "the leader is killed": (leader_is_killed, 1),
     "the leader is frozen": (leader_is_frozen, 1),
+    "the election is slow": (election_is_slow, 1),
+    "all nodes restart": (all_nodes_restart, 1),
     "the leader's disk hangs": (leaders_disk_hangs, 1),
     "all disks stall for longer than the commit timeout": (all_disks_stall, 0),
     "the node that all hosts ask is down": (only_node_asked_is_down, 0),
@@ -219,7 +254,7 @@ def check_events(cluster: Cluster, events: Events) -> None:
         check_record(cluster.leader(), event, firing)
 
 
-@marks.takes(20)
+@marks.takes(25)
 def test_only_a_grant_starts_the_job_and_no_firing_is_lost_in_silence() -> None:
     with Cluster(flags=["--disk-io", "pool", *COMMIT_TIMEOUT]) as cluster:
         for node in cluster.nodes:

@@ -129,6 +129,21 @@ static void answer_refused(struct replica *replica)
     }
 }
 
+/* Whether an operation that seems to need a newer feature version may stay queued. A node that has restarted knows
+ * only the feature version of its snapshot until a leader tells it what is committed. So an operation with
+ * `waits_for_leader` is checked by the leader instead, unless the leader's build is older and may not decode it. */
+static bool leader_checks_version(struct replica *replica, const struct operation *operation)
+{
+    if (!operation->waits_for_leader) {
+        return false;
+    }
+    if (replica->raft.state == RAFT_LEADER) {
+        return !replica->clock.ready; /* a new leader proposes no operation until its table is current */
+    }
+    const struct member *leader = replica_leader(replica);
+    return leader == NULL || !member_reachable(leader) || leader->rules_newest >= rules_version_newest();
+}
+
 /* Refuses the queued operations whose command, wait or permit (the rights of the client's API token) needs a newer
  * feature version than the cluster's. */
 static void refuse_newer(struct replica *replica)
@@ -142,8 +157,9 @@ static void refuse_newer(struct replica *replica)
          operation = next) {
         next = operation_of(operation->link.next);
         bool is_newer = operation->waiter != NULL || operation->permit != NULL;
-        if (!feature_version_allows(replica, &operation->command) ||
-            (is_newer && !feature_version_allows_wait(replica))) {
+        bool is_too_new = !feature_version_allows(replica, &operation->command) ||
+                          (is_newer && !feature_version_allows_wait(replica));
+        if (is_too_new && !leader_checks_version(replica, operation)) {
             chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_NOT_READY);
         }
@@ -173,9 +189,17 @@ void operations_leadership_lost(struct replica *replica)
 
 /* ---- timeouts ---- */
 
-/* Ends queued operations at their commit timeout, or once they have waited two election timeouts for a leader, so that
- * their clients can try another node. An operation that was queued again after an unknown outcome (`was_unknown`) gets
- * its whole commit timeout, because ending it early would only tell its client that the outcome is unknown. */
+/* Whether the operation waits for a leader until its commit timeout. After an unknown outcome it does, because ending
+ * it early would only tell its client that the outcome is unknown. `waits_for_leader` has no effect on a node that is
+ * starting or stopping. */
+static bool gets_whole_timeout(const struct replica *replica, const struct operation *operation)
+{
+    bool is_serving = replica->stage == STAGE_RUNNING && replica->closing == CLOSING_NOT;
+    return operation->was_unknown || (operation->waits_for_leader && is_serving);
+}
+
+/* Ends queued operations at their commit timeout. Most end earlier, once they have waited two election timeouts for a
+ * leader, so that their clients can try another node. */
 static void expire_queued(struct replica *replica, uint64_t now_ns)
 {
     struct operations *operations = replica->operations;
@@ -192,7 +216,7 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
         if (!is_leaderless && !is_overdue) {
             break; /* the rest of the queue is younger */
         }
-        if (is_overdue || !operation->was_unknown) {
+        if (is_overdue || !gets_whole_timeout(replica, operation)) {
             chain_remove(&operation->link);
             chain_append(&expired, &operation->link);
         }

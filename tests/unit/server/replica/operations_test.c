@@ -244,6 +244,53 @@ static void without_a_leader_nothing_is_proposed_and_nothing_changed(void **stat
     cluster_close(&cluster);
 }
 
+/* Kills all nodes but a follower, and submits an acquire with `waits_for_leader` there. Returns that node. */
+static struct node *ask_without_a_leader(struct cluster *cluster, struct ask *ask)
+{
+    struct node *left = cluster_other(cluster, begin(cluster, 3, 108));
+    for (unsigned i = 0; i < 3; i++) {
+        if (&cluster->nodes[i] != left) {
+            node_kill(&cluster->nodes[i], SIM_KILLED);
+        }
+    }
+    cluster_run(cluster, 3000);
+    ask_acquire(left, ask, "job", "script", 60000);
+    ask->operation.waits_for_leader = true; /* in time, because replica_submit only queues the operation */
+    return left;
+}
+
+static void wait_for_a_leader_ends_at_the_commit_timeout_and_delays_no_other_operation(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct ask script;
+    struct ask agent;
+    struct node *left = ask_without_a_leader(&cluster, &script);
+    uint64_t begin_ms = cluster_now_ms(&cluster);
+    ask_acquire(left, &agent, "other", "agent", 60000);
+    cluster_run(&cluster, 2 * CLUSTER_ELECTION_MS + 100);
+    assert_true(agent.answered);
+    ask_wait(&cluster, &script);
+    assert_int_equal(script.status, OPERATION_NO_LEADER);
+    assert_uint_in_range(cluster_now_ms(&cluster) - begin_ms, CLUSTER_COMMIT_MS - 5, CLUSTER_COMMIT_MS + 100);
+    cluster_close(&cluster);
+}
+
+static void wait_for_a_leader_ends_when_the_node_stops(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct ask script;
+    struct node *left = ask_without_a_leader(&cluster, &script);
+    cluster_run(&cluster, 3 * CLUSTER_ELECTION_MS);
+    assert_false(script.answered);
+    node_stop(left);
+    cluster_run(&cluster, 100);
+    assert_true(script.answered);
+    assert_int_equal(script.status, OPERATION_NO_LEADER);
+    cluster_close(&cluster);
+}
+
 static void block(struct cluster *cluster, const struct node *from, bool out, bool in)
 {
     for (unsigned i = 0; i < cluster->n; i++) {
@@ -500,6 +547,8 @@ int main(void)
         cmocka_unit_test(passed_operation_is_not_passed_on_again),
         cmocka_unit_test(leaders_own_command_is_taken_from_nobody),
         cmocka_unit_test(without_a_leader_nothing_is_proposed_and_nothing_changed),
+        cmocka_unit_test(wait_for_a_leader_ends_at_the_commit_timeout_and_delays_no_other_operation),
+        cmocka_unit_test(wait_for_a_leader_ends_when_the_node_stops),
         cmocka_unit_test(entry_that_a_later_leader_commits_gets_its_true_answer),
         cmocka_unit_test(entry_that_was_replaced_is_unknown_at_once),
         cmocka_unit_test(undecided_entry_is_unknown_when_its_time_is_over),

@@ -98,6 +98,7 @@ static void what_was_not_decided_is_503_or_504(void **state)
             assert_true(exchange_body_has(&exchange, unknown_read ? "\"no_leader\"" : rows[i].code));
             assert_true(exchange_body_has(&exchange, ".\"")); /* the detail is a sentence */
             assert_int_equal(exchange_has_header(&exchange, "Retry-After: 1\n"), exchange.status == 503);
+            assert_int_equal(exchange_body_has(&exchange, "slow or hung"), rows[i].status == OPERATION_OVERLOADED);
             exchange_close(&exchange);
         }
     }
@@ -441,6 +442,32 @@ static void form_send(struct rig *f, struct exchange *exchange, const char *form
     service_request(f->service, exchange);
 }
 
+static void only_a_form_without_a_key_waits_for_a_leader(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *body;
+        struct http_header header;
+        bool waits;
+    } rows[] = {
+        {SCRIPT_FORM, {0}, true},
+        {SCRIPT_FORM, {"Accept", "application/json"}, true},
+        {SCRIPT_FORM, {"Idempotency-Key", "mine"}, false},
+        {ACQUIRE_BODY, {0}, false}, /* curl -d labels JSON as a form too */
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct rig f;
+        struct exchange exchange;
+        rig_open(&f, LIMIT_REQUESTS);
+        form_send(&f, &exchange, rows[i].body, rows[i].header);
+        assert_int_equal(f.replica.operations[0]->waits_for_leader, rows[i].waits);
+        assert_int_equal(f.replica.operations[0]->is_abandoned != NULL, rows[i].waits);
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+        exchange_close(&exchange);
+        rig_close(&f);
+    }
+}
+
 static void form_gets_504(struct rig *f, struct exchange *exchange, const char *form, struct http_header header)
 {
     form_send(f, exchange, form, header);
@@ -719,6 +746,7 @@ int main(void)
         cmocka_unit_test(giving_back_is_repeated_until_it_is_decided_or_over),
         cmocka_unit_test(a_grant_that_can_be_claimed_stays),
         cmocka_unit_test(only_an_acquire_without_a_key_or_a_wait_is_repeated),
+        cmocka_unit_test(only_a_form_without_a_key_waits_for_a_leader),
         cmocka_unit_test(the_grant_that_a_repeat_finds_is_released_if_the_client_has_left),
         cmocka_unit_test(a_grant_that_may_be_there_is_asked_for_and_released),
         cmocka_unit_test(asking_for_a_grant_ends_when_there_is_none_or_it_would_be_over),
