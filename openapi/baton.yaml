@@ -4829,7 +4829,7 @@ components:
         title: This node is overloaded
         status: 503
         code: overloaded
-        detail: Too many requests are pending on this node, so nothing was changed. Send the request again later.
+        detail: A disk in the cluster is slow or hung, or too many requests are pending. Nothing was changed. Send the request again later.
     outcome_unknown:
       summary: The leader failed during the request
       value:
@@ -9486,7 +9486,8 @@ components:
           minimum: 5
     Overloaded:
       description: >-
-        Too many requests are pending on this node, so nothing was changed. Retry after `Retry-After`, or on another node.
+        A disk in the cluster is slow or hung, or too many requests are pending on this node. Nothing was changed. Retry after
+        `Retry-After`, or on another node.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
