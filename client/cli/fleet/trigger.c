@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/api/actor.h"
 #include "cli/fleet/fleet.h"
@@ -63,6 +64,42 @@ static void rerun_warn(const json_t *job, const char *id)
     }
 }
 
+/* Whether a host has declared the job's timetable, as `baton run --cron` does. `baton schedule set` names no host. */
+static bool is_declared_by_host(const struct request *request)
+{
+    json_t *timetable =
+        request_peek(request->client, request_path("/schedules/", request->arguments.list[0], "/timetable"));
+    const json_t *declarers = json_object_get(timetable, "declarers");
+    bool is_found = false;
+    for (size_t i = 0; i < json_array_size(declarers); i++) {
+        is_found |= json_string_length(json_array_get(declarers, i)) > 0;
+    }
+    json_decref(timetable);
+    return is_found;
+}
+
+/* Says how to start a job that has no agent. A script takes an open trigger when it next runs. `baton run --cron` names
+ * its firing by the clock, so it must be given the trigger's name.
+ *
+ * If no host has declared the timetable, the caller may be a program that serves its own triggers and treats any text
+ * on standard error as a failure. Only a terminal gets the advice then. */
+static void start_advise(const struct request *request, const json_t *job, const json_t *opened, bool is_rerun)
+{
+    static const char lead[] = "no agent has this job, so the trigger starts nothing by itself";
+    bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+    const char *where = is_rolling ? "on each host that should run it" : "on one host";
+    const char *when = !is_rolling && field_flag(job, "running") ? "when its lock is free," : "now";
+    if (field_flag(job, "scripted")) {
+        if (!is_rerun) { /* rerun_warn has advised a plain trigger instead */
+            command_complain("%s: %s run its script %s", lead, when, where);
+        }
+    } else if (isatty(STDERR_FILENO) || is_rolling || is_declared_by_host(request)) {
+        bool may_have_script = !is_rerun && (is_rolling || !job_shows_run(job));
+        command_complain("%s: %s run %sits baton run line with the extra option --occurrence %s, %s", lead, when,
+                         may_have_script ? "its script, or " : "", result_string(opened, "occurrence"), where);
+    }
+}
+
 static void obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
 {
     static const char lead[] = "the trigger waits, because the job is";
@@ -84,7 +121,7 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     const json_t *hosts = json_object_get(job, "hosts");
     bool has_host = json_array_size(hosts) == 0 && !result_has_string(job, "state", "no_host");
     for (size_t i = 0; i < json_array_size(hosts); i++) {
-        has_host |= (result_has_string(json_array_get(hosts, i), "state", "up") ||
+        has_host |= (field_flag(job, "agentless") || result_has_string(json_array_get(hosts, i), "state", "up") ||
                      field_flag(json_array_get(hosts, i), "rebooting")) &&
                     !field_flag(json_array_get(hosts, i), "drained");
     }
@@ -218,6 +255,9 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
     if (job != NULL) {
         obstacles_warn(request, job, trigger);
     }
+    if (field_flag(job, "agentless")) {
+        start_advise(request, job, opened, trigger->firing != NULL);
+    }
     if (trigger->waits) {
         trigger_follow(request, opened, job);
     }
@@ -253,6 +293,7 @@ int fleet_trigger(int argc, char **argv)
             "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
             "If a script takes the job's lock with curl, run that script afterwards: it gets the trigger.\n"
             "It gets a rerun only if it sends \"reruns\": true in JSON.\n"
+            "If cron starts baton run, run that line afterwards with --occurrence and the trigger's name.\n"
             "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
         .example =
             "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"\n"

@@ -246,7 +246,7 @@ SCENARIO(a_rerun_of_a_script_gets_a_warning_whose_advice_works)
     const struct process *rerun = baton("trigger advised --firing %s", occurrence_of("03:00"));
     expect_int(rerun->exit_code, 0);
     expect_contains(errors_of(rerun), "its script will miss this rerun unless it sends \"reruns\": true");
-    expect_text(errors_of(baton("trigger advised")), "");
+    expect_contains(errors_of(baton("trigger advised")), "run its script on one host");
     take("advised", MINUTE_MS, EVERY_NIGHT);
     advance_to("04:20");
     expect_json(http("GET /status/advised"), "{'state': 'ok'}");
