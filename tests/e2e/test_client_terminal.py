@@ -39,6 +39,20 @@ def test_the_history_is_readable() -> None:
     stop(agent)
 
 
+def test_a_trigger_says_how_to_start_a_job_without_an_agent() -> None:
+    wrapped, unused, client = fresh(), fresh(), operator()
+    line = ("run", wrapped, "--cron", "0 0 1 1 *", "--ttl", "1m")
+    client.run(*line, "--", "true")
+    code, out, error = client.run("trigger", wrapped)
+    name = out.split()[1]
+    check(code == OK and f"run its baton run line with the extra option --occurrence {name}, on one host" in error, error)
+    equal(client.done(*line, "--occurrence", name, "--", "echo", "ran"), "ran\n", "the advised line")
+
+    client.done("schedule", "set", unused, "--cron", "0 0 1 1 *")
+    shown = client.on_terminal("trigger", unused, columns=200)
+    check("run its script, or its baton run line" in shown, shown)
+
+
 def test_a_terminal_says_that_the_result_of_a_planned_expiry_was_not_reported() -> None:
     with Cluster(1).start() as cluster:  # `history --since` reads every job, and the shared cluster has those of all tests
         job, node = "yearly", cluster.nodes[0]
@@ -53,6 +67,9 @@ def test_a_terminal_says_that_the_result_of_a_planned_expiry_was_not_reported() 
         for command in ("status", "history", "firings", "show", "runs"):
             check("result not reported" in client.on_terminal(command, job, columns=200), command)
             check("reported" not in client.done(command, job), f"{command} in a pipe")
+        listed = client.on_terminal("status", columns=200)
+        check(re.search(rf"^{job} +ok .* result not reported$", listed, re.MULTILINE), listed)
+        check("reported" not in client.done("status"), "the list in a pipe")
         summary = client.done("history", "--since", "1d")
         check(f"{job}\t1\t0\t-\t-" in summary, summary)
         summary = client.on_terminal("history", "--since", "7d", columns=200)

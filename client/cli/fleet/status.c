@@ -235,6 +235,7 @@ static void other_add(struct table *table, const struct output *output, json_t *
 {
     static const struct part holder[] = {
         {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    static const struct part unreported[] = {{"", "unreported", SHOW_UNREPORTED, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part freeze[] = {{"", "reason", SHOW_REMARK, ""},
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_ZONED, ""},
@@ -255,8 +256,10 @@ static void other_add(struct table *table, const struct output *output, json_t *
         phrase(output, freeze, json_object_get(job, "freeze"), note, sizeof note);
     } else if (json_is_object(json_object_get(job, "round"))) {
         (void)snprintf(note, sizeof note, "%s", result_string(json_object_get(job, "round"), "text"));
-    } else {
+    } else if (json_array_size(json_object_get(job, "holders")) > 0) {
         phrase(output, holder, json_array_get(json_object_get(job, "holders"), 0), note, sizeof note);
+    } else {
+        phrase(output, unreported, job, note, sizeof note);
     }
     note_add_planned_pause(output, job, note, sizeof note);
     json_object_set_new(job, "note", json_string_nocheck(note));
