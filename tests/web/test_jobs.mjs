@@ -70,6 +70,29 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     await close(page);
 }
 
+export async function a_rerun_of_a_job_without_an_agent_says_how_to_start_it() {
+    const { nodes: { n1: at } } = await order("single");
+    const { cron, planned } = daily();
+    const rerun = async (id, button, advice) => {
+        const page = await open(`${at}/#/jobs/${id}`);
+        await page.getByRole("button", { name: button, exact: true }).click();
+        await page.locator("dialog .warning", { hasText: advice }).waitFor();
+        await page.getByRole("button", { name: "Cancel" }).click();
+        await act(page, button, "Rerun");
+        return page;
+    };
+    await run(at, "by-curl", "host-a", "@firing", { outcome: "failed" }, { timetable: { cron } });
+    await close(await rerun("by-curl", "Rerun…", "start its script on one host"));
+    await run(at, "by-curl", "host-a", "@firing", { outcome: "succeeded" }, { timetable: { cron } });
+
+    await run(at, "wrapped", "host-a", occurrenceOf(planned), { outcome: "failed" }, { timetable: { cron } });
+    const page = await rerun("wrapped", /^Rerun the firing of/, "with --occurrence and the trigger’s name");
+    const [name] = (await page.locator("#job td.details", { hasText: "trigger-" }).innerText()).match(/trigger-\d+/);
+    await run(at, "wrapped", "host-a", name, { outcome: "succeeded" }, { timetable: { cron }, reruns: true });
+    await pageState(page, "ok");
+    await close(page);
+}
+
 export async function each_attempt_of_a_firing_is_listed_once() {
     const { nodes: { n1: at } } = await order("single");
     const { cron, planned } = daily();
@@ -103,6 +126,9 @@ export async function a_lock_that_is_left_to_expire_is_a_success_until_a_failure
     await page.locator("#job dd", { hasText: "result not reported" }).waitFor();
     await page.locator("#job .run.succeeded[title*='result not reported']").waitFor();
     await page.locator(".activity li", { hasText: `${id} was left to expire by host-a` }).waitFor({ state: "attached" });
+    const list = await search(at, id);
+    await row(list, id).locator(".chip", { hasText: "result not reported" }).waitFor();
+    await close(list);
 
     await request("DELETE", `${at}/locks/${id}?token=${token}&exit_code=3`);
     await pageState(page, "failing");

@@ -152,13 +152,27 @@ function obstacleOf(job, host) {
     if (job?.halt && job.halt.host !== host) {
         return `The job is halted by ${job.halt.host}.`;
     }
+    if (job?.agentless) {
+        return job.holders.length > 0 ? "The job is running." : "Nothing starts by itself.";
+    }
     if (job?.hosts?.every(({ state }) => state === null)) {
-        return "No agent has reported this job, and cron does not run triggers. If a script asks for the current firing, run it afterwards.";
+        return "No agent has reported this job.";
     }
     if (job?.state === "no_host" || (job?.hosts?.length < LISTED_HOSTS && job.hosts.every(({ state, drained }) => state !== "up" || drained))) {
         return "No host of this job is up and undrained.";
     }
     return job?.holders.length > 0 && "The job is running.";
+}
+
+/** How to start a job that has no agent. Status names no kind of client for a rolling job, or for one that has never run. */
+function manualStart(job, instant) {
+    const where = isRolling(job) ? "on each host that should run it" : "on one host";
+    if (job.scripted) {
+        return `No agent has this job, so start its script ${where} afterwards.`;
+    }
+    const mayHaveScript = isRolling(job) || !(job.last_success_at || job.recent.some(({ token }) => token));
+    const script = instant ? " A script misses this rerun unless it sends \"reruns\": true in JSON." : " If the job has a script instead, start that.";
+    return `No agent has this job, so run its baton run line ${where} afterwards, with --occurrence and the trigger’s name from the history.${mayHaveScript ? script : ""}`;
 }
 
 /** Returns a function that sends the trigger. Calling it again after a timeout opens no second firing. */
@@ -167,16 +181,17 @@ export function triggerOnce(id) {
     return (body) => ask("POST", `/schedules/${encodeURIComponent(id)}/trigger`, body, { ...OWN_ORIGIN, "Idempotency-Key": key });
 }
 
-/** `job` is null if the cluster has no status. `instant` names a firing to rerun, and `host` one host of a rolling job. */
-export function askTrigger({ id, job, timetable }, done, instant, host) {
+/** `job` is null if the cluster has no status. `firing` is the instant to rerun, and `host` one host of a rolling job. */
+export function askTrigger({ id, job, timetable }, done, firing, host) {
+    const instant = job?.scripted ? undefined : firing; // a script takes a plain trigger, but no rerun
     const obstacle = obstacleOf(job, host);
     const target = host ? `${id}@${host}` : id;
     const send = triggerOnce(target);
-    const runner = host ?? (isRolling(job) ? "every host of the job" : job?.scripted ? "the job’s script" : "one of the job’s agents");
+    const runner = host ?? (isRolling(job) ? "every host of the job" : job?.agentless ? "one host" : "one of the job’s agents");
     question(`Rerun ${target}`, {
         content: [
             el("p", {}, `Triggers an extra firing now, which ${runner} runs. Past and planned firings stay as they are.`),
-            job?.scripted && el("p", { class: "warning" }, "No agent has this job, so start its script on one host afterwards."),
+            job?.agentless && el("p", { class: "warning" }, manualStart(job, instant)),
             instant && el("p", {}, `It repeats the firing of ${moment(instant)}: the job gets that instant as BATON_PLANNED_AT.`),
             obstacle && el("p", { class: "warning" },
                 `${obstacle} The firing is missed unless it can start within ${duration(timetable?.window_ms ?? HOUR_MS)}.`),

@@ -171,6 +171,7 @@ export function notesOf(firing) {
         isProblem(firing) && !isInMessage && reasonText(firing),
         pending && !awaitsTurn && !isInMessage && !firing.progress && `so far ${explained(pending, isOfMember(firing))}`,
         firing.attempts > 1 && `${firing.attempts} attempts`,
+        firing.state === "open" && isTrigger(firing) && firing.occurrence,
         firing.forced && "forced",
         firing.ahead && "over an hour ahead of the cluster’s clock",
         firing.unplanned && "not in the timetable",

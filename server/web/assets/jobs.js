@@ -2,7 +2,7 @@
 import { Axis } from "./axis.js";
 import { fromNow, moment } from "./clock.js";
 import { el, patch, put, Rows, setText } from "./dom.js";
-import { errorOf } from "./firings.js";
+import { errorOf, UNREPORTED } from "./firings.js";
 import { isPausedAt, lane } from "./lane.js";
 import { Pager } from "./pager.js";
 import { progress } from "./rounds.js";
@@ -117,6 +117,7 @@ export class Jobs {
             el("span", { class: "what" }, jobLink(id),
                 isRolling(job) && el("span", { class: "chip" }, "each host"),
                 runningChip(Math.max(job.holders.length, job.round?.running ?? 0)),
+                job.state === "ok" && job.unreported && el("span", { class: "chip", title: "The last run left its lock to expire." }, UNREPORTED),
                 job.halt && el("span", { class: "chip bad", title: `Halted by ${job.halt.host}` }, "halted"),
                 Boolean(job.conflicts) && el("span", { class: "chip warn", title: "A host declares a different timetable or different constraints." }, "conflict"),
                 el("code", { class: "timetable" }, timetableText(job))),
