@@ -238,7 +238,7 @@ void dispatch_plan(struct agent *agent)
         struct job_state *job_state = agent->job_states[i];
         int64_t dealt_to_s = job_state->dealt_to_s;
         for (struct job_state_miss miss; job_state_advance(job_state, &agent->now, &miss);) {
-            firing_log_drop(agent, job_state, miss.occurrence, miss.reason, miss.text);
+            firing_log_miss(agent, job_state, &miss);
         }
         if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != NULL) {
             /* The job is a crontab line that may have to run under the id that older releases gave it (legacy_ids.c).

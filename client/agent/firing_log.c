@@ -55,6 +55,14 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
              job_state->schedule, occurrence, reason, reason == SKIP_LOCK_HELD ? "" : text);
 }
 
+/* Logs a firing that this host dropped without a request. One from before an edit of the job is normal, so it gets no
+ * warning. */
+void firing_log_miss(struct agent *agent, const struct job_state *job_state, const struct job_state_miss *miss)
+{
+    log_skip(agent, miss->predates_schedule ? LOG_INFO : LOG_WARNING, job_state->schedule, miss->occurrence,
+             miss->reason, miss->text);
+}
+
 /* Logs that the service is unavailable, and sets `lacks_service`, which makes /health report "degraded". */
 static void log_outage(struct agent *agent, const struct pending *pending, const struct outcome *outage, bool is_new)
 {

@@ -271,6 +271,15 @@ static bool drop(struct job_state *job_state, int64_t planned_s, enum outcome_sk
     return true;
 }
 
+/* Like `drop`, for a firing that never belonged to this schedule, and so is not counted as skipped. */
+static bool drop_predating(int64_t planned_s, struct job_state_miss *miss)
+{
+    *miss = (struct job_state_miss){
+        .reason = SKIP_OTHER, .text = "it was due before the job had this id or timetable", .predates_schedule = true};
+    clock_format_s(planned_s, miss->occurrence);
+    return true;
+}
+
 /* Returns the planned time of the firing to take up next. Several firings may be due at once after the process was
  * suspended or the clock was stepped. Normally the latest is chosen. A job with a `window` instead gets the oldest
  * firing that is on time and still fits into its window, if there is one. */
@@ -324,14 +333,16 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     if (late_ms > on_time_ms(job_state->job) && !config_job_catches_up(job_state->job)) {
         return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
-    bool is_catch_up = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;
-    if ((is_catch_up && job_state->is_declared && predates_schedule(job_state, planned_s * SECOND_MS)) ||
-        job_state_find(job_state, pending.firing.name) != NULL) {
+    if (job_state_find(job_state, pending.firing.name) != NULL) {
         return false;
+    }
+    pending.may_predate_schedule = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;
+    if (pending.may_predate_schedule && job_state->is_declared && predates_schedule(job_state, planned_s * SECOND_MS)) {
+        return drop_predating(planned_s, miss);
     }
     bool awaits_ledger = !job_state->was_ever_declared && depends_on_ledger(&pending, late_ms);
     pending.is_catch_up =
-        (is_catch_up && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != NULL;
+        (pending.may_predate_schedule && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != NULL;
     return pending_add(job_state, &pending, now) == NULL &&
            drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }
@@ -395,18 +406,20 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 
 /* ---- notices from the service ---- */
 
-void job_state_declared(struct job_state *job_state, int64_t changed_ms)
+bool job_state_declared(struct job_state *job_state, int64_t changed_ms, struct job_state_miss *miss)
 {
     job_state->is_declared = job_state->was_ever_declared = true;
     job_state->changed_ms = changed_ms;
-    for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
-        next = pending->next;
-        if (pending->is_catch_up && predates_schedule(job_state, pending->firing.planned_ms)) {
-            pending_remove(job_state, pending); /* it never was a firing of this schedule, so no skip is counted */
-        } else {
-            pending->is_catch_up = false;
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (pending->is_catch_up && pending->may_predate_schedule &&
+            predates_schedule(job_state, pending->firing.planned_ms)) {
+            int64_t planned_s = pending->planned_at_s;
+            pending_remove(job_state, pending);
+            return drop_predating(planned_s, miss);
         }
+        pending->is_catch_up = false;
     }
+    return false;
 }
 
 /* Whether a host that was refused for `obstacle` would still be requesting the lock `late_ms` after the planned

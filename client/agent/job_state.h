@@ -112,11 +112,12 @@ void job_state_close(struct job_state *job_state);         /* frees the contents
 struct job_state_miss {
     char occurrence[32];
     enum outcome_skip reason;
-    const char *text; /* details, or "" */
+    const char *text;       /* details, or "" */
+    bool predates_schedule; /* it never belonged to this schedule, and is not counted as skipped */
 };
 
 /* Creates pendings for the firings that have come due. When it drops a firing instead, for example as too late, it
- * counts the skip, describes the firing in `miss` and returns true. Call it until it returns false. */
+ * describes the firing in `miss` and returns true. Call it until it returns false. */
 bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss);
 
 /* Cancels all firings of a job that was removed or has an error. For any other job, cancels the oldest waiting firings
@@ -133,10 +134,11 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 /* ---- notices from the service ---- */
 
 /* Call when the wait for the response to the job's declaration is over. Releases the firings that were held back for
- * that response (`is_catch_up`). A held firing is removed instead if it never belonged to this schedule:
+ * that response (`is_catch_up`). A held firing with `may_predate_schedule` is removed instead in two cases:
  * - It was planned over a minute before `changed_ms`, the timetable's last change.
- * - Or it was planned no later than `new_until_s`, and before the cluster knew the schedule id. */
-void job_state_declared(struct job_state *job_state, int64_t changed_ms);
+ * - Or it was planned no later than `new_until_s`, and before the cluster knew the schedule id.
+ * After a removal, it describes the firing in `miss` and returns true. Call it until it returns false. */
+bool job_state_declared(struct job_state *job_state, int64_t changed_ms, struct job_state_miss *miss);
 
 /* The progress of a firing that the ledger (the service's record of firings) shows as open or running. */
 enum job_state_progress {

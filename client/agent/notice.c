@@ -16,8 +16,11 @@ static void handle_declared(struct agent *agent, struct job_state *job_state, co
         }
     }
     job_state->is_accepted = job_state->is_accepted || notice->is_accepted;
-    job_state_declared(
-        job_state, notice->changed_age_ms >= 0 ? agent->now.wall_ms - job_state->early_ms - notice->changed_age_ms : 0);
+    int64_t changed_ms =
+        notice->changed_age_ms >= 0 ? agent->now.wall_ms - job_state->early_ms - notice->changed_age_ms : 0;
+    for (struct job_state_miss miss; job_state_declared(job_state, changed_ms, &miss);) {
+        firing_log_miss(agent, job_state, &miss);
+    }
     if (notice->text[0] != 0) {
         firing_log_timetable(agent, job_state, notice->text);
     } else {

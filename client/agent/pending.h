@@ -51,6 +51,9 @@ struct pending {
     /* Set while the firing is held back, and may not request its lock. It waits for the service's response to the job's
      * declaration, which shows whether the firing belongs to this schedule id. `job_state_declared` ends the wait. */
     bool is_catch_up;
+    /* When the firing was taken up, it was over a minute late, or older than the job's id on this host. Only such a
+     * firing may turn out not to belong to this schedule. */
+    bool may_predate_schedule;
     const char *cancelled_by; /* why the firing was cancelled (a static string); NULL if it was not */
     bool is_accounted;        /* its end is not counted as a skip, as after an attempt here or a change of id */
     bool has_yielded;         /* after a failure, its last process has already let other hosts try first */

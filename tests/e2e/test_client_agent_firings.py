@@ -3,10 +3,12 @@
 import pathlib
 import pwd
 import signal
+import time
 
 import harness
 import marks
 from client_setups import Balancer
+from fake_clock import fake_clock
 from harness import Cluster, check, equal, unique, wait_for
 from test_backup import restore, save
 from test_client_agent import FIRED, YEAR, Agent, fresh, job, known, nodes
@@ -86,6 +88,33 @@ def test_a_restored_service_gets_the_timetables_again():
         restore(backup, node)
         node.start().wait_ready()
         wait_for(lambda: timetable("restored", node), "it is declared again")
+        stop(agent)
+
+
+@marks.unsanitized
+@marks.takes(4)
+def test_a_firing_is_caught_up_if_the_leader_responds_before_it_has_opened_it() -> None:
+    """After a power cut, that state lasts for a moment. Here two nodes whose clocks disagree keep it up until the third one starts."""
+
+    def ahead(hours: int) -> dict[str, str]:
+        return fake_clock(thread_safe=True, FAKETIME=f"+{hours}h")
+
+    with Cluster() as cluster, Balancer([cluster.nodes[0].http_port]) as balancer:
+        first, wrong, last = cluster.start().nodes
+        due = time.gmtime(time.time() + 3600)
+        agent = Agent([job("backup", FIRED, cron=f"{due.tm_min} {due.tm_hour} * * *", timezone="UTC")], endpoints=[balancer.url])
+        wait_for(lambda: timetable("backup", first), "it is declared")
+        stop(agent)
+        cluster.kill()
+        balancer.requests.clear()
+        agent.env |= ahead(2)
+        agent.start()
+        first.start(env=ahead(2))
+        wrong.start(env=ahead(3))
+        wait_for(lambda: b"PUT /schedules/backup/timetable" in balancer.requests, "the agent has read the ledger", 60)
+        equal(first.request("GET", "/schedules/backup/firings").json["firings"], [], "the ledger")
+        last.start(env=ahead(2))
+        equal(agent.wait_lines(seconds=60), [time.strftime("backup %Y-%m-%dT%H:%M:00Z node-a", due)], "what ran")
         stop(agent)
 
 

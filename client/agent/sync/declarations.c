@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/sync/state_file.h"
 #include "agent/sync/sync_private.h"
@@ -24,6 +25,7 @@ enum {
     BLOCKED_MS = 10000,   /* the backoff when no declaration can succeed, as before an upgrade of the service */
     REFUSED_MS = 300000,  /* the delay before a single rejected timetable is tried again */
     DELAYED_MS = 30000,   /* for this long after an outage, a request that timed out may still arrive */
+    REREAD_DOUBLINGS = 6, /* how often the delay between two reads of an incomplete ledger doubles */
     LONE_FAILURES = 4,    /* see is_only_ledger_down; so many tries take longer than an election */
     PATH_BYTES = 5 * BATON_NAME_MAX + 64,
 };
@@ -80,6 +82,7 @@ void declarations_open(struct sync *sync)
     struct declarations *declarations = &sync->declarations;
     declarations->save_due_ms = SYNC_NEVER;
     declarations->resumed = json_object();
+    declarations->incomplete = json_object();
     declarations->legacy = json_object();
     declarations->doubted = json_array();
     declarations->withdrawals = json_array();
@@ -167,6 +170,7 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
             (void)json_array_remove(declarations->withdrawals, i);
         } else {
             (void)json_object_del(declarations->resumed, json_string_value(json_array_get(pair, 1)));
+            (void)json_object_del(declarations->incomplete, json_string_value(json_array_get(pair, 1)));
         }
     }
     free(declarations->list);
@@ -217,6 +221,7 @@ void declarations_confirm(struct sync *sync)
 void declarations_resume(struct sync *sync)
 {
     (void)json_object_clear(sync->declarations.resumed);
+    (void)json_object_clear(sync->declarations.incomplete);
     declarations_confirm(sync);
 }
 
@@ -232,6 +237,7 @@ void declarations_close(struct sync *sync)
 {
     free(sync->declarations.list);
     json_decref(sync->declarations.resumed);
+    json_decref(sync->declarations.incomplete);
     json_decref(sync->declarations.legacy);
     json_decref(sync->declarations.doubted);
     json_decref(sync->declarations.withdrawals);
@@ -290,8 +296,9 @@ static void back_off_blocked(struct sync *sync, int cause, const char *text)
          * lookup shows which id it has, unless the service has no ledger and can never show that. */
         if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
             struct baton_result result;
+            int64_t cursor_s;
             if (cause == 404) { /* even without a ledger, the list of past runs shows whether an id is new */
-                (void)history_read(sync, declarations->list[i].schedule, &result);
+                (void)history_read(sync, declarations->list[i].schedule, &cursor_s, &result);
             }
             answer(sync, &declarations->list[i], -1, "");
         }
@@ -334,17 +341,60 @@ static bool back_off_if_general(struct sync *sync, const struct baton_result *re
 
 /* ---- requests ---- */
 
+/* Returns the wall-clock time: the cluster's if this host's clock is known to be ahead, and otherwise the host's. */
+static int64_t wall_now_s(const struct sync *sync)
+{
+    if (sync->news.booted_ms != 0) {
+        return (sync->news.booted_ms + (int64_t)clock_boot_ms()) / 1000;
+    }
+    return (int64_t)(clock_wall_ms() / 1000);
+}
+
 /* Reads a schedule's history, and notes in `resumed` that this is done. It must precede the declaration, which may
  * change the cron expression and thereby drop the ledger's open records. Returns false if all requests have to back
- * off. */
+ * off.
+ *
+ * A new leader responds before it has opened the firings that came due during the outage. If the cursor shows such a
+ * firing, the schedule is noted in `incomplete`, for reread_next. */
 static bool read_history(struct sync *sync, const char *schedule)
 {
     struct baton_result result;
-    bool goes_on = history_read(sync, schedule, &result) == BATON_OK || !back_off_if_general(sync, &result);
-    if (goes_on) {
-        (void)json_object_set_new(sync->declarations.resumed, schedule, json_true());
+    int64_t now_s = wall_now_s(sync);
+    int64_t cursor_s;
+    if (history_read(sync, schedule, &cursor_s, &result) != BATON_OK && back_off_if_general(sync, &result)) {
+        return false;
     }
-    return goes_on;
+    (void)json_object_set_new(sync->declarations.resumed, schedule, json_true());
+    if (cursor_s <= now_s) {
+        (void)json_object_set_new(sync->declarations.incomplete, schedule, json_integer(now_s));
+    }
+    return true;
+}
+
+/* Reads one incomplete ledger again, if that is due. Returns the time at which to call it again. Only the firings up
+ * to the first read matter, because the loop plans the later ones itself. */
+static uint64_t reread_next(struct sync *sync)
+{
+    struct declarations *declarations = &sync->declarations;
+    uint64_t due_ms = SYNC_NEVER;
+    for (size_t i = 0; i < declarations->count && json_object_size(declarations->incomplete) > 0; i++) {
+        struct declaration *declaration = &declarations->list[i];
+        const json_t *until_s = json_object_get(declarations->incomplete, declaration->schedule);
+        if (until_s == NULL) {
+            continue;
+        }
+        if (clock_boot_ms() < declaration->reread_ms) {
+            due_ms = MIN(due_ms, declaration->reread_ms);
+            continue;
+        }
+        if (history_reread(sync, declaration->schedule, json_integer_value(until_s))) {
+            (void)json_object_del(declarations->incomplete, declaration->schedule);
+        }
+        declaration->reread_ms = clock_boot_ms() + ((uint64_t)RETRY_FIRST_MS << declaration->rereads);
+        declaration->rereads += declaration->rereads < REREAD_DOUBLINGS;
+        return 0;
+    }
+    return due_ms;
 }
 
 static void take_timetable(struct sync *sync, struct declaration *declaration, const json_t *timetable)
@@ -579,11 +629,12 @@ uint64_t declarations_work(struct sync *sync)
         }
         due_ms = declarations->list[i].due_ms < due_ms ? declarations->list[i].due_ms : due_ms;
     }
-    /* Withdrawals come last. If the holder's name has changed, withdrawing under the old name before declaring under
+    /* Withdrawals follow the declarations. If the holder's name has changed, withdrawing under the old name before declaring under
      * the new one could delete the timetable. */
     if (json_array_size(declarations->withdrawals) > 0) {
         withdraw_first(sync);
         return 0;
     }
-    return due_ms;
+    uint64_t reread_ms = reread_next(sync);
+    return MIN(due_ms, reread_ms);
 }

@@ -3,6 +3,7 @@
  * is a time at which a job is due. */
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
@@ -44,37 +45,43 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
     }
 }
 
-/* Finds out since when the cluster has known a schedule whose ledger is empty. `*since_s` gets the earlier of its
- * oldest run and its timetable's next firing, or INT64_MAX if it has neither. The timetable may have been declared only
- * just now, so it proves nothing about the time before that firing. */
-static enum baton_status find_known_since(struct sync *sync, const char *schedule, int64_t *since_s,
-                                          struct baton_result *result)
+/* Reads the timetable's *cursor*, its first firing that the service has not opened yet. `*cursor_s` is INT64_MAX if
+ * there is no such firing, or no timetable. */
+static enum baton_status read_cursor(struct sync *sync, const char *schedule, int64_t *cursor_s,
+                                     struct baton_result *result)
 {
-    json_t *response = NULL;
-    enum baton_status status = get(sync, schedule, "/runs", &response, result);
-    *since_s = earliest_s(json_object_get(response, "runs"));
-    json_decref(response);
-    if (status != BATON_OK) {
-        return status;
+    json_t *timetable = NULL;
+    enum baton_status status = get(sync, schedule, "/timetable", &timetable, result);
+    if (!datetime_parse(result_string(timetable, "next_at"), cursor_s)) {
+        *cursor_s = INT64_MAX;
     }
-    int64_t next_s;
-    status = get(sync, schedule, "/timetable", &response, result);
-    if (datetime_parse(result_string(response, "next_at"), &next_s) && next_s < *since_s) {
-        *since_s = next_s;
-    }
-    json_decref(response);
+    json_decref(timetable);
     return result->http_status == 404 ? BATON_OK : status;
 }
 
-enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result)
+/* Reads the cursor, and then the ledger. In this order, the ledger has every firing before `*cursor_s`. The caller
+ * decrefs `*ledger`. */
+static enum baton_status read_ledger(struct sync *sync, const char *schedule, int64_t *cursor_s, json_t **ledger,
+                                     struct baton_result *result)
+{
+    enum baton_status status = read_cursor(sync, schedule, cursor_s, result);
+    return status == BATON_OK ? get(sync, schedule, "/firings?limit=32", ledger, result) : status;
+}
+
+enum baton_status history_read(struct sync *sync, const char *schedule, int64_t *cursor_s, struct baton_result *result)
 {
     struct sync_notice notice = {.kind = SYNC_HISTORY};
     json_t *ledger = NULL;
-    enum baton_status status = get(sync, schedule, "/firings?limit=32", &ledger, result);
+    enum baton_status status = read_ledger(sync, schedule, cursor_s, &ledger, result);
     const json_t *firings = json_object_get(ledger, "firings");
     bool lacks_ledger = result->http_status == 404; /* 0.3.0 has no ledger, but does list runs */
     if ((status == BATON_OK || lacks_ledger) && earliest_s(firings) == INT64_MAX) {
-        status = find_known_since(sync, schedule, &notice.planned_s, result);
+        /* The timetable may have been declared only just now, so it proves nothing about the time before its cursor. */
+        json_t *runs = NULL;
+        status = get(sync, schedule, "/runs", &runs, result);
+        int64_t first_run_s = earliest_s(json_object_get(runs, "runs"));
+        notice.planned_s = MIN(first_run_s, *cursor_s);
+        json_decref(runs);
     }
     if (status == BATON_OK) {
         result_clean(notice.schedule, sizeof notice.schedule, schedule);
@@ -83,4 +90,15 @@ enum baton_status history_read(struct sync *sync, const char *schedule, struct b
     }
     json_decref(ledger);
     return status;
+}
+
+bool history_reread(struct sync *sync, const char *schedule, int64_t until_s)
+{
+    struct baton_result result;
+    json_t *ledger = NULL;
+    int64_t cursor_s;
+    bool is_read = read_ledger(sync, schedule, &cursor_s, &ledger, &result) == BATON_OK;
+    notify_open_firings(sync, schedule, json_object_get(ledger, "firings"));
+    json_decref(ledger);
+    return is_read && cursor_s > until_s;
 }

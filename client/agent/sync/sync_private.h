@@ -26,6 +26,8 @@ struct declaration {
     json_t *details;
     bool has_legacy_id;
     uint64_t due_ms;
+    uint64_t reread_ms; /* when to read the ledger again, if the schedule is in `incomplete` */
+    unsigned rereads;
     bool is_answered; /* SYNC_DECLARED has been sent to the loop */
     bool is_accepted; /* the service has accepted it, so repetitions are sent with "replace": false */
     bool is_unmarked; /* the service accepted it only without CRON_DST_MARKER */
@@ -35,6 +37,7 @@ struct declarations {
     struct declaration *list;
     size_t count;
     json_t *resumed;           /* the set of schedules whose ledger was read */
+    json_t *incomplete;        /* those whose ledger lacked due firings; maps each to the time of that read, in s */
     json_t *withdrawals;       /* timetables to withdraw: an array of [holder, schedule] */
     json_t *legacy;            /* maps each legacy id to its `legacy` object (see sync_configure) */
     bool needs_lookup;         /* the legacy ids must be looked up before anything is declared or withdrawn */
@@ -141,8 +144,11 @@ uint64_t declarations_retry_save(struct sync *sync);
 void declarations_close(struct sync *sync);
 
 /* history.c: reads the past firings and runs of `schedule` from the service, and sends SYNC_HISTORY and SYNC_OPEN. If
- * it fails, `result` describes the request that failed. */
-enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result);
+ * it fails, `result` describes the request that failed. `*cursor_s` gets the first firing that the ledger may have
+ * lacked, or INT64_MAX. */
+enum baton_status history_read(struct sync *sync, const char *schedule, int64_t *cursor_s, struct baton_result *result);
+/* Reads the ledger again, and sends only SYNC_OPEN. Returns whether the ledger had every firing up to `until_s`. */
+bool history_reread(struct sync *sync, const char *schedule, int64_t until_s);
 
 /* legacy_lookup.c */
 /* Finds out for which legacy ids the cluster has a timetable. Sends a SYNC_LEGACY_ID for each id that the agent uses

@@ -96,6 +96,101 @@ SCENARIO(a_delayed_declaration_does_not_bring_back_a_job_that_was_removed_during
     expect(timetable_of("old") == NULL);
 }
 
+/* ---- an agent that starts during an outage ---- */
+
+/* Cuts the power from now until 03:10. The agent and two nodes are back first. Their leader responds, but opens no firing, because the
+ * two clocks disagree. The third node ends that state when it starts. */
+static void cut_power_until_a_leader_responds(struct agent *agent)
+{
+    agent_kill(agent);
+    for (int i = 0; i < 3; i++) {
+        node_kill(i);
+    }
+    advance_to("03:10");
+    agent_launch(agent);
+    node_start(0);
+    node_start(1);
+    node_step_clock(1, MINUTE_MS);
+    advance_to("03:11");
+}
+
+SCENARIO_WITH_NODES(an_agent_catches_up_on_firings_that_the_leader_opens_after_its_first_response, 3)
+{
+    struct agent *a = agent_start("a", "defaults: {shell: work 1m}\njobs:\n"
+                                       "- {job: plain, " NIGHTLY "}\n"
+                                       "- {job: child, " NIGHTLY ", after: plain}\n"
+                                       "- {job: windowed, " NIGHTLY ", window: 5h}\n"
+                                       "- {job: made-up, " NIGHTLY ", window: 5h, misfire: run}\n"
+                                       "- {job: rolling, " NIGHTLY ", hosts: each}\n"
+                                       "- {job: closed, " NIGHTLY ", window: 5m}\n"
+                                       "- {job: paused, " NIGHTLY "}\n");
+    pause_job("paused");
+    cut_power_until_a_leader_responds(a);
+    expect(firing_of("plain", "03:00") == NULL);
+    node_start(2);
+    advance_to("03:12");
+    resume_job("paused");
+    proxy_clear_log();
+    advance_to("03:20");
+    const char *const caught_up[] = {"plain", "child", "windowed", "made-up", "rolling@a"};
+    for (int i = 0; i < 5; i++) {
+        expect_firing(caught_up[i], "03:00", "{'state': 'succeeded', 'attempts': 1}");
+    }
+    expect_int(execution_count(NULL), 5);
+    expect_lacks(proxy_log(), "/firings");
+}
+
+SCENARIO_WITH_NODES(a_reload_does_not_end_the_wait_for_a_firing_to_be_opened, 3)
+{
+    struct agent *a = agent_start("a", "jobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
+    cut_power_until_a_leader_responds(a);
+    agent_reload(a, "jobs: [{job: backup, " NIGHTLY ", shell: work 2m}]");
+    node_start(2);
+    advance_to("03:15");
+    expect_runs("backup 03:00 on a at 03:11..03:11:20");
+}
+
+#define MOVED(cron)                                                                                                    \
+    "defaults: {shell: work 1m}\njobs:\n"                                                                              \
+    "- {job: plain, cron: '" cron "'}\n"                                                                               \
+    "- {job: child, cron: '" cron "', after: plain}\n"                                                                 \
+    "- {job: overlapping, cron: '" cron "', window: 30h}\n"                                                            \
+    "- {job: made-up, cron: '" cron "', window: 5h, misfire: run}\n"                                                   \
+    "- {job: rolling, cron: '" cron "', hosts: each}\n"
+
+/* The jobs move from 04:00 to 03:00, and the service is down until 03:05. */
+static struct agent *start_with_moved_jobs_at(const char *time)
+{
+    struct agent *a = agent_start("a", MOVED("0 4 * * *"));
+    agent_stop(a);
+    node_kill(0);
+    agent_edit(a, MOVED("0 3 * * *"));
+    advance_to(time);
+    agent_launch(a);
+    advance_to("03:05");
+    node_start(0);
+    advance_to("04:05");
+    return a;
+}
+
+SCENARIO(a_moved_job_that_was_on_time_runs_after_the_outage)
+{
+    start_with_moved_jobs_at("03:00:05");
+    const char *const moved[] = {"plain", "child", "overlapping", "made-up", "rolling@a"};
+    for (int i = 0; i < 5; i++) {
+        expect_firing(moved[i], "03:00", "{'state': 'succeeded'}");
+    }
+    expect_int(execution_count(NULL), 5);
+}
+
+SCENARIO(a_moved_job_that_was_late_is_skipped_with_a_log_line)
+{
+    const struct agent *a = start_with_moved_jobs_at("03:02");
+    expect_no_runs();
+    expect_contains(log_of(a), "schedule made-up skipped — it was due before the job had this id or timetable");
+    expect_lacks(warnings_of(a), "skipped");
+}
+
 /* ---- a job that may reboot ---- */
 
 #define UPGRADE "hosts: each, shell: work 7m, reboot_if: 'true', reboot_command: 'true', verify: is-up"

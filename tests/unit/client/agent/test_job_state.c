@@ -41,10 +41,17 @@ static void scene_make(struct scene *scene)
     scene->job_state.job = &scene->job;
 }
 
+static void declare(struct scene *scene, int64_t changed_ms)
+{
+    for (struct job_state_miss miss; job_state_declared(&scene->job_state, changed_ms, &miss);) {
+        assert_true(miss.predates_schedule);
+    }
+}
+
 static void scene_begin(struct scene *scene)
 {
     job_state_begin(&scene->job_state, &scene->now);
-    job_state_declared(&scene->job_state, 0);
+    declare(scene, 0);
 }
 
 static void scene_end(struct scene *scene)
@@ -78,7 +85,7 @@ static bool step(struct scene *scene, struct action *action)
 {
     struct job_state_miss miss;
     *action = (struct action){0};
-    if (job_state_advance(&scene->job_state, &scene->now, &miss)) {
+    if (job_state_advance(&scene->job_state, &scene->now, &miss) && !miss.predates_schedule) {
         (void)snprintf(action->what, sizeof action->what, "skip %s", outcome_skip_names[miss.reason]);
         memcpy(action->occurrence, miss.occurrence, sizeof miss.occurrence);
         return true;
@@ -463,7 +470,7 @@ static void test_a_catch_up_waits_for_the_age_of_the_expression(void **state)
         pass(&scene, 5 * HOUR_S, 0);
         job_state_begin(&scene.job_state, &scene.now);
         expect(&scene, "", 0);
-        job_state_declared(&scene.job_state, (MIDNIGHT_S + 3 * HOUR_S + after_s) * INT64_C(1000));
+        declare(&scene, (MIDNIGHT_S + 3 * HOUR_S + after_s) * INT64_C(1000));
         expect(&scene, after_s == 60 ? "start" : "", 3);
         scene_end(&scene);
     }
@@ -568,7 +575,7 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
         job_state_begin(&scene.job_state, &scene.now);
         assert_false(i % 2 == 0 && job_state_advance(&scene.job_state, &scene.now, &miss)); /* in either order */
         scene.job_state.known_since_s = cases[i / 2].known_since_s;
-        job_state_declared(&scene.job_state, 0);
+        declare(&scene, 0);
         expect(&scene, cases[i / 2].wanted, 3);
         scene_end(&scene);
     }
