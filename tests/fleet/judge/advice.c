@@ -214,6 +214,32 @@ static int64_t job_find_backlog_end(const struct job *job, int64_t at_ms)
     return end_ms;
 }
 
+/* Whether a host was still running at the end of the round, while another host had not started. */
+static bool round_is_cut_short(const struct firing *firing)
+{
+    bool is_running = false;
+    bool is_waiting = false;
+    for (const struct turn *turn = firing->turns; turn < firing->turns + MACHINES_MAX; turn++) {
+        is_running |= turn->unlocked_ms > firing->closes_ms;
+        is_waiting |= turn->is_possible && turn->attempts == 0;
+    }
+    return is_running && is_waiting;
+}
+
+/* The latest due time of the firings that the advice relies on. Without a `window`, the next firing ends a round that is under way,
+ * and the hosts that were waiting run in the new round. Excuse: default-window. */
+static int64_t job_find_last_due(const struct job *job, int64_t at_ms)
+{
+    for (size_t i = 0; i < job_count_firings(job, at_ms); i++) {
+        const struct firing *firing = &job->firings[i];
+        if (firing->id.trigger == 0 && !spec_has_window(firing->spec) && firing->closes_ms > at_ms &&
+            round_is_cut_short(firing)) {
+            return firing->closes_ms;
+        }
+    }
+    return at_ms;
+}
+
 static struct breach breach_make_for_advice(const struct history *history, const char *rule,
                                             const struct journal_entry *entry, const struct finding *finding)
 {
@@ -335,7 +361,8 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     int job = history_find_job(history, finding->name);
     int64_t effect_ms = action_find_effect(history, entry, finding->next, &has_run);
     if (job != NONE) {
-        effect_ms = time_max(effect_ms, job_find_backlog_end(&history->jobs[job], entry->at_ms));
+        const int64_t last_due_ms = job_find_last_due(&history->jobs[job], entry->at_ms);
+        effect_ms = time_max(effect_ms, job_find_backlog_end(&history->jobs[job], last_due_ms));
     }
     /* While a run of the job or of an ancestor is waiting or under way, the advice only shows it. That run may have ended
      * by the time the operator follows the advice. Excuse: run-pending. */

@@ -1025,6 +1025,28 @@ static void advised_parent_fills_window(struct builder *builder, bool is_broken)
         (struct firing_id){.trigger = 1};
 }
 
+/* The advice releases the child's round at minute 105. If a is still running at the next firing, b and c had no turn yet, and
+ * get it in the next round. */
+static void next_round_completes_advice(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    make_child(builder);
+    builder->job->period_ms = HOUR_MS;
+    builder->job->offset_ms = 0;
+    builder->job->window_ms = 0;
+    add_run(builder, OTHER, A, 60, 61, COMMAND_FAILED);
+    advise(builder, 90, 160, "baton trigger other");
+    add_probes(builder, 160, END, "ok", "");
+    struct action *trigger = add_advice(builder, 100, VERB_TRIGGER);
+    trigger->job = OTHER;
+    trigger->trigger = 1;
+    trigger->line = builder_copy_text(builder, "baton trigger other");
+    add_run(builder, OTHER, A, 100, 105, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    add_run(builder, JOB, A, 110, is_broken ? 112 : 125, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, 125, 140, COMMAND_SUCCEEDED)->firing.planned_ms = minute(120);
+    add_run(builder, JOB, C, 140, 160, COMMAND_SUCCEEDED)->firing.planned_ms = minute(120);
+}
+
 static void advice_leaves_out_fallen_host(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -1338,6 +1360,7 @@ static const struct test_case cases[] = {
     CASE(problem_omits_pause, "5.pause-not-shown", "cause-overdue"),
     CASE(advice_shows_absent_pause, "5.advice-does-not-clear", "next-is-freezes"),
     CASE(advised_parent_fills_window, "5.advice-does-not-clear", "child"),
+    CASE(next_round_completes_advice, "5.advice-does-not-clear", "rolling"),
     CASE(advice_leaves_out_fallen_host, "5.advice-passes-missing-host", "next-is-resume"),
     CASE(advice_overtakes_canary, "5.advice-passes-missing-host", "next-is-trigger"),
     CASE(problem_outlasts_calm, "5.red-after-calm", "job"),
