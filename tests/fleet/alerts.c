@@ -15,6 +15,7 @@ enum {
 static struct {
     struct machine machines[NOTIFIERS];
     pid_t notifiers[NOTIFIERS]; /* 0: it does not run */
+    bool is_enabled[NOTIFIERS]; /* it runs while its machine is on */
     bool refuses;
 } alerts;
 
@@ -32,7 +33,8 @@ void notifier_set(int index, bool is_on)
         .environment = (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
         .slack_ms = POLL_SLACK_MS,
         .exited = notifier_exited};
-    if (is_on == (alerts.notifiers[index] != 0)) {
+    alerts.is_enabled[index] = is_on;
+    if (!alerts.machines[index].is_on || is_on == (alerts.notifiers[index] != 0)) {
         return;
     }
     if (!is_on) {
@@ -40,6 +42,24 @@ void notifier_set(int index, bool is_on)
     }
     alerts.notifiers[index] = is_on ? machine_spawn(&alerts.machines[index], &program) : 0;
     record((struct journal_entry){.kind = ENTRY_NOTIFIER, .node = index, .is_on = is_on});
+}
+
+void notifier_set_power(int index, bool is_on)
+{
+    struct machine *machine = &alerts.machines[index];
+    if (is_on == machine->is_on) {
+        return;
+    }
+    if (is_on) {
+        machine_power_on(machine);
+        notifier_set(index, alerts.is_enabled[index]);
+        return;
+    }
+    machine_power_off(machine);
+    if (alerts.notifiers[index] != 0) {
+        alerts.notifiers[index] = 0;
+        record((struct journal_entry){.kind = ENTRY_NOTIFIER, .node = index, .is_on = false});
+    }
 }
 
 void alerts_open(void)

@@ -21,6 +21,7 @@ struct node {
     struct sim_node *machine;
     const struct machine *host; /* NULL: it has a machine of its own */
     bool is_enabled;            /* it runs while its host is on */
+    bool lacks_power;           /* its machine is off */
     struct loop loop;
     struct log log;
     struct listener listener;
@@ -208,7 +209,7 @@ void node_start(int index)
     struct node *node = &cluster.nodes[index];
     struct error_text error;
     node->is_enabled = true;
-    if (node->machine->running || (node->host != NULL && !node->host->is_on)) {
+    if (node->machine->running || node->lacks_power || (node->host != NULL && !node->host->is_on)) {
         return;
     }
     sim_node_power_on(node->machine);
@@ -260,13 +261,21 @@ void node_kill(int index)
     node_end(index, SIM_KILLED);
 }
 
+void node_set_power(int index, bool is_on)
+{
+    cluster.nodes[index].lacks_power = !is_on;
+    if (!is_on) {
+        node_end(index, SIM_POWER_LOSS);
+    } else if (cluster.nodes[index].is_enabled) {
+        node_start(index);
+    }
+}
+
 static void nodes_follow_power(const struct machine *host)
 {
     for (int i = 0; i < cluster.node_count; i++) {
-        if (cluster.nodes[i].host == host && !host->is_on) {
-            node_end(i, SIM_POWER_LOSS);
-        } else if (cluster.nodes[i].host == host && cluster.nodes[i].is_enabled) {
-            node_start(i);
+        if (cluster.nodes[i].host == host) {
+            node_set_power(i, host->is_on);
         }
     }
 }

@@ -35,6 +35,7 @@ void node_place(int index, struct machine *host);
 
 void node_start(int index);                  /* as soon as its host is on */
 void node_kill(int index);                   /* no boot of its host starts it again */
+void node_set_power(int index, bool is_on);  /* a node on a host follows the host instead */
 void node_pause(int index, int64_t ms);      /* 0 ends it */
 void node_step_clock(int index, int64_t ms); /* its wall clock */
 

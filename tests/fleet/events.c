@@ -4,7 +4,7 @@
  * events are aimed at a firing or at a running command, and come in series that concern one job and its relatives. */
 #include "incidents.h"
 
-enum { NIGHT_RNG_STREAM = 102 };
+enum { NIGHT_RNG_STREAM = 102, BLACKOUT_RNG_STREAM = 103 };
 
 static struct {
     unsigned weights[EVENT_KINDS_MAX];
@@ -282,6 +282,29 @@ static void night_plan(void)
     after(night.end_ms - duration_ms - os_now_ms(), night_await, copy_of(&night, sizeof night));
 }
 
+/* Half of the blackouts begin shortly before a job's firing, if that comes within an hour. */
+static void blackout_draw(void *arg)
+{
+    (void)arg;
+    const struct event_kind *kind = &event_kinds[event_kind_find("blackout")];
+    struct incident *blackout = incident_draw(kind, &fleet.hosts[0], (int)draw(0, fleet.journal.job_count - 1));
+    int64_t lead_ms = firing_lead_ms(blackout->job);
+    after(lead_ms < HOUR_MS && chance(50) ? lead_ms : 0, incident_begin, blackout);
+}
+
+/* Up to three blackouts. Their times come from a stream of their own, so a seed's history is the same up to the first.
+ * The fixed seeds get none, because the planted bugs depend on their histories. */
+static void blackouts_plan(void)
+{
+    struct rng rng;
+    rng_seed(&rng, fleet.options.seed, BLACKOUT_RNG_STREAM);
+    uint64_t count = fleet.options.seed > FIXED_SEEDS ? rng_below(&rng, 4) : 0;
+    for (uint64_t i = 0; i < count; i++) {
+        after((int64_t)rng_between(&rng, 5 * MINUTE_MS, (uint64_t)(fleet.options.hours * HOUR_MS)), blackout_draw,
+              NULL);
+    }
+}
+
 void events_begin(void)
 {
     CHECK(event_kind_count <= EVENT_KINDS_MAX);
@@ -290,6 +313,7 @@ void events_begin(void)
         events.total_weight = events.weights[event_kind_find(fleet.options.event)] = 1;
     } else {
         night_plan();
+        blackouts_plan();
     }
     while (events.total_weight == 0) {
         for (size_t i = 0; i < event_kinds_drawn(fleet.options.seed); i++) {

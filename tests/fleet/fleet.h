@@ -34,6 +34,8 @@ struct host {
     int64_t ahead_ms;           /* the error of its clock, beyond the usual skew */
     bool is_retired;
     bool is_shutting_down; /* for a job's reboot */
+    bool lacks_power;      /* in a blackout */
+    bool boots_with_power; /* it would be on without the blackout */
     bool awaits_boot;
     bool stalls_boot;
     bool dies_in_reboot;
@@ -107,9 +109,10 @@ int host_index(const struct host *host);
 bool host_has_node(const struct host *host);
 bool host_may_leave(const struct host *host); /* for good */
 void host_deploy(void *host);                 /* writes its file as planned, and reloads its agent */
-void host_boot(struct host *host);
+void host_boot(struct host *host);            /* as soon as it has power */
 void host_power_off(struct host *host);
-void host_reboot(struct host *host); /* as reboot_command does */
+void host_set_power(int index, bool is_on); /* for a blackout */
+void host_reboot(struct host *host);        /* as reboot_command does */
 void host_stall_boot(struct host *host, bool is_on);
 void host_start_agent(struct host *host); /* as soon as it can */
 void host_stop_agent(struct host *host, int signal_number);
@@ -128,7 +131,8 @@ void runs_observe(const struct event *event);
 enum { NOTIFIERS = 2 };
 void alerts_open(void);
 int alerts_receive(const char *url, const char *body);
-void notifier_set(int index, bool is_on);
+void notifier_set(int index, bool is_on); /* it starts as soon as its machine has power */
+void notifier_set_power(int index, bool is_on);
 void receiver_set(bool accepts);
 
 /* ---- probe.c ---- */

@@ -181,6 +181,10 @@ int host_add(const struct host *original)
 
 void host_boot(struct host *host)
 {
+    if (host->lacks_power) {
+        host->boots_with_power = true;
+        return;
+    }
     if (!host->machine.is_on) {
         machine_power_on(&host->machine);
         host->loaded = NULL;
@@ -200,6 +204,20 @@ void host_power_off(struct host *host)
         machine_power_off(&host->machine);
     }
     host->is_shutting_down = false;
+}
+
+/* A retired host or a clone stays off. */
+void host_set_power(int index, bool is_on)
+{
+    struct host *host = &fleet.hosts[index];
+    host->lacks_power = !is_on;
+    if (!is_on) {
+        host->boots_with_power = host->machine.is_on;
+        host_power_off(host);
+    } else if (host->boots_with_power && !host->is_retired) {
+        host->boots_with_power = false;
+        host_boot(host);
+    }
 }
 
 /* ---- a job's reboot ---- */

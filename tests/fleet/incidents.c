@@ -627,15 +627,15 @@ const struct event_kind event_kinds[] = {
     /* The fixed seeds draw only the kinds above. */
     {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
     {"policy", policy_type, policy_rm_type, .most_ms = 12 * HOUR_MS},
-    /* No seed draws this kind. events.c gives each seed one such night. */
+    /* No seed draws these kinds among the others. events.c plans them with random streams of their own. */
     {"maintenance night", night_type, unfreeze_type, .is_intended = true, .stops_hosts = true, .most_ms = 4 * HOUR_MS},
+    {"blackout", blackout_begin, blackout_end, .most_ms = 6 * HOUR_MS},
 };
 const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
 
 /* One more kind changes every draw of a seed. The fixed seeds of run.sh keep their histories, and so their running time. */
 size_t event_kinds_drawn(uint64_t seed)
 {
-    enum { FIXED_SEEDS = 16 };
     return (size_t)event_kind_find(seed <= FIXED_SEEDS ? "planned pause" : "maintenance night");
 }
 

@@ -4,6 +4,8 @@
 
 #include "fleet.h"
 
+enum { FIXED_SEEDS = 16 }; /* run.sh simulates the seeds from 1 to this */
+
 struct incident;
 
 struct event_kind {
@@ -28,8 +30,9 @@ struct incident {
     int node;
     bool is_everywhere; /* on all hosts, all nodes, or for all of the job */
     int64_t duration_ms;
-    int64_t start_ms; /* of a planned pause */
-    int64_t end_ms;   /* once it has begun, unless a repair ends it earlier */
+    int64_t start_ms;  /* of a planned pause */
+    int64_t spread_ms; /* a blackout's machines return within this time before its end */
+    int64_t end_ms;    /* once it has begun, unless a repair ends it earlier */
     bool has_ended;
 };
 
@@ -37,5 +40,10 @@ extern const struct event_kind event_kinds[];
 extern const size_t event_kind_count;
 int event_kind_find(const char *name);   /* its index, or NONE */
 size_t event_kinds_drawn(uint64_t seed); /* how many of the first kinds that seed draws from */
+
+/* ---- blackout.c ---- */
+
+bool blackout_begin(struct incident *incident); /* false: another one lasts */
+void blackout_end(struct incident *incident);
 
 #endif

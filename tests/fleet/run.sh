@@ -25,4 +25,7 @@ fi
 # They have no planned pauses, and no policies.
 "$program" --from 2 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event policy "$@" || exit
 "$program" --from 2 --seeds 3 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event 'planned pause' "$@" || exit
+# They have no blackouts.
+"$program" --from 6 --hours 6 --hosts 2 --jobs 8 --nodes 1 --event blackout "$@" || exit
+"$program" --from 22 --hours 4 --hosts 3 --jobs 8 --nodes 3 --event blackout "$@" || exit
 exec "$program" --from 1 --seeds "${BATON_FLEET_SEEDS:-16}" --workers "$(nproc)" "$@"

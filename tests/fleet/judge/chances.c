@@ -111,6 +111,12 @@ static bool firing_may_be_skipped(const struct history *history, const struct fi
     return false;
 }
 
+/* Whether the service was down for as long as the firing was on time. */
+static bool firing_is_due_in_outage(const struct history *history, const struct firing *firing)
+{
+    return !spans_touch(history->service, firing->due_ms - EDGE_MS, firing->due_ms + spec_find_on_time(firing->spec));
+}
+
 /* Until when an agent that starts or thaws late takes the firing up. Otherwise `misfire: skip` holds it back.
  * Excuse: misfire-skip. */
 static int64_t firing_find_catch_up(const struct history *history, const struct firing *firing)
@@ -122,7 +128,8 @@ static int64_t firing_find_catch_up(const struct history *history, const struct 
         (spec_waits_for_window(spec) && was_waiting && !firing_may_be_skipped(history, firing))) {
         return NEVER;
     }
-    return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
+    bool is_caught_up = spec->is_rolling || spec->runs_misfire || firing_is_due_in_outage(history, firing);
+    return is_caught_up ? firing->due_ms + spec->period_ms : 0;
 }
 
 /* Without a window, a firing that comes due during a drain or reboot waits for an hour. NEVER: none has lasted that long.

@@ -448,6 +448,17 @@ static void agents_start_late(struct builder *builder, bool is_broken)
     }
 }
 
+/* The agents must catch up only if the service was down at the firing too. */
+static void agents_start_after_blackout(struct builder *builder, bool is_broken)
+{
+    for (int machine = A; machine <= C; machine++) {
+        add_event(builder, 50, ENTRY_AGENT_KILLED, machine, true);
+        add_event(builder, 70, ENTRY_AGENT_STARTED, machine, true);
+    }
+    add_event(builder, 50, ENTRY_SERVICE, NONE, false);
+    add_event(builder, is_broken ? 75 : 55, ENTRY_SERVICE, NONE, true);
+}
+
 static void clone_starts_after_skip(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -1292,6 +1303,7 @@ static const struct test_case cases[] = {
     CASE(blocked_firing_is_skipped, "4.firing-not-started", "waited-for-pause"),
     CASE(min_hold_fills_window, "4.firing-not-started", "waited-for-min-hold"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
+    CASE(agents_start_after_blackout, "4.firing-not-started", "waited-for-service"),
     CASE(clone_starts_after_skip, "4.firing-not-started", "clone"),
     CASE(clocks_stay_wrong, "4.firing-not-started", "single"),
     CASE(group_pause_fills_window, "4.firing-not-started", "single"),
