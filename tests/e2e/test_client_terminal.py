@@ -47,6 +47,11 @@ def test_a_trigger_says_how_to_start_a_job_without_an_agent() -> None:
     name = out.split()[1]
     check(code == OK and f"run its baton run line with the extra option --occurrence {name}, on one host" in error, error)
     equal(client.done(*line, "--occurrence", name, "--", "echo", "ran"), "ran\n", "the advised line")
+    client.done("pause", wrapped, "--for", "1h")
+    for options, when in (((), "when it no longer waits,"), (("--force",), "now")):
+        error = client.run("trigger", wrapped, *options)[2]
+        check(f"{when} run its baton run line" in error, error)
+    client.done("resume", wrapped)
 
     client.done("schedule", "set", unused, "--cron", "0 0 1 1 *")
     shown = client.on_terminal("trigger", unused, columns=200)

@@ -27,17 +27,21 @@ struct trigger {
     bool waits;
 };
 
-static void parents_warn(const struct request *request, const json_t *job)
+/* Returns whether the trigger waits for a parent. */
+static bool parents_warn(const struct request *request, const json_t *job)
 {
+    bool waits = false;
     const json_t *parents = json_object_get(json_object_get(job, "constraints"), "after");
     for (size_t i = 0; json_is_string(json_array_get(parents, i)); i++) {
         const char *id = json_string_value(json_array_get(parents, i));
         json_t *parent = lookup_peek_job(request, id);
         if (!result_has_string(parent, "state", "ok") || field_flag(parent, "running")) {
             command_complain("the trigger waits until %s has succeeded: see baton status %s", id, id);
+            waits = true;
         }
         json_decref(parent);
     }
+    return waits;
 }
 
 static bool job_shows_run(const json_t *job)
@@ -83,12 +87,19 @@ static bool is_declared_by_host(const struct request *request)
  *
  * If no host has declared the timetable, the caller may be a program that serves its own triggers and treats any text
  * on standard error as a failure. Only a terminal gets the advice then. */
-static void start_advise(const struct request *request, const json_t *job, const json_t *opened, bool is_rerun)
+static void start_advise(const struct request *request, const json_t *job, const json_t *opened,
+                         const struct trigger *trigger, bool has_obstacle)
 {
     static const char lead[] = "no agent has this job, so the trigger starts nothing by itself";
     bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
     const char *where = is_rolling ? "on each host that should run it" : "on one host";
-    const char *when = !is_rolling && field_flag(job, "running") ? "when its lock is free," : "now";
+    bool is_rerun = trigger->firing != NULL;
+    const char *when = "now";
+    if (has_obstacle) {
+        when = "when it no longer waits,";
+    } else if (!is_rolling && field_flag(job, "running")) {
+        when = "when its lock is free,";
+    }
     if (field_flag(job, "scripted")) {
         if (!is_rerun) { /* rerun_warn has advised a plain trigger instead */
             command_complain("%s: %s run its script %s", lead, when, where);
@@ -100,15 +111,17 @@ static void start_advise(const struct request *request, const json_t *job, const
     }
 }
 
-static void obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
+/* Returns whether the trigger has to wait for an obstacle. */
+static bool obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
 {
     static const char lead[] = "the trigger waits, because the job is";
     const char *id = request->arguments.list[0];
     json_t *overview = request_peek(request->client, request_path("/status?limit=1&prefix=", id, ""));
-    if (field_flag(overview, "restored")) {
+    bool waits = field_flag(overview, "restored");
+    if (waits) {
         command_complain("the trigger waits for the end of the pause after a restore: see baton status");
     } else if (!trigger->is_forced) {
-        (void)status_item_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
+        waits = status_item_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
     }
     json_decref(overview);
     const json_t *halt = json_object_get(job, "halt");
@@ -116,7 +129,7 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
                        ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
                        : result_has_string(halt, "host", strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL);
     if (!retries) {
-        (void)status_item_warn_of_halt(job, lead);
+        waits |= status_item_warn_of_halt(job, lead);
     }
     const json_t *hosts = json_object_get(job, "hosts");
     bool has_host = json_array_size(hosts) == 0 && !result_has_string(job, "state", "no_host");
@@ -132,10 +145,11 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     /* A job with `after` waits for other jobs, its parents. For a rerun, their past firings count and not their present
      * state, so there is no warning about them. */
     if (trigger->firing == NULL) {
-        parents_warn(request, job);
+        waits |= parents_warn(request, job);
     } else {
         rerun_warn(job, id);
     }
+    return waits || !has_host;
 }
 
 /* Whether the host that caused the halt is running the job again. If that run succeeds, the halt ends. */
@@ -252,11 +266,9 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
         (void)output_flush(&request->output);
     }
     json_t *job = lookup_peek_job(request, request->arguments.list[0]);
-    if (job != NULL) {
-        obstacles_warn(request, job, trigger);
-    }
+    bool has_obstacle = job != NULL && obstacles_warn(request, job, trigger);
     if (field_flag(job, "agentless")) {
-        start_advise(request, job, opened, trigger->firing != NULL);
+        start_advise(request, job, opened, trigger, has_obstacle);
     }
     if (trigger->waits) {
         trigger_follow(request, opened, job);
