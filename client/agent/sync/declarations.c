@@ -629,8 +629,8 @@ uint64_t declarations_work(struct sync *sync)
         }
         due_ms = declarations->list[i].due_ms < due_ms ? declarations->list[i].due_ms : due_ms;
     }
-    /* Withdrawals follow the declarations. If the holder's name has changed, withdrawing under the old name before declaring under
-     * the new one could delete the timetable. */
+    /* Withdrawals follow the declarations. If the holder's name has changed, withdrawing under the old name before
+     * declaring under the new one could delete the timetable. */
     if (json_array_size(declarations->withdrawals) > 0) {
         withdraw_first(sync);
         return 0;
