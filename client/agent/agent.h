@@ -109,8 +109,7 @@ static inline struct job_state *agent_find_job_state(const struct agent *agent, 
 }
 
 /* firing_log.c: logs what happens to firings, and records their refusals. */
-void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                     enum outcome_skip reason, const char *text);
+void firing_log_drop(struct agent *agent, const struct pending *pending, enum outcome_skip reason, const char *text);
 void firing_log_miss(struct agent *agent, const struct job_state *job_state, const struct job_state_miss *miss);
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
 /* Stores a refusal or an outage as the firing's latest refusal. Most kinds are also logged, except for repeats. */

@@ -132,7 +132,7 @@ static void give_up(struct agent *agent, struct pending *pending)
         text = pending->cancelled_by != NULL ? pending->cancelled_by : "baton run was stopped";
     }
     if (!pending->is_accounted && (!pending->was_refused || (outcome_is_dropped(refusal) && !refusal->is_drained))) {
-        firing_log_drop(agent, job_state, pending->firing.name, reason, text);
+        firing_log_drop(agent, pending, reason, text);
     }
     if (pending_is_given_up(pending)) {
         given_up_add(&agent->given_up, key_of(agent, pending), pending->firing.window_end_ms);

@@ -44,15 +44,14 @@ static bool is_decline(enum outcome_skip reason)
 }
 
 /* Logs that this host will not run a firing. `text` has details of the reason, or is "". */
-void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                     enum outcome_skip reason, const char *text)
+void firing_log_drop(struct agent *agent, const struct pending *pending, enum outcome_skip reason, const char *text)
 {
     bool is_error = reason == SKIP_DENIED || reason == SKIP_INVALID;
     log_skip(agent,
              is_error             ? LOG_ERROR
              : is_decline(reason) ? LOG_DEBUG
                                   : LOG_WARNING,
-             job_state->schedule, occurrence, reason, reason == SKIP_LOCK_HELD ? "" : text);
+             pending->job_state->schedule, pending->firing.name, reason, reason == SKIP_LOCK_HELD ? "" : text);
 }
 
 /* Logs a firing that this host dropped without a request. One from before an edit of the job is normal, so it gets no
