@@ -32,10 +32,15 @@ groups:
           runbook_url: docs/operations/monitoring.md#batonnotwatched
 
       # A round that reboots the nodes' hosts one after the other is planned, and fails by itself if one does not return.
+      # Only a leader exports these metrics. Without a leader, the range keeps the alert firing until BatonNoLeader fires, which can
+      # take up to four minutes with one scrape a minute. The first `unless` ends the alert as soon as any leader reports no risk.
       - alert: BatonQuorumAtRisk
         expr: |
           max by (cluster) (
-            baton_raft_voters_reachable <= floor(baton_raft_voters / 2) + 1 and baton_raft_voters > 1
+            last_over_time(baton_raft_voters_reachable[4m]) <= floor(last_over_time(baton_raft_voters[4m]) / 2) + 1
+              and last_over_time(baton_raft_voters[4m]) > 1
+          ) unless on (cluster) (
+            baton_raft_voters_reachable > floor(baton_raft_voters / 2) + 1 or baton_raft_voters == 1
           ) unless on (cluster) (
             baton_raft_peer_last_contact_seconds and on (cluster, peer) label_replace(baton_host_rebooting, "peer", "$1", "host", "(.*)")
           )
@@ -81,10 +86,16 @@ groups:
           summary: "Cluster {{ $labels.cluster }} has changed its leader {{ $value | humanize }} times in 15 minutes"
           runbook_url: docs/operations/monitoring.md#batonleaderflapping
 
+      # The five-minute rate still includes an outage that has ended, so requests must also have failed in the last 80 seconds. If
+      # that range has fewer than two scrapes, `irate` compares the last two, for the series that a node still exports.
       - alert: BatonRequestsFailing
         expr: |
           sum by (cluster) (rate(baton_http_requests_total{code=~"5..", route!~"/health.*|/metrics"}[5m]))
             / sum by (cluster) (rate(baton_http_requests_total{route!~"/health.*|/metrics"}[5m])) > 0.05
+          and sum by (cluster) (
+            rate(baton_http_requests_total{code=~"5..", route!~"/health.*|/metrics"}[80s])
+              or (irate(baton_http_requests_total{code=~"5..", route!~"/health.*|/metrics"}[5m]) and baton_http_requests_total)
+          ) / sum by (cluster) (rate(baton_http_requests_total{route!~"/health.*|/metrics"}[5m])) > 0.05
         for: 5m
         labels:
           severity: critical
@@ -206,15 +217,22 @@ groups:
 
   # The states of `baton status`. Jobs without a policy or a timetable have no series, so their alert has no name. Only a leader
   # exports these metrics; the range keeps an alert firing through a failover or a short outage.
+  # The alert without a name fires while more jobs are in the state than are named or acknowledged. The rules compare these numbers
+  # for the range and also for the newest scrape, because the range still counts named jobs that have recovered.
   - name: baton-jobs
     rules:
       - alert: BatonJobFailing
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="failing"}[2m]))
               unless on (cluster, schedule) max_over_time(baton_job_acknowledged{state="failing"}[2m])
-            or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m])) > 0
-              unless on (cluster) max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m]))
-                <= count by (cluster) (max by (cluster, schedule) (max_over_time(baton_job_acknowledged{state="failing"}[2m])))
+            or max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m])) > 0
+              unless max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m])) <= count by (cluster) (max by (cluster, schedule) (
+                max_over_time(baton_job_state{state="failing"}[2m]) or max_over_time(baton_job_acknowledged{state="failing"}[2m])
+              ))
+            or max by (cluster) (baton_jobs{state="failing"}) > 0
+              unless max by (cluster) (baton_jobs{state="failing"}) <= count by (cluster) (max by (cluster, schedule) (
+                baton_job_state{state="failing"} or baton_job_acknowledged{state="failing"}
+              ))
         labels:
           severity: warning
         annotations:
@@ -227,9 +245,14 @@ groups:
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="stuck"}[2m]))
               unless on (cluster, schedule) max_over_time(baton_job_acknowledged{state="stuck"}[2m])
-            or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m])) > 0
-              unless on (cluster) max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m]))
-                <= count by (cluster) (max by (cluster, schedule) (max_over_time(baton_job_acknowledged{state="stuck"}[2m])))
+            or max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m])) > 0
+              unless max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m])) <= count by (cluster) (max by (cluster, schedule) (
+                max_over_time(baton_job_state{state="stuck"}[2m]) or max_over_time(baton_job_acknowledged{state="stuck"}[2m])
+              ))
+            or max by (cluster) (baton_jobs{state="stuck"}) > 0
+              unless max by (cluster) (baton_jobs{state="stuck"}) <= count by (cluster) (max by (cluster, schedule) (
+                baton_job_state{state="stuck"} or baton_job_acknowledged{state="stuck"}
+              ))
         labels:
           severity: warning
         annotations:
@@ -242,9 +265,14 @@ groups:
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="no_host"}[2m]))
               unless on (cluster, schedule) max_over_time(baton_job_acknowledged{state="no_host"}[2m])
-            or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m])) > 0
-              unless on (cluster) max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m]))
-                <= count by (cluster) (max by (cluster, schedule) (max_over_time(baton_job_acknowledged{state="no_host"}[2m])))
+            or max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m])) > 0
+              unless max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m])) <= count by (cluster) (max by (cluster, schedule) (
+                max_over_time(baton_job_state{state="no_host"}[2m]) or max_over_time(baton_job_acknowledged{state="no_host"}[2m])
+              ))
+            or max by (cluster) (baton_jobs{state="no_host"}) > 0
+              unless max by (cluster) (baton_jobs{state="no_host"}) <= count by (cluster) (max by (cluster, schedule) (
+                baton_job_state{state="no_host"} or baton_job_acknowledged{state="no_host"}
+              ))
         labels:
           severity: warning
         annotations:

@@ -127,6 +127,33 @@ tests:
               summary: "Only 2 voters of cluster three are up: one more failure loses the quorum"
               runbook_url: docs/operations/monitoring.md#batonquorumatrisk
 
+  - name: a second node stops here, and there the missing node returns under a new leader
+    interval: 1m
+    input_series:
+      - series: baton_raft_voters{cluster="lost", instance="a1"}
+        values: "3x12 stale"
+      - series: baton_raft_voters_reachable{cluster="lost", instance="a1"}
+        values: "2x12 stale"
+      - series: baton_raft_has_leader{cluster="lost", instance="a2"}
+        values: "1x13 0x10"
+      - series: baton_raft_voters{cluster="healed", instance="b1"}
+        values: "3x8 stale"
+      - series: baton_raft_voters_reachable{cluster="healed", instance="b1"}
+        values: "2x8 stale"
+      - series: baton_raft_voters{cluster="healed", instance="b2"}
+        values: "_x9 3x10"
+      - series: baton_raft_voters_reachable{cluster="healed", instance="b2"}
+        values: "_x9 3x10"
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="BatonQuorumAtRisk", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{cluster="lost"}', value: 1}]
+      - expr: count by (cluster) (ALERTS{alertname=~"BatonQuorumAtRisk|BatonNoLeader", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="lost"}', value: 2}]
+    alert_rule_test:
+      - {eval_time: 17m, alertname: BatonQuorumAtRisk, exp_alerts: []}
+
   - name: n3 is cut off, and so has heard of nobody
     interval: 1m
     input_series:
@@ -179,7 +206,7 @@ tests:
       - series: baton_raft_leader_changes_total{cluster="upgraded", instance="a1"}
         values: "1x20 2 3 4x10"
       - series: baton_raft_leader_changes_total{cluster="flapping", instance="b1"}
-        values: "1x20 2+1x10"
+        values: "1+1x30"
       - series: baton_raft_leader_changes_total{cluster="patched", instance="c1"}
         values: "1x20 2+1x10"
       - series: baton_raft_peer_last_contact_seconds{cluster="patched", instance="c1", peer="c2"}
@@ -192,7 +219,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: flapping}
             exp_annotations:
-              summary: "Cluster flapping has changed its leader 8 times in 15 minutes"
+              summary: "Cluster flapping has changed its leader 15 times in 15 minutes"
               runbook_url: docs/operations/monitoring.md#batonleaderflapping
 
   - name: a quarter of the clients' requests fails here, and there only the health check
@@ -216,6 +243,34 @@ tests:
             exp_annotations:
               summary: "Cluster bad fails 25% of all requests with a server error"
               runbook_url: docs/operations/monitoring.md#batonrequestsfailing
+
+  - name: an outage of four minutes ends, also with a restart or with a rare error afterwards; elsewhere a burst fails each minute
+    interval: 15s
+    input_series:
+      - series: baton_http_requests_total{cluster="ended", route="/locks/{schedule_id}", code="503"}
+        values: "0x40 10+10x15 160x40"
+      - series: baton_http_requests_total{cluster="restarted", route="/locks/{schedule_id}", code="503"}
+        values: "0x40 10+10x15 stale"
+      - series: baton_http_requests_total{cluster="rare", route="/locks/{schedule_id}", code="503"}
+        values: "0x40 1000+1000x15 16001+1x40"
+      - series: baton_http_requests_total{cluster="bursts", route="/locks/{schedule_id}", code="507"}
+        values: "0x41 9x3 18x3 27x3 36x3 45x3 54x3 63x3 72x3"
+    promql_expr_test:
+      - expr: count by (cluster) (count_over_time(ALERTS{alertname="BatonRequestsFailing", alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="bursts"}', value: 1}]
+
+  - name: with one scrape a minute, an outage of four minutes ends, and another one goes on
+    interval: 1m
+    input_series:
+      - series: baton_http_requests_total{cluster="ended", route="/locks/{schedule_id}", code="503"}
+        values: "0x10 40+40x3 160x10"
+      - series: baton_http_requests_total{cluster="lasting", route="/locks/{schedule_id}", code="503"}
+        values: "0x10 40+40x2 _ 200+40x10"
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="BatonRequestsFailing", alertstate="firing"})
+        eval_time: 16m
+        exp_samples: [{labels: '{cluster="lasting"}', value: 1}]
 
   - name: a hundred jobs of one moment are refused, and elsewhere somebody else has the lock
     interval: 15s
@@ -932,6 +987,38 @@ tests:
       - eval_time: 8m
         alertname: BatonJobWithoutHost
         exp_alerts: []
+
+  - name: in each state, a job without a series keeps its alert while named jobs come and go, until it recovers
+    interval: 1m
+    input_series:
+      - series: baton_jobs{cluster="c", state="failing"}
+        values: "1 1 2x7 1x5"
+      - series: baton_job_state{cluster="c", schedule="first-failing", state="failing"}
+        values: "_ _ 1x3 stale"
+      - series: baton_job_state{cluster="c", schedule="second-failing", state="failing"}
+        values: "_x6 1x9"
+      - series: baton_jobs{cluster="c", state="stuck"}
+        values: "1 1 2x7 1x5"
+      - series: baton_job_state{cluster="c", schedule="first-stuck", state="stuck"}
+        values: "_ _ 1x3 stale"
+      - series: baton_job_state{cluster="c", schedule="second-stuck", state="stuck"}
+        values: "_x6 1x9"
+      - series: baton_jobs{cluster="c", state="no_host"}
+        values: "1 1 2x7 1x5"
+      - series: baton_job_state{cluster="c", schedule="first-no_host", state="no_host"}
+        values: "_ _ 1x3 stale"
+      - series: baton_job_state{cluster="c", schedule="second-no_host", state="no_host"}
+        values: "_x6 1x9"
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"BatonJob.*", schedule=""})
+        eval_time: 5m
+        exp_samples: [{labels: "{}", value: 3}]
+      - expr: count(ALERTS{alertname=~"BatonJob.*", schedule=""})
+        eval_time: 6m
+        exp_samples: [{labels: "{}", value: 3}]
+      - expr: count(ALERTS{alertname=~"BatonJob.*", schedule=""})
+        eval_time: 13m
+        exp_samples: []
 
   - name: two agents of one host are down, and return
     interval: 1m

@@ -58,6 +58,15 @@ def alerts_do_what_their_tests_say():
     run("promtool", "test", "rules", *TESTS)
 
 
+def alerts_pass_with_the_ranges_of_prometheus_3() -> None:
+    """Prometheus 3 leaves out a sample at the very start of a range. Ranges that are 1 ms shorter make Prometheus 2 do the same."""
+    unit_ms = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
+    rules = re.sub(r"\[(\d+)([smhd])\]", lambda match: f"[{int(match[1]) * unit_ms[match[2]] - 1}ms]", RULES.read_text(encoding="utf-8"))
+    with tempfile.TemporaryDirectory() as folder:
+        pathlib.Path(folder, RULES.name).write_text(rules, encoding="utf-8")
+        run("promtool", "test", "rules", *(shutil.copy(path, folder) for path in TESTS))
+
+
 def each_alert_is_tested_and_explained():
     tests = [test for path in TESTS for test in yaml.safe_load(path.read_text(encoding="utf-8"))["tests"]]
     tested = {(case["alertname"], bool(case["exp_alerts"])) for test in tests for case in test.get("alert_rule_test", [])}
@@ -104,7 +113,8 @@ def panels_lie_side_by_side():
 
 def main():
     failed = 0
-    checks = (configuration_is_valid, alerts_do_what_their_tests_say, each_alert_is_tested_and_explained, queries_of_the_dashboard_are_valid,
+    checks = (configuration_is_valid, alerts_do_what_their_tests_say, alerts_pass_with_the_ranges_of_prometheus_3,
+              each_alert_is_tested_and_explained, queries_of_the_dashboard_are_valid,
               the_dashboard_is_one_for_grafana, panels_lie_side_by_side)  # fmt: skip
     for check in checks:
         name = check.__name__.replace("_", " ")
