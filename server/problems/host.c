@@ -30,7 +30,7 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
     char seen[INSTANT_TEXT_BYTES];
     instant_render(down->seen_wall_ms / 1000, seen);
     buffer_printf(&problem->text, "No heartbeat since %s.", seen);
-    append_certificate_lapse(&problem->text, down->certificate_expired_s);
+    append_cause_of_silence(&problem->text, down->certificate_expired_s);
     problem->since_wall_ms = down->image->since_wall_ms;
     problem->is_absence = true;
     advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = host->name});

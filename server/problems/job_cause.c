@@ -389,6 +389,16 @@ static void describe_line_retry(const struct job_status *job, struct buffer *tex
     }
 }
 
+/* Whether the cause involves an agent that went silent. A clean stop or a failed reboot has another explanation. */
+static bool cause_is_down_agent(const struct job_status *job)
+{
+    if (job->cause.kind == CAUSE_NO_HOST) {
+        return job->absent_host.state == AGENT_DOWN;
+    }
+    return job->cause.kind == CAUSE_HOST_DOWN ||
+           (job->cause.agent == AGENT_DOWN && job->cause.retry.is_away && !job->history.problem.is_unreturned);
+}
+
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
@@ -403,7 +413,11 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
     if (job->cause.is_revoked) {
         buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
     }
-    append_certificate_lapse(text, job->cause.certificate_expired_s);
+    if (cause_is_down_agent(job)) {
+        append_cause_of_silence(text, job->cause.certificate_expired_s);
+    } else {
+        append_certificate_lapse(text, job->cause.certificate_expired_s);
+    }
     const struct hold hold = job_find_hold(job);
     hold_describe(&hold, job, text);
     return code;

@@ -37,7 +37,7 @@ static void problem_merge(struct problem *root, struct problem *effect)
     advice_merge(&root->advice, &effect->advice);
     if (root->is_absence && slice_is_present(effect->advice.alternative.without)) {
         if (!slice_is_present(root->advice.alternative.without)) {
-            buffer_printf(&root->text, " Start that host and its agent first.");
+            buffer_printf(&root->text, " Bring that host back first.");
         }
         /* The job offers `resume --without`, which lets its other hosts go on without this one. That replaces the
          * host's own alternative, a drain, because a drain alone would leave the job halted. */

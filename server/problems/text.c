@@ -29,6 +29,15 @@ void append_certificate_lapse(struct buffer *text, int64_t expired_s)
     }
 }
 
+void append_cause_of_silence(struct buffer *text, int64_t expired_s)
+{
+    if (expired_s != 0) {
+        append_certificate_lapse(text, expired_s);
+    } else {
+        buffer_printf(text, " If the agent is running, check its log for an expired API token or certificate.");
+    }
+}
+
 void append_actor_and_reason(struct buffer *text, const struct freeze_view *freeze)
 {
     const char *default_reason = freeze->is_drain ? "drained" : "paused";

@@ -34,6 +34,20 @@ static bool host_has_unfinished_turn(struct lock_table *table, struct slice host
     return false;
 }
 
+/* Whether the host counts as down, but has started its running turn since then. Such a host is back, and has not died
+ * in that turn: its request for the lock has only overtaken its first heartbeat. */
+static bool turn_shows_return(const struct lock_table *table, struct slice host)
+{
+    const struct schedule_image *image = &table->draft.image;
+    int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, host);
+    for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
+        if (record->state == FIRING_RUNNING && down_wall_ms != 0 && record->started_wall_ms > down_wall_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns what has become of the last trigger that could retry the job. RETRY_SKIPPED: the host skipped a trigger, and
  * holds no lock. RETRY_WAITING: a trigger for this host alone has yet to start. Triggers that are older than a firing
  * that ran or was missed don't count. Otherwise the result is RETRY_RUNNING if the schedule holds a lock, and
@@ -122,7 +136,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
         return facts;
     }
     const struct job_host host = job_host_named(table, id, name);
-    facts.is_away = host.has_agent && host.state != AGENT_UP && !host.is_rebooting;
+    facts.is_away = host.has_agent && host.state != AGENT_UP && !host.is_rebooting && !turn_shows_return(table, name);
     facts.has_agent = host.has_agent && (schedule_has_job(image) || !facts.is_away);
     facts.drain = host_find_drain(table, name);
     facts.pause = schedule_find_pause(table, id);

@@ -181,7 +181,7 @@ SCENARIO(a_canary_that_dies_just_after_its_turn_is_started_first)
     expect_contains(json_text(json_object_get(job, "cause"), "text"), "Start that host and its agent first.");
     expect_json(http("GET /status"), "{'problems': [{'next': ['baton hosts a'], 'alternative': '" GO_ON "'}]}");
     expect_contains(json_text(json_array_get(json_object_get(http("GET /status"), "problems"), 0), "text"),
-                    "Start that host and its agent first.");
+                    "Bring that host back first.");
     expect_int(execution_count("work"), 1);
     machine_power_on(host("a"));
     agent_launch(canary);
@@ -422,4 +422,43 @@ SCENARIO(a_child_shows_the_hold_on_a_host_that_its_rolling_parent_needs)
     advance_by(MINUTE_MS);
     expect_json(http("GET /status/report"), "{'next_commands': ['baton trigger report']}");
     baton_ok("trigger report --wait");
+}
+
+static void expect_no_trigger_advised_for(int seconds)
+{
+    for (int second = 0; second < seconds; second++) {
+        advance_by(SECOND_MS);
+        const json_t *problems = json_object_get(http("GET /status"), "problems");
+        for (size_t i = 0; i < json_array_size(problems); i++) {
+            const json_t *next = json_object_get(json_array_get(problems, i), "next");
+            expect_lacks(next != NULL ? json_dumps(next, 0) : "", "trigger");
+        }
+    }
+}
+
+/* The cluster refuses both hosts from 02:58 to 03:22, so they miss one firing and wait for the next. */
+SCENARIO(hosts_with_an_expired_token_come_back_and_run_the_waiting_firing_once)
+{
+    static const char yaml[] = "defaults: {window: 5m, shell: work 1m}\njobs:\n"
+                               "- {job: patch, cron: '0,20 3 * * *', hosts: each}\n"
+                               "- {job: backup, cron: '0,20 3 * * *'}\n";
+    static const char hint[] = "If the agent is running, check its log for an expired API token or certificate.";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("02:58");
+    proxy_refuse("/", 401, "{}");
+    advance_to("03:22");
+    expect_contains(json_text(json_array_get(json_object_get(http("GET /status"), "problems"), 0), "text"), hint);
+    expect_contains(json_text(json_object_get(http("GET /status/patch"), "cause"), "text"), hint);
+    expect_contains(json_text(json_object_get(http("GET /status/backup"), "cause"), "text"), hint);
+
+    /* The heartbeats of b are still refused, so b takes its turn while it counts as down. */
+    proxy_refuse("\"host\":\"b\"", 401, "{}");
+    expect_no_trigger_advised_for(30);
+    expect_json(lock_of("patch@b"), "{'holders': [{'holder': 'b'}]}");
+    expect_json(http("GET /hosts/b"), "{'state': 'down'}");
+    proxy_pass();
+    expect_no_trigger_advised_for(150);
+    expect_int(execution_count("work"), 3);
+    baton_ok("status");
 }
