@@ -4743,7 +4743,8 @@ paths:
       description: |-
         Pauses the jobs in the scope: their acquires get `frozen` until the freeze expires or is deleted. It replaces a freeze
         with the same scope, and leaves those with other scopes alone. A freeze that `batond restore` or `recover` created (its
-        actor is `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned.
+        actor is `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned. The replacement keeps
+        that actor, and so still blocks forced triggers.
 
         With `starts_at`, the request plans a pause, which a job's status lists in `planned_pauses`. It becomes a freeze at that
         time, by the cluster's wall clock. If the scope already has a freeze then, the later end wins.
@@ -10614,7 +10615,8 @@ components:
           format: int64
           nullable: true
         message:
-          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
+          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null. If
+            the firing may have run in the cluster from before a restore, the message says that its result is unknown.
           type: string
           nullable: true
         count:
@@ -10741,7 +10743,8 @@ components:
           format: int64
           nullable: true
         message:
-          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
+          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null. If
+            the firing may have run in the cluster from before a restore, the message says that its result is unknown.
           type: string
           nullable: true
         count:
@@ -10857,7 +10860,8 @@ components:
           format: int64
           nullable: true
         message:
-          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
+          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null. If
+            the firing may have run in the cluster from before a restore, the message says that its result is unknown.
           type: string
           nullable: true
         count:
@@ -12808,7 +12812,8 @@ components:
           format: int64
           nullable: true
         message:
-          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
+          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null. If
+            the firing may have run in the cluster from before a restore, the message says that its result is unknown.
           type: string
           nullable: true
         count:
@@ -13704,7 +13709,8 @@ components:
           format: int64
           nullable: true
         message:
-          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
+          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null. If
+            the firing may have run in the cluster from before a restore, the message says that its result is unknown.
           type: string
           nullable: true
         count:

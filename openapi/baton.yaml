@@ -211,6 +211,12 @@ info:
     `baton_rules_version`) has risen. Each row says what a client sees until then. Rows marked "node" depend only on the release
     of the node that responds.
 
+    ### Feature version 10 (release 1.0.0)
+
+    | Addition | In an older cluster |
+    |---|---|
+    | A freeze that replaces the freeze of a restore keeps the actor `batond` | It has the request's actor, and no longer blocks forced triggers. |
+
     ### Feature version 9 (release 0.9.0)
 
     | Addition | In an older cluster |
@@ -2103,7 +2109,8 @@ paths:
       description: |
         Pauses the jobs in the scope: their acquires get `frozen` until the freeze expires or is deleted. It replaces a freeze
         with the same scope, and leaves those with other scopes alone. A freeze that `batond restore` or `recover` created (its
-        actor is `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned.
+        actor is `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned. The replacement keeps
+        that actor, and so still blocks forced triggers.
 
         With `starts_at`, the request plans a pause, which a job's status lists in `planned_pauses`. It becomes a freeze at that
         time, by the cluster's wall clock. If the scope already has a freeze then, the later end wins.
@@ -6905,7 +6912,9 @@ components:
           minimum: -2147483648
           maximum: 2147483647
         message: &firing_message
-          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
+          description: >-
+            The message that the release reported, while the run is retained, or that of the newest refusal; or null. If the firing
+            may have run in the cluster from before a restore, the message says that its result is unknown.
           type: [string, "null"]
           minLength: 1
           maxLength: 1024

@@ -90,6 +90,6 @@ bool notes_are_empty(const struct outcome *outcome);
 
 extern const struct layout schedule_image_layout, group_image_layout, freeze_image_layout, drain_image_layout,
     job_list_image_layout, agent_image_layout, action_image_layout, node_image_layout, removal_image_layout,
-    planned_pause_layout, downtime_layout;
+    planned_pause_layout, downtime_layout, lost_periods_layout;
 
 #endif

@@ -135,6 +135,9 @@ static enum error decode_table(struct snapshot_decoder *decoder, const Wire__Tab
     if (error == ERROR_NONE && wire->downtime != NULL) {
         error = decode_image(decoder, &downtime_layout, wire->downtime, &image.downtime);
     }
+    if (error == ERROR_NONE && wire->lost_periods != NULL) {
+        error = decode_image(decoder, &lost_periods_layout, wire->lost_periods, &image.lost_periods);
+    }
     if (error == ERROR_VERSION) {
         return refuse_newer(text);
     }

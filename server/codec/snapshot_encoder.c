@@ -99,6 +99,9 @@ static void encode_table(struct snapshot_encoder *encoder, struct buffer *chunk)
     if (image.downtime.has_anchor || image.downtime.has_new_leader || image.downtime.n_outages > 0) {
         wire.downtime = layout_encode(&downtime_layout, &image.downtime, &encoder->writer);
     }
+    if (image.lost_periods.count > 0) {
+        wire.lost_periods = layout_encode(&lost_periods_layout, &image.lost_periods, &encoder->writer);
+    }
     Wire__Snapshot part;
     wire__snapshot__init(&part);
     part.table = &wire;

@@ -14,7 +14,7 @@ SAME_NUMBER(AGENT_UP, WIRE__AGENT_STATE__AGENT_UP);
 SAME_NUMBER(AGENT_STOPPED, WIRE__AGENT_STATE__AGENT_STOPPED);
 SAME_NUMBER(AGENT_DOWN, WIRE__AGENT_STATE__AGENT_DOWN);
 
-/* ---- downtime, groups and freezes ---- */
+/* ---- downtime, lost periods, groups and freezes ---- */
 
 static const struct field outage_fields[] = {
     {"at_ms", .value = AT(outage, at_ms)},
@@ -30,6 +30,20 @@ static const struct field downtime_fields[] = {
      .layout = &outage_layout},
 };
 const struct layout downtime_layout = {&wire__downtime__descriptor, sizeof(struct downtime), FIELDS(downtime_fields)};
+
+static const struct field lost_period_fields[] = {
+    {"saved_wall_ms", .value = AT(lost_period, saved_wall_ms)},
+    {"restored_wall_ms", .value = AT(lost_period, restored_wall_ms)},
+};
+static const struct layout lost_period_layout = {&wire__lost_period__descriptor, sizeof(struct lost_period),
+                                                 FIELDS(lost_period_fields)};
+
+static const struct field lost_periods_fields[] = {
+    {"list", .value = AT(lost_periods, list), .count = AT(lost_periods, count), .most_items = LOST_PERIODS_KEPT,
+     .layout = &lost_period_layout},
+};
+const struct layout lost_periods_layout = {&wire__lost_periods__descriptor, sizeof(struct lost_periods),
+                                           FIELDS(lost_periods_fields)};
 
 static const struct field group_image_fields[] = {
     {"name", .value = AT(group_image, name), .rule = &name_rule},

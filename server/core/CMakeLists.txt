@@ -38,6 +38,7 @@ baton_room(core
         ledger/last_request.c
         ledger/local_time.c
         ledger/participants.c
+        ledger/lost_periods.c
         ledger/parents.c
         ledger/precedence.c
         ledger/reboot_history.c

@@ -67,6 +67,11 @@ static void add_numbers(struct buffer *bytes, const struct lock_table *table)
     if (has_firings(table)) {
         add_downtime(bytes, &table->numbers);
     }
+    const struct lost_periods *lost = &table->numbers.lost_periods;
+    for (size_t i = 0; i < lost->count; i++) {
+        add_number(bytes, (uint64_t)lost->list[i].saved_wall_ms);
+        add_number(bytes, (uint64_t)lost->list[i].restored_wall_ms);
+    }
     const struct member_change *change = &table->numbers.change;
     if (change->kind != MEMBER_CHANGE_NONE) {
         add_number(bytes, change->kind);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "core/commands/apply.h"
+#include "core/ledger/lost_periods.h"
 #include "core/load.h"
 #include "core/model/ledger.h"
 #include "core/store/deadline_heap.h"
@@ -78,6 +79,7 @@ void lock_table_check(const struct lock_table *table)
     CHECK(table->numbers.next_token >= 1 && table->numbers.next_token <= LIMIT_NUMBER_MAX + 1);
     CHECK(n_forgetting == table->forgetting.count && member_change_is_sound(&table->numbers));
     CHECK(downtime_is_sound(&table->numbers));
+    CHECK(lost_periods_are_sound(&table->numbers));
     ordered_check(&table->forgetting);
     check_heap(table, n_due);
     check_slots(table);

@@ -11,6 +11,7 @@
 #include "core/load.h"
 
 #include "core/commands/apply.h"
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/soundness.h"
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
@@ -412,7 +413,7 @@ enum error lock_table_load_table(struct lock_table *table, const struct table_im
         image->next_token > LIMIT_NUMBER_MAX + 1 || image->next_member_id < 1 ||
         image->next_member_id > LIMIT_NUMBER_MAX || image->index > LIMIT_NUMBER_MAX ||
         image->now_ms > TABLE_TIME_MAX_MS || !table_wall_is_sound(image->wall_ms) || !member_change_is_sound(image) ||
-        !downtime_is_sound(image)) {
+        !downtime_is_sound(image) || !lost_periods_are_sound(image)) {
         return ERROR_CORRUPT;
     }
     table->numbers = *image;

@@ -4,6 +4,7 @@
  * The old cluster may have granted locks after the state was saved, and these are unknown here. So fencing tokens
  * continue above any that it can have issued, and a *freeze* (a pause of all jobs) blocks new grants until such a lock
  * must have expired. Only the lock of a notifier, which sends alerts, is exempt. */
+#include "core/ledger/lost_periods.h"
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
 #include "core/store/fleet.h"
@@ -67,6 +68,7 @@ void lock_table_revive(struct lock_table *table, const struct revival *revival)
     numbers->next_token = revival->next_token > above ? revival->next_token : above;
     /* If that exceeds the largest token, the counter is left exhausted, and no lock is granted any more. */
     numbers->next_token = numbers->next_token <= LIMIT_NUMBER_MAX ? numbers->next_token : LIMIT_NUMBER_MAX + 1;
+    lost_periods_add(numbers, revival->wall_ms);
     downtime_end_entry(numbers); /* lets the first leader record the time since the save as an outage */
     numbers->wall_ms = revival->wall_ms;
     numbers->next_member_id++;

@@ -28,12 +28,14 @@ static void problem_find_root(struct problem *problem, const struct job_status *
 }
 
 /* Returns the name of the first unacknowledged job in the list that missed a firing because the service was down. An
- * outage has no entry of its own, so that job's problem serves as the root of the others. */
-static struct slice find_outage(const struct problem_list *list)
+ * outage has no entry of its own, so that job's problem serves as the root of the others. Unknown results have another
+ * text and advice than real misses, and so have their own root. */
+static struct slice find_outage(const struct problem_list *list, bool is_result_unknown)
 {
     for (size_t i = 0; i < problem_list_size(list); i++) {
         const struct problem *problem = problem_list_at(list, i);
-        if (!problem->is_acknowledged && strcmp(problem->code, firing_reason_name(FIRING_REASON_SERVICE_DOWN)) == 0) {
+        if (!problem->is_acknowledged && problem->is_result_unknown == is_result_unknown &&
+            strcmp(problem->code, firing_reason_name(FIRING_REASON_SERVICE_DOWN)) == 0) {
             return buffer_slice(&problem->name);
         }
     }
@@ -49,6 +51,7 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
     struct problem *problem = problem_list_add(list, PROBLEM_OF_JOB, job->id, job_describe_cause(job, &text));
     problem->text = text;
     problem->since_wall_ms = job->since_wall_ms;
+    problem->is_result_unknown = job_result_is_unknown(job);
     problem->is_acknowledged = job->ack != NULL;
     if (job->ack != NULL) {
         buffer_append_slice(&problem->ack_causes, job->ack->causes);
@@ -63,7 +66,7 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
         problem_add_affected_host(problem, job->cause.holder);
     }
     if (job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
-        problem_set_root(problem, PROBLEM_OF_JOB, find_outage(list));
+        problem_set_root(problem, PROBLEM_OF_JOB, find_outage(list, problem->is_result_unknown));
     } else {
         problem_find_root(problem, job);
     }

@@ -39,8 +39,14 @@ bool job_is_being_retried(const struct job_status *job);
 /* Whether the job is failing and has no agent that could retry it, because a script takes its lock over HTTP. For a
  * retry, somebody has to run that script by hand, and the script has to be granted a firing. Returns false for a
  * rolling job, and while a retry is running. Also returns false if the firing was missed for a reason that has another
- * remedy, such as a full group. */
+ * remedy, such as a full group, or if its result is unknown. */
 bool job_awaits_script(const struct job_status *job);
+
+/* Whether the job's problem is a firing that may have succeeded in the cluster from before a restore. */
+static inline bool job_result_is_unknown(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.is_result_unknown;
+}
 
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)
 {

@@ -128,17 +128,16 @@ static bool turn_may_be_dropped(const struct job_status *job)
     return job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open;
 }
 
-/* Advises running the job again. An unfinished round gets `trigger --remaining`, unless that could leave out the host
- * with the problem (turn_may_be_dropped). A failed or missed firing is rerun under its own planned time, with `trigger
- * --firing`.
+/* The trigger that runs the job again. An unfinished round gets `trigger --remaining`, unless that could leave out the
+ * host with the problem (turn_may_be_dropped). A failed or missed firing is rerun under its own planned time, with
+ * `trigger --firing`.
  *
  * A firing that is still open cannot be rerun, so a plain trigger makes up for it. A host's turn in a rolling job and a
  * failed trigger also get a plain trigger, unless they were themselves reruns. */
-static void advise_rerun(struct advice *advice, const struct job_status *job)
+static struct advised_action rerun_of(const struct job_status *job)
 {
     if (round_is_unfinished(job) && !turn_may_be_dropped(job)) {
-        advice_add(advice, trigger_of_remaining(job));
-        return;
+        return trigger_of_remaining(job);
     }
     const struct job_firing *problem = &job->history.problem;
     const struct firing_image *record = &problem->view.record;
@@ -147,7 +146,12 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
     if (job->cause.kind == CAUSE_LAST_PROBLEM && !problem->is_run && !problem->is_open) {
         rerun.firing_s = record->trigger != 0 || is_rolling ? record->rerun_of_s : record->planned_s;
     }
-    advice_add(advice, rerun);
+    return rerun;
+}
+
+static void advise_rerun(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, rerun_of(job));
 }
 
 /* ---- the host that halts the job ---- */
@@ -453,6 +457,19 @@ static void advise_retry_of_halt(struct advice *advice, const struct job_status 
     add_rerun_after_halt(advice, job);
 }
 
+/* Whether the turn that halts the job was running when the state of a restore was saved, and so may have succeeded. */
+static bool result_of_halt_is_unknown(const struct job_status *job)
+{
+    return halting_host_has_agent(job) && cause_is_halt(job) && job->history.problem.view.is_result_unknown;
+}
+
+static void advise_for_unknown_halt(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
+    advice_set_alternative(advice, "If it did not succeed, or may run twice",
+                           action_on_retry(ADVISE_TRIGGER, halting_host(job)));
+}
+
 static bool halt_is_safe_to_waive(const struct job_status *job)
 {
     return is_halted(job) && waiver_is_safe(job, halting_host(job), halting_reason(job));
@@ -480,14 +497,18 @@ static bool ancestor_needs_trigger(const struct ancestor *ancestor)
     return !ancestor->is_pending && !ancestor->lacks_host;
 }
 
+static struct advised_action trigger_of_ancestor(const struct ancestor *ancestor)
+{
+    return (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id, .remaining = ancestor->has_round,
+                                   .wait = !ancestor->is_scripted};
+}
+
 static void add_ancestors(struct advice *advice, const struct job_status *job)
 {
     const struct ancestors *ancestors = &job->cause.ancestors;
     for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
         if (ancestor_needs_trigger(ancestor)) {
-            advice_add(advice,
-                       (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id, .remaining = ancestor->has_round,
-                                               .wait = !ancestor->is_scripted});
+            advice_add(advice, trigger_of_ancestor(ancestor));
         }
     }
 }
@@ -552,6 +573,52 @@ static void advise_for_missed_child(struct advice *advice, const struct job_stat
 {
     add_ancestors(advice, job);
     advice_add(advice, trigger_of_child(job));
+}
+
+/* ---- results that a restore has lost ---- */
+
+/* The first ancestor that would get a trigger although it may have succeeded, or NULL. */
+static const struct ancestor *unknown_ancestor(const struct job_status *job)
+{
+    const struct ancestors *ancestors = &job->cause.ancestors;
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        if (ancestor->is_result_unknown && ancestor_needs_trigger(ancestor)) {
+            return ancestor;
+        }
+    }
+    return NULL;
+}
+
+static bool ancestor_result_is_unknown(const struct job_status *job)
+{
+    return unknown_ancestor(job) != NULL;
+}
+
+static void advise_for_unknown_ancestor(struct advice *advice, const struct job_status *job)
+{
+    const struct ancestor *ancestor = unknown_ancestor(job);
+    add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = ancestor->id});
+    advice_set_alternative(advice, "If that job did not run before the restore, or may run twice",
+                           trigger_of_ancestor(ancestor));
+}
+
+/* Advises a command that names the job's hosts, because only they know whether the job ran. Without an agent, only the
+ * history names them, and the trigger is no rerun, as in advise_for_script. */
+static void advise_for_unknown_result(struct advice *advice, const struct job_status *job)
+{
+    if (job->has_agent) {
+        add_look(advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
+        advice_set_alternative(advice, "If it did not run, or may run twice", rerun_of(job));
+    } else {
+        add_look(advice, action_on_job(ADVISE_HISTORY, job));
+        advice_set_alternative(advice, "If it did not run, to open a firing that you then run by hand",
+                               action_on_job(ADVISE_TRIGGER, job));
+    }
+}
+
+static bool firing_result_is_unknown(const struct job_status *job)
+{
+    return job->has_timetable && job_result_is_unknown(job);
 }
 
 /* ---- other failures ---- */
@@ -729,6 +796,7 @@ static const struct rule {
     {"halt with a skipped retry", ANY_STATE, retry_of_halt_was_skipped, advise_for_skipped_retry_of_halt},
     {"halt with a pending retry", ANY_STATE, retry_of_halt_is_pending, advise_awaiting_retry_of_halt},
     {"halt with a late retry", ANY_STATE, retry_of_halt_is_late, advise_for_late_retry_of_halt},
+    {"halt with an unknown result", ANY_STATE, result_of_halt_is_unknown, advise_for_unknown_halt},
     {"halt with an agent", ANY_STATE, halting_host_has_agent, advise_retry_of_halt},
     {"halt that is safe to waive", ANY_STATE, halt_is_safe_to_waive, advise_waiver_of_halt},
     {"halt without an agent", ANY_STATE, is_halted, advise_look_at_halt},
@@ -742,6 +810,9 @@ static const struct rule {
     {"failed host cannot retry", FAILING, failed_host_cannot_retry, advise_waiver_of_failure},
     {"host does not list the job", FAILING, host_does_not_list_job, advise_for_unlisted},
 
+    /* A parent that may have succeeded before a restore. The advice never repeats it. */
+    {"result of a parent is unknown", FAILING, ancestor_result_is_unknown, advise_for_unknown_ancestor},
+
     /* Jobs that are already running or waiting to run. The advice never triggers them. */
     {"stage command fails", FAILING, stage_command_fails, advise_look_at_turns},
     {"start is retried", FAILING, start_is_retried, advise_awaiting_start},
@@ -749,7 +820,8 @@ static const struct rule {
     {"run is pending", FAILING, job_has_pending_run, advise_awaiting_run},
     {"retry is late", FAILING, retry_is_late, advise_for_late_retry},
 
-    /* The remaining failures. The advice runs the job again if it can. */
+    /* The remaining failures. The advice runs the job again if it can, unless the job may have succeeded. */
+    {"result is unknown", FAILING, firing_result_is_unknown, advise_for_unknown_result},
     {"overdue", FAILING, is_overdue, advise_for_overdue},
     {"missed for a parent that cannot be triggered", FAILING, missed_child_awaits_ancestor, advise_awaiting_ancestor},
     {"missed for a parent", FAILING, child_was_missed, advise_for_missed_child},

@@ -146,6 +146,13 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
         buffer_printf(text, "%s%.*s did not return from its reboot in time.", lead, SLICE_PRINT(record->holder));
         return;
     }
+    if (job_result_is_unknown(job)) {
+        buffer_printf(text,
+                      "The result of the last %s is unknown, because the cluster was restored from an earlier "
+                      "state. Check on the job's hosts whether it ran.",
+                      problem->is_run ? "run" : "firing");
+        return;
+    }
     if (describe_miss_of_script(job, text)) {
         return;
     }
@@ -174,7 +181,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
         buffer_printf(text, " (%.*s)", SLICE_PRINT(problem->view.message));
     }
     buffer_printf(text, ".");
-    if (record->reason == FIRING_REASON_HOLDER_LOST && release_may_be_forgotten(job)) {
+    if (problem->view.is_result_unknown) {
+        buffer_printf(text, " The run may have succeeded before the cluster was restored. Check on that host, and if "
+                            "it did, end the halt with baton resume --halt.");
+    } else if (record->reason == FIRING_REASON_HOLDER_LOST && release_may_be_forgotten(job)) {
         describe_release(job, text);
     } else if (record->reason == FIRING_REASON_NOBODY_ASKED && !job->has_agent) {
         describe_uncounted_requests(job, text);
@@ -349,7 +359,7 @@ static void describe_retry(const struct job_status *job, struct buffer *text)
 static bool job_needs_run(const struct job_status *job)
 {
     if (job->state != JOB_FAILING || slice_is_present(job->constraints.job) ||
-        job->cause.retry.state == RETRY_RUNNING) {
+        job->cause.retry.state == RETRY_RUNNING || job_result_is_unknown(job)) {
         return false;
     }
     bool has_failed =

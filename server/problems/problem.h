@@ -40,6 +40,7 @@ struct problem {
 
     /* The remaining fields are for problem_list_merge. */
     bool is_absence;          /* a host, or one of its agents, is down */
+    bool is_result_unknown;   /* see job_result_is_unknown */
     struct buffer ack_causes; /* hashes of the causes that the job's acknowledgement covers */
     enum problem_kind root_kind;
     /* The job or host whose problem causes this one, or which this note predicts; may be empty. */

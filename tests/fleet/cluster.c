@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "codec/backup.h"
 #include "os/network.h"
+#include "replica/offline.h"
 #include "replica/state/state.h"
 #include "service/service.h"
 
@@ -307,6 +309,97 @@ void node_step_clock(int index, int64_t ms)
 {
     cluster.nodes[index].machine->wall_ms += ms;
 }
+
+/* ---- backup and restore ---- */
+
+void node_back_up(int index, struct buffer *file)
+{
+    struct lock_table *table = replica_table(cluster.nodes[index].replica);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct backup_encoder *encoder = backup_encoder_open(snapshot, &(struct backup_head){.taken_wall_ms = os_now_ms()});
+    struct buffer part = {0};
+    while (backup_encoder_next(encoder, &part)) {
+        buffer_append_slice(file, buffer_slice(&part));
+    }
+    buffer_close(&part);
+    backup_encoder_close(encoder);
+    lock_table_release_snapshot(table, snapshot);
+}
+
+static enum error backup_read_part(void *arg, void *base, size_t len, size_t *got, struct error_text *text)
+{
+    struct slice *rest = arg;
+    (void)text;
+    *got = len < rest->len ? len : rest->len;
+    memcpy(base, rest->base, *got);
+    *rest = (struct slice){rest->base + *got, rest->len - *got};
+    return ERROR_NONE;
+}
+
+static struct lock_table *table_restore(const struct node *node, const struct buffer *file)
+{
+    struct lock_table *table = lock_table_open();
+    struct slice rest = buffer_slice(file);
+    struct backup_info info;
+    struct error_text error;
+    if (backup_read(&(struct backup_source){backup_read_part, &rest}, table, &info, &error) != ERROR_NONE) {
+        node_fail(node, error.text);
+    }
+    lock_table_revive(table, &(struct revival){.wall_ms = os_now_ms(), .reason = slice_of("restored")});
+    return table;
+}
+
+static void restore_closed(void *is_done)
+{
+    *(bool *)is_done = true;
+}
+
+static void restore_written(struct offline_founding *founding, enum error error)
+{
+    CHECK(error == ERROR_NONE);
+    storage_close(founding->storage, true, restore_closed, founding->data);
+}
+
+/* The disk is written from a machine of its own, because a machine that runs would accept the node's requests. */
+void node_restore(int index, const struct buffer *file, void (*wait)(int64_t ms))
+{
+    struct node *node = &cluster.nodes[index];
+    CHECK(cluster.node_count == 1 && !node->machine->running);
+    struct sim_node *tool = sim_node_open(cluster.world, "restore", false);
+    tool->disk = node->machine->disk;
+    sim_disk_wipe(tool->disk);
+    sim_node_power_on(tool);
+    sim_node_start(tool);
+    const struct storage_options options = {.disk = &tool->disk_functions,
+                                            .loop = &tool->loop,
+                                            .segment_bytes = 1 << 20,
+                                            .snapshot_reserve_bytes = 1 << 20,
+                                            .fatal = node_storage_failed,
+                                            .arg = node};
+    bool is_done = false;
+    struct offline_founding founding = {.loop = &tool->loop,
+                                        .self = &cluster.members[index],
+                                        .table = table_restore(node, file),
+                                        .done = restore_written,
+                                        .data = &is_done};
+    if (storage_open(&options, &founding.storage, &founding.text) != ERROR_NONE) {
+        node_fail(node, founding.text.text);
+    }
+    struct lock_table_counts counts;
+    lock_table_count(founding.table, &counts);
+    founding.node_id = counts.next_member_id - 1;
+    offline_found(&founding);
+    while (!is_done) {
+        wait(100);
+    }
+    sim_node_kill_begin(tool, SIM_KILLED);
+    sim_node_kill_end(tool);
+    tool->disk = NULL;
+    lock_table_close(founding.table);
+    cluster.seen_index = 0;
+}
+
+/* ---- opening ---- */
 
 static void node_open(struct node *node, int index)
 {

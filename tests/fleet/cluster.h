@@ -9,6 +9,7 @@
 
 #include "sim/world.h"
 
+struct buffer;
 struct event;
 struct exchange;
 struct machine;
@@ -38,5 +39,11 @@ void node_kill(int index);                   /* no boot of its host starts it ag
 void node_set_power(int index, bool is_on);  /* a node on a host follows the host instead */
 void node_pause(int index, int64_t ms);      /* 0 ends it */
 void node_step_clock(int index, int64_t ms); /* its wall clock */
+
+/* Appends a backup of the node's state to `file`. */
+void node_back_up(int index, struct buffer *file);
+/* As `batond restore` does, replaces the disk of a node that was killed. The cluster must have no other node. `wait`
+ * lets time pass. */
+void node_restore(int index, const struct buffer *file, void (*wait)(int64_t ms));
 
 #endif

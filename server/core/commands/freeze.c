@@ -111,8 +111,11 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
     }
     /* After a restore, locks that the backup lacks may still be held. The restore's freeze must last until they have
      * expired, and a step of the wall clock must not cut it short. So it gets no wall-clock end, and neither does a
-     * freeze that replaces it. */
+     * freeze that replaces it. The replacement also keeps the actor, which is what blocks forced triggers. */
     bool replaces_restore = before != NULL && before == freezes_find_of_restore(table);
+    if (replaces_restore && table->numbers.rules_version >= RULES_VERSION_KEPT_RESTORES) {
+        image.actor = slice_of(REVIVAL_ACTOR);
+    }
     if (!replaces_restore && !freeze_image_is_of_restore(&image)) {
         image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
     }

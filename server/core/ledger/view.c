@@ -1,6 +1,7 @@
 #include "core/ledger/view.h"
 
 #include "core/ledger/declarers.h"
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/model/legacy_text.h"
@@ -127,6 +128,7 @@ size_t lock_table_firings(struct lock_table *table, struct slice schedule_id, si
     for (; n < max && ledger_reach(&table->draft, n); n++) {
         views[n] = firing_view_of(&table->draft, &table->draft.firings[n]);
         views[n].awaits_reboot = firing_awaits_reboot(table, &views[n].record);
+        lost_periods_annotate(&table->numbers, &views[n]);
     }
     return n;
 }

@@ -163,6 +163,10 @@
 #define RULES_VERSION_EARLIER_TRIGGERS   9u
 /* If `min_hold_ms` has refused a firing, a reboot excuses the miss only if the rebooting host could have run it. */
 #define RULES_VERSION_COOL_DOWN_MISSES   9u
+/* The table stores the periods of which a restore has lost the record. */
+#define RULES_VERSION_LOST_PERIODS       10u
+/* A freeze that replaces the freeze of a restore keeps its actor, and so still blocks forced triggers. */
+#define RULES_VERSION_KEPT_RESTORES      10u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -50,6 +50,18 @@ struct downtime {    /* all zero before feature version 4 */
     struct outage outages[LIMIT_OUTAGES]; /* oldest first */
 };
 
+/* A *lost period* lasts from the time of a saved state to the restore or recovery that made it the state of a new
+ * cluster. The old cluster may have run jobs in that period, and the table has no record of them. */
+#define LOST_PERIODS_KEPT 8
+struct lost_period {
+    int64_t saved_wall_ms;
+    int64_t restored_wall_ms;
+};
+struct lost_periods { /* empty before feature version 10 */
+    size_t count;
+    struct lost_period list[LOST_PERIODS_KEPT]; /* in the order of the restores */
+};
+
 /* The table's clocks, counters and other global state, which the code calls its `numbers`. `index` is the index of the
  * last applied entry. */
 struct table_image {
@@ -62,6 +74,7 @@ struct table_image {
     struct member_change change; /* since feature version 2 */
     bool wall_is_agreed;         /* whether a majority agreed on the last entry's `wall_ms`; since feature version 4 */
     struct downtime downtime;
+    struct lost_periods lost_periods;
 };
 
 /* Returns the best estimate of the current wall-clock time, for deciding whether an instant is in the future. Normally

@@ -5,9 +5,12 @@
  * A *firing* is a planned time of a job, or a *trigger*, which is an extra firing. A *rolling job* runs on every host,
  * and each host is a *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job. A *halt*
  * keeps the other hosts from starting after one has failed. */
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/parents.h"
+#include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"
+#include "core/store/draft.h"
 #include "core/store/job.h"
 #include "core/store/job_halt.h"
 #include "core/store/slab.h"
@@ -62,6 +65,36 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
     }
     pending.may_be_waiting = may_be_waiting;
     return pending;
+}
+
+/* Whether a restore has lost the result of the schedule's last firing that was not excused. */
+static bool schedule_result_is_unknown(struct lock_table *table, struct slice id)
+{
+    struct schedule_draft *draft = &table->draft;
+    (void)table_open_draft(table, id);
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (!record->is_ahead && !firing_is_excused(record, schedule_has_job(&draft->image))) {
+            return lost_periods_hide_result(&table->numbers, record);
+        }
+    }
+    return false;
+}
+
+/* For a rolling job, the result is true if it is for any undrained host, among at most STEP_SCHEDULES. */
+static bool ancestor_result_is_unknown(struct lock_table *table, const struct ancestor *job)
+{
+    if (!job->is_rolling) {
+        return schedule_result_is_unknown(table, job->id);
+    }
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_UNDRAINED, job->id), 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+        if (schedule_result_is_unknown(table, mark->entry->id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns a drained host without which the job cannot succeed, or an absent slice. A rolling job goes on without a
@@ -154,6 +187,7 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
         ancestor_find_hold(table, job);
     }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
+    job->is_result_unknown = table->numbers.lost_periods.count > 0 && ancestor_result_is_unknown(table, job);
     const struct pending_run pending =
         job_find_pending_run(&(struct derivation){.table = table, .now = query->now}, job);
     /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job

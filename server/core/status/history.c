@@ -9,6 +9,7 @@
  * one has failed. A *declarer* is a host that has sent the schedule's timetable. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/reboots.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
@@ -505,6 +506,7 @@ struct job_history job_derive_history(struct derivation *derivation)
     const struct run_image *run = schedule_image_find_run(image, record->token);
     history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run);
     history.problem.blocking_lock = firing_blocking_lock(&derivation->table->draft, record);
+    lost_periods_annotate(&derivation->table->numbers, &history.problem.view);
     return history;
 }
 
@@ -564,6 +566,7 @@ size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firi
     for (; n < most && ledger_reach(draft, n); n++) {
         firings[n] = (struct job_firing){.view = firing_view_of(draft, &draft->firings[n])};
         firings[n].view.awaits_reboot = firing_awaits_reboot(table, &draft->firings[n]);
+        lost_periods_annotate(&table->numbers, &firings[n].view);
     }
     return n;
 }

@@ -79,6 +79,7 @@ static void assert_table_equal(const struct table_image *a, const struct table_i
     assert_int_equal(a->rules_version, b->rules_version);
     assert_int_equal(a->wall_is_agreed, b->wall_is_agreed);
     assert_downtime_equal(&a->downtime, &b->downtime);
+    assert_memory_equal(&a->lost_periods, &b->lost_periods, sizeof a->lost_periods);
 }
 
 static void assert_grant_image_equal(const struct grant_image *a, const struct grant_image *b)

@@ -44,7 +44,8 @@ static void list_all(struct layout_list *list)
     const struct layout *const roots[] = {&outcome_layout,       &schedule_image_layout, &group_image_layout,
                                           &freeze_image_layout,  &drain_image_layout,    &job_list_image_layout,
                                           &agent_image_layout,   &action_image_layout,   &node_image_layout,
-                                          &removal_image_layout, &planned_pause_layout,  &downtime_layout};
+                                          &removal_image_layout, &planned_pause_layout,  &downtime_layout,
+                                          &lost_periods_layout};
     list->n = 0;
     for (size_t i = 0; i < sizeof roots / sizeof roots[0]; i++) {
         list_add(list, roots[i]);

@@ -42,6 +42,16 @@ static void rules_4_have_their_golden_chunks_and_they_decode_to_the_same(void **
     assert_golden("snapshot_4_schedules", buffer_slice(&f->chunks[1]));
 }
 
+static void lost_periods_have_their_golden_chunk(void **state)
+{
+    struct chunks *f = *state;
+    f->snapshot.table.rules_version = RULES_VERSION_LOST_PERIODS;
+    f->snapshot.table.lost_periods =
+        (struct lost_periods){.count = 2, .list = {{1803870000000, 1803880000000}, {1803890000000, 1803900000000}}};
+    assert_comes_back(f);
+    assert_golden("snapshot_10_table", buffer_slice(&f->chunks[0]));
+}
+
 static void a_ledger_outlives_its_timetable(void **state)
 {
     struct chunks *f = *state;
@@ -133,6 +143,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, chunks_setup, chunks_teardown)
         TEST(rules_4_have_their_golden_chunks_and_they_decode_to_the_same),
+        TEST(lost_periods_have_their_golden_chunk),
         TEST(a_ledger_outlives_its_timetable),
         TEST(every_altered_byte_is_refused_or_loads),
         TEST(lists_are_bounded),

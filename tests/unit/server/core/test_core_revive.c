@@ -8,6 +8,8 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
+#include "core/ledger/lost_periods.h"
+#include "core/model/feature_version.h"
 #include "fixture.h"
 
 #define YEAR_2030_MS 1893456000000
@@ -186,10 +188,46 @@ static void a_shorter_freeze_does_not_end_it(void **state)
     expect_code(fixture_acquire(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS}), OUTCOME_FROZEN);
     outcome = fixture_put_freeze(&f, "*", LIMIT_TTL_MS);
     assert_int_equal(outcome->freeze.remaining_ms, LIMIT_TTL_MS);
-    expect_code(fixture_put_freeze(&f, "*", MINUTE_MS), OUTCOME_DONE); /* that was somebody's own */
-    f.now_ms += MINUTE_MS;
-    (void)fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
+    expect_text(outcome->freeze.actor, REVIVAL_ACTOR);
+    outcome = fixture_put_freeze(&f, "*", MINUTE_MS); /* nor does it end the longer one */
+    assert_int_equal(outcome->freeze.remaining_ms, LIMIT_TTL_MS);
     fixture_close(&f);
+}
+
+static bool miss_is_unknown(const struct table_image *numbers, int64_t first_s, int64_t last_s)
+{
+    const struct firing_image miss = {
+        .first_s = first_s, .planned_s = last_s, .state = FIRING_MISSED, .reason = FIRING_REASON_SERVICE_DOWN};
+    return lost_periods_hide_result(numbers, &miss);
+}
+
+static void the_last_firing_of_a_range_decides_whether_its_result_is_unknown(void **state)
+{
+    (void)state;
+    struct table_image numbers = {.rules_version = RULES_VERSION_LOST_PERIODS, .wall_ms = 100000};
+    lost_periods_add(&numbers, 200000);
+    assert_false(miss_is_unknown(&numbers, 50, 99));
+    assert_true(miss_is_unknown(&numbers, 50, 100));
+    assert_true(miss_is_unknown(&numbers, 150, 200));
+    assert_false(miss_is_unknown(&numbers, 150, 201));
+    numbers.rules_version--;
+    assert_false(lost_periods_are_sound(&numbers));
+}
+
+static void many_restores_turn_no_unknown_result_into_a_miss(void **state)
+{
+    (void)state;
+    struct table_image numbers = {.rules_version = RULES_VERSION_LOST_PERIODS};
+    const int64_t restores = LOST_PERIODS_KEPT + 2;
+    for (int64_t i = 0; i < restores; i++) {
+        numbers.wall_ms = i * 100000;
+        lost_periods_add(&numbers, numbers.wall_ms + 10000);
+    }
+    assert_true(lost_periods_are_sound(&numbers));
+    for (int64_t i = 0; i < restores; i++) {
+        assert_true(miss_is_unknown(&numbers, i * 100 + 5, i * 100 + 5));
+        assert_int_equal(miss_is_unknown(&numbers, i * 100 + 50, i * 100 + 50), i < 2);
+    }
 }
 
 int main(void)
@@ -201,6 +239,8 @@ int main(void)
         cmocka_unit_test(no_token_is_above_the_last_one),
         cmocka_unit_test(a_full_state_has_room_for_the_freeze),
         cmocka_unit_test(a_shorter_freeze_does_not_end_it),
+        cmocka_unit_test(the_last_firing_of_a_range_decides_whether_its_result_is_unknown),
+        cmocka_unit_test(many_restores_turn_no_unknown_result_into_a_miss),
         cmocka_unit_test(nothing_is_granted_for_the_longest_ttl),
         cmocka_unit_test(the_later_end_counts),
         cmocka_unit_test(among_as_many_freezes_as_there_may_be_the_first_to_end_goes),

@@ -23,6 +23,8 @@
 #define OVERDUE      .state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT
 #define STUCK(why)   .state = JOB_STUCK, .cause.kind = CAUSE_##why, .cause.holder = S("a"), .cause.token = 7
 
+#define RESULT_IS_UNKNOWN FAILING(SERVICE_DOWN), .history.problem.view.is_result_unknown = true
+
 /* The job is rolling, and its host `a` has caused its state. */
 #define ON_HOST_A                                                                                                      \
     .constraints.job = S("j"), .cause.holder = S("a"), .cause.retry.job = S("j"), .cause.retry.host = S("a")
@@ -110,6 +112,10 @@ static const struct row rows[] = {
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
     {"halt with a late retry", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, LATE_RETRY}},
+    {"halt with an unknown result",
+     "baton hosts --prefix j",
+     "baton trigger j@a",
+     {A_HALTS(HOLDER_LOST), A_HAS_AGENT, .history.problem.view.is_result_unknown = true}},
     {"halt with an agent", "baton trigger j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
     {"halt with an agent",
      "baton trigger j --remaining",
@@ -203,6 +209,15 @@ static const struct row rows[] = {
      "baton trigger p --wait && baton trigger j",
      NULL,
      {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}}, 1}}},
+    {"result of a parent is unknown",
+     "baton history p",
+     "baton trigger p --wait",
+     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p"), .is_result_unknown = true}}, 1}}},
+    {"result is unknown", "baton hosts --prefix j", "baton trigger j", {RESULT_IS_UNKNOWN, WITH_AGENT}},
+    {"result is unknown",
+     "baton history j",
+     "baton trigger j",
+     {RESULT_IS_UNKNOWN, .has_timetable = true, .naming = NAMING_BY_SERVICE}},
     {"rerun",
      "baton trigger j --firing 1970-01-02T00:00:00Z",
      NULL,
