@@ -414,6 +414,13 @@ static bool is_hidden_by_rerun(const struct job_history *history, const struct f
     return !history->has_finished && rerun_of_s != 0 && original_s > rerun_of_s;
 }
 
+/* Returns the time of a firing's problem, if a newer firing that succeeded began within its window. Status may have
+ * shown the problem before that repair. Dated by the end of the window, it would later look like a new problem. */
+static int64_t repaired_problem_wall_ms(const struct firing_image *record)
+{
+    return record->attempts > 0 && record->ended_wall_ms != 0 ? record->ended_wall_ms : record->planned_s * 1000;
+}
+
 /* Derives the history from the ledger, reading from the newest record until it has found both a success and a problem.
  * A rerun counts at the position of its original firing. So its success does not clear the problem of a later firing,
  * and its failure does not hide a later failure. */
@@ -424,6 +431,7 @@ static struct job_history history_of_ledger(struct derivation *derivation)
     /* A successful rerun, which is added to `history` only when the loop reaches the firing that it repeats. Of several
      * such reruns, the one that repeats the newest firing is kept. */
     struct firing_image rerun = {0};
+    int64_t repair_wall_ms = INT64_MAX; /* the earliest start of the successes in `history` */
     for (size_t i = 0; !(history.has_finished && history.problem_wall_ms != 0); i++) {
         /* A brief derivation stops after a success, rather than unpack older records that contain no problem. */
         bool is_enough =
@@ -436,9 +444,10 @@ static struct job_history history_of_ledger(struct derivation *derivation)
             rerun.rerun_of_s != 0 && record->rerun_of_s == 0 && record->planned_s <= rerun.rerun_of_s;
         if (has_reached_original) {
             history_add_success(&history, &rerun);
+            repair_wall_ms = MIN(repair_wall_ms, rerun.started_wall_ms);
             rerun.rerun_of_s = 0;
         }
-        const struct judged_firing judged = firing_judge(derivation, record, history.has_finished);
+        struct judged_firing judged = firing_judge(derivation, record, history.has_finished);
         bool is_outdated_rerun = record->rerun_of_s != 0 && record->rerun_of_s <= rerun.rerun_of_s;
         if (is_outdated_rerun) {
             continue;
@@ -447,7 +456,11 @@ static struct job_history history_of_ledger(struct derivation *derivation)
             rerun = *record;
         } else if (judged.verdict == VERDICT_SUCCESS) {
             history_add_success(&history, record);
+            repair_wall_ms = MIN(repair_wall_ms, record->started_wall_ms);
         } else if (judged.verdict == VERDICT_PROBLEM) {
+            if (repair_wall_ms < record->window_end_ms) {
+                judged.wall_ms = repaired_problem_wall_ms(record);
+            }
             if (history.problem_wall_ms == 0 || is_hidden_by_rerun(&history, record)) {
                 history_set_problem(&history, derivation, &judged, i);
             }

@@ -285,3 +285,19 @@ SCENARIO_WITH_FEATURE_VERSION(without_removal_notes_only_jobs_that_vanish_togeth
     expect_text(webhook_changes(), "a deleted, b deleted");
     expect_contains(json_text(webhook_message("a", "deleted"), "text"), "Job a was removed");
 }
+
+/* Without a `window`, the ledger closes the repaired firing only when the next one comes due. */
+SCENARIO(a_repaired_miss_is_not_announced_again)
+{
+    struct agent *agent = agent_start("db-1", "jobs: [{job: backup, " NIGHTLY ", shell: work 1s}]");
+    agent_stop(agent);
+    advance_to("03:05");
+    agent_launch(agent);
+    baton_start("alerts", NOTIFY);
+    advance_to("03:10");
+    baton_ok("trigger backup");
+    advance_to("03:30");
+    expect_text(webhook_changes(), "backup failing, backup ok");
+    advance_by(DAY_MS);
+    expect_text(webhook_changes(), "backup failing, backup ok");
+}
