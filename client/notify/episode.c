@@ -186,6 +186,9 @@ static void episode_observe_absence(struct episode *episode, const struct observ
 {
     if (!key_is_fault(episode->key)) {
         episode->state = STATE_GONE;
+    } else if (observation_has_worse_fault(observation, episode->key)) {
+        episode->state = STATE_SILENT;
+        episode->clear_ms = 0;
     } else if (episode->key[0] == SUBJECT_CLUSTER || observation->has_whole_list) {
         episode->state = STATE_CLEAR;
         episode->clear_ms = episode->clear_ms != 0 ? episode->clear_ms : observation->now_ms;

@@ -163,4 +163,7 @@ void subject_leave_out(struct subject *job, const char *host, bool is_drained);
  * ignored. */
 void observation_apply_problems(struct observation *observation, const json_t *problems, const char *own_name);
 
+/* Whether the observation has a worse fault that the service lists in place of the fault `key`. */
+bool observation_has_worse_fault(const struct observation *observation, const char *key);
+
 #endif

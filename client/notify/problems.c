@@ -179,3 +179,35 @@ void observation_apply_problems(struct observation *observation, const json_t *p
         observation_confirm_unlisted(observation);
     }
 }
+
+/* ---- faults that replace others ---- */
+
+/* While the service lists `worse`, it doesn't list `milder` for the same node, host or notifier. */
+static const struct escalation {
+    const char *milder;
+    const char *worse;
+    bool is_ownerless; /* the key of `worse` names no node (legacy_key_lacks_node) */
+} escalations[] = {
+    {"certificate_expiring", "certificate_expired", false},
+    {"disk_low", "disk_reserve", false},
+    {"member_clock", "clock_disagreement", true},
+    {"member_unreachable", "member_rolled_back", true},
+    {"over_limit", "file_rejected", false},
+    {"undelivered", "notifier_down", false},
+};
+
+bool observation_has_worse_fault(const struct observation *observation, const char *key)
+{
+    const char *slash = strrchr(key, '/');
+    const char *code = slash != NULL ? slash + 1 : key + 1;
+    for (size_t i = 0; i < sizeof escalations / sizeof *escalations; i++) {
+        const struct escalation *escalation = &escalations[i];
+        if (strcmp(code, escalation->milder) == 0) {
+            char worse[SUBJECT_KEY_BYTES];
+            int prefix_len = escalation->is_ownerless ? 1 : (int)(code - key);
+            (void)snprintf(worse, sizeof worse, "%.*s%s", prefix_len, key, escalation->worse);
+            return observation_find(observation, worse) != NULL;
+        }
+    }
+    return false;
+}

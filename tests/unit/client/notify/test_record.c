@@ -490,6 +490,50 @@ static void test_certificates_and_a_restore_have_no_grace(void **state)
     EXPECT(1, "broken:n1/certificate_expiring broken:restored");
 }
 
+static void test_a_fault_that_has_become_a_worse_one_recovers_only_with_it(void **state)
+{
+    static const char *const faults[][4] = {
+        {"cluster", "n1", "certificate_expiring", "certificate_expired"},
+        {"cluster", "", "certificate_expiring", "certificate_expired"},
+        {"cluster", "n1", "disk_low", "disk_reserve"},
+        {"cluster", "n1", "member_unreachable", "member_rolled_back"},
+        {"cluster", "other.notify", "undelivered", "notifier_down"},
+        {"host", "h", "over_limit", "file_rejected"},
+    };
+    struct world *world = *state;
+    for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
+        const char *const *fault = faults[i];
+        record_clear(&world->record);
+        for (int round = 0; round < 6; round++) {
+            if (round < 4) {
+                json_array_append_new(world->problems,
+                                      json_pack("{s:s, s:s, s:s, s:i}", "kind", fault[0], "name", fault[1], "code",
+                                                fault[round == 0 ? 2 : 3], "alert_after_ms", 0));
+            }
+            world->next.has_whole_list = true;
+            const char *sent = step(world, 100 + 100 * round);
+            if (round < 5) {
+                assert_null(strstr(sent, "recovered"));
+            }
+            take_over(world);
+        }
+        assert_null(strstr(world->summary, "broken"));
+        assert_non_null(strstr(world->summary, fault[2]));
+        assert_non_null(strstr(world->summary, fault[3]));
+    }
+}
+
+static void test_a_fault_recovers_while_another_node_has_the_worse_one(void **state)
+{
+    struct world *world = *state;
+    status_entries_add_cluster(world->problems, "n1", "certificate_expiring", "Renew it.");
+    EXPECT(100, "broken:n1/certificate_expiring");
+    status_entries_add_cluster(world->problems, "n2", "certificate_expired", "Renew it.");
+    EXPECT(200, "broken:n2/certificate_expired");
+    status_entries_add_cluster(world->problems, "n2", "certificate_expired", "Renew it.");
+    EXPECT(300, "recovered:n1/certificate_expiring");
+}
+
 static void test_more_broken_jobs_than_the_record_holds(void **state)
 {
     struct world *world = *state;
@@ -580,6 +624,8 @@ int main(void)
         TEST(test_the_service_says_how_long_a_problem_must_last),
         TEST(test_a_member_must_be_unreachable_for_30_seconds_without_a_gap),
         TEST(test_certificates_and_a_restore_have_no_grace),
+        TEST(test_a_fault_that_has_become_a_worse_one_recovers_only_with_it),
+        TEST(test_a_fault_recovers_while_another_node_has_the_worse_one),
         TEST(test_more_broken_jobs_than_the_record_holds),
         TEST(test_every_truncation_of_a_record_is_rejected),
         TEST(test_an_outage_is_reported_once_after_two_minutes),
