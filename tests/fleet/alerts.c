@@ -101,7 +101,9 @@ static const struct message *message_parse(const char *body)
                                              .state = member_text(change, "state"),
                                              .reason = member_text(change, "reason"),
                                              .host = member_text(change, "host"),
-                                             .is_meanwhile = json_is_true(json_object_get(change, "meanwhile"))};
+                                             .firing = member_text(change, "firing"),
+                                             .is_meanwhile = json_is_true(json_object_get(change, "meanwhile")),
+                                             .is_reminder = json_is_true(json_object_get(change, "reminder"))};
     }
     json_decref(document);
     return copy_of(&message, sizeof message);

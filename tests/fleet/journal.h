@@ -185,7 +185,7 @@ struct finding {
     char *kind; /* job, host or cluster */
     char *name;
     char *state;
-    char *code; /* `cause.code` of a job in `baton status --json` */
+    char *code; /* `cause.code` of a job in `baton status --json`, or the code of a `degraded` cluster */
     char *cause;
     char *next;
 };
@@ -206,7 +206,9 @@ struct change {
     char *state;
     char *reason;
     char *host;
+    char *firing;
     bool is_meanwhile;
+    bool is_reminder;
 };
 
 struct message {

@@ -65,7 +65,7 @@ static const struct message *walk_message(const struct walk *walk, const struct 
     struct message *message = walk_memory(walk, original, 1, sizeof *message);
     message->changes = walk_memory(walk, message->changes, message->change_count, sizeof *message->changes);
     for (struct change *at = message->changes; at < message->changes + message->change_count; at++) {
-        char **texts[] = {&at->type, &at->name, &at->state, &at->reason, &at->host};
+        char **texts[] = {&at->type, &at->name, &at->state, &at->reason, &at->host, &at->firing};
         for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
             *texts[i] = walk_text(walk, *texts[i]);
         }

@@ -42,6 +42,10 @@ static struct status *status_parse(int exit_code, const char *output)
                                                                 .code = text_of(""),
                                                                 .cause = cells[4],
                                                                 .next = cells[6]};
+            if (strcmp(cells[2], "degraded") == 0) { /* the cause begins with "CODE: " */
+                char *cause = text_of(cells[4]);
+                findings[status.finding_count - 1].code = strsep(&cause, ":");
+            }
         }
     }
     status.findings = copy_of(findings, (status.finding_count + 1) * sizeof *findings);

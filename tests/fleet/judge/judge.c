@@ -35,6 +35,7 @@ struct judge_counts judge_journal(const struct journal *journal,
     safe_advice_judge(&verdict);
     advice_judge(&verdict, &counts);
     somebody_is_told_judge(&verdict);
+    news_judge(&verdict);
     arena_free(&arena);
     return counts;
 }

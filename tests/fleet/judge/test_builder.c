@@ -97,7 +97,7 @@ struct status *add_probes(struct builder *builder, int from, int to, const char 
     return status;
 }
 
-void add_message(struct builder *builder, int at, const char *state, bool is_meanwhile)
+struct change *add_message(struct builder *builder, int at, const char *state, bool is_meanwhile)
 {
     struct message *message = arena_allocate(&builder->arena, 1, sizeof *message);
     message->change_count = 1;
@@ -106,8 +106,11 @@ void add_message(struct builder *builder, int at, const char *state, bool is_mea
                                         .name = builder_copy_text(builder, "job"),
                                         .state = builder_copy_text(builder, state),
                                         .reason = builder_copy_text(builder, ""),
+                                        .host = builder_copy_text(builder, ""),
+                                        .firing = builder_copy_text(builder, "first"),
                                         .is_meanwhile = is_meanwhile};
     add_entry(builder, at, (struct journal_entry){.kind = ENTRY_MESSAGE, .machine = NONE, .message = message});
+    return message->changes;
 }
 
 void add_pings(struct builder *builder, int to)

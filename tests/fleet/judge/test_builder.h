@@ -42,7 +42,7 @@ struct run *add_run(struct builder *builder, int job, int machine, int from, int
 /* Probes, once a minute, that have one line: about `job`, or about the host "a". */
 struct status *add_probes(struct builder *builder, int from, int to, const char *state, const char *code);
 
-void add_message(struct builder *builder, int at, const char *state, bool is_meanwhile);
+struct change *add_message(struct builder *builder, int at, const char *state, bool is_meanwhile);
 void add_pings(struct builder *builder, int to);
 struct action *add_advice(struct builder *builder, int at, enum verb verb);
 void make_rolling(struct job_spec *spec);

@@ -1236,6 +1236,86 @@ static void failure_follows_blip(struct builder *builder, bool is_broken)
     add_probes(builder, 62, END, "failing", "exit_code");
 }
 
+static void add_repaired_miss(struct builder *builder)
+{
+    add_probes(builder, 62, 100, "failing", "nobody_asked");
+    add_message(builder, 62, "failing", false);
+    add_probes(builder, 100, 200, "ok", "");
+    add_message(builder, 105, "ok", false);
+}
+
+static void repaired_miss_is_repeated(struct builder *builder, bool is_broken)
+{
+    add_repaired_miss(builder);
+    add_message(builder, 200, "failing", true)->firing = builder_copy_text(builder, is_broken ? "first" : "second");
+}
+
+static void job_breaks_again(struct builder *builder, bool is_broken)
+{
+    add_repaired_miss(builder);
+    add_probes(builder, 200, END, is_broken ? "ok" : "failing", is_broken ? "" : "nobody_asked");
+    add_message(builder, 200, "failing", false);
+}
+
+static void run_fails_between_probes(struct builder *builder, bool is_broken)
+{
+    add_repaired_miss(builder);
+    add_run(builder, JOB, A, 198, 199, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED);
+    add_message(builder, 200, "ok", true);
+}
+
+static void successor_repeats(struct builder *builder, bool is_broken)
+{
+    add_repaired_miss(builder);
+    add_event(builder, is_broken ? 30 : 105, ENTRY_NOTIFIER, NONE, false);
+    add_event(builder, is_broken ? 31 : 106, ENTRY_NOTIFIER, NONE, true);
+    add_message(builder, 107, "ok", true);
+}
+
+static void reminder_is_no_announcement(struct builder *builder, bool is_broken)
+{
+    add_repaired_miss(builder);
+    add_message(builder, 200, "failing", false)->is_reminder = !is_broken;
+}
+
+static void add_message_about(struct builder *builder, int at, const char *type, const char *name, const char *state)
+{
+    struct change *change = add_message(builder, at, state, false);
+    change->type = builder_copy_text(builder, type);
+    change->name = builder_copy_text(builder, name);
+}
+
+static void host_outage_is_repeated(struct builder *builder, bool is_broken)
+{
+    add_message_about(builder, 62, "host", "a", "down");
+    add_message_about(builder, 100, "host", "a", "up");
+    add_event(builder, 198, ENTRY_POWER, is_broken ? B : A, false);
+    add_message_about(builder, 200, "host", "a", "down");
+}
+
+static void failing_job_is_said_to_recover(struct builder *builder, bool is_broken)
+{
+    add_message(builder, 61, "failing", false);
+    add_probes(builder, 61, is_broken ? 110 : 100, "failing", "exit_code");
+    add_probes(builder, is_broken ? 110 : 100, 120, "ok", "");
+    add_message(builder, 105, "ok", false);
+}
+
+static void add_node_probes(struct builder *builder, int from, int to, const char *node, const char *code)
+{
+    struct finding *finding = add_probes(builder, from, to, "degraded", code)->findings;
+    finding->kind = builder_copy_text(builder, "cluster");
+    finding->name = builder_copy_text(builder, node);
+}
+
+static void worse_problem_is_called_recovery(struct builder *builder, bool is_broken)
+{
+    add_message_about(builder, 61, "cluster", "n1/certificate_expiring", "degraded");
+    add_node_probes(builder, 61, 100, "n1", "certificate_expiring");
+    add_node_probes(builder, 100, 120, is_broken ? "n1" : "n2", "certificate_expired");
+    add_message_about(builder, 101, "cluster", "n1/certificate_expiring", "ok");
+}
+
 /* ---- the cases ---- */
 
 struct test_case {
@@ -1395,6 +1475,14 @@ static const struct test_case cases[] = {
     CASE(outage_is_not_told, "6.problem-not-told", "service"),
     CASE(recovery_is_not_told, "6.last-message-wrong", "shown-ok"),
     CASE(failure_follows_blip, "6.last-message-wrong", "told-meanwhile"),
+    CASE(repaired_miss_is_repeated, "6.problem-repeated", "job"),
+    CASE(job_breaks_again, "6.problem-repeated", "job"),
+    CASE(run_fails_between_probes, "6.problem-repeated", "job"),
+    CASE(successor_repeats, "6.problem-repeated", "job"),
+    CASE(reminder_is_no_announcement, "6.problem-repeated", "job"),
+    CASE(host_outage_is_repeated, "6.problem-repeated", "host"),
+    CASE(failing_job_is_said_to_recover, "6.false-recovery", "job"),
+    CASE(worse_problem_is_called_recovery, "6.false-recovery", "cluster"),
 };
 
 enum { CASE_COUNT = sizeof cases / sizeof *cases };

@@ -52,7 +52,7 @@ void nothing_lost_judge(const struct verdict *verdict);
 void green_means_done_judge(const struct verdict *verdict);
 void somebody_is_told_judge(const struct verdict *verdict);
 
-/* Further parts of promises 1 to 5. */
+/* Further parts of the promises. */
 void late_starts_judge(const struct verdict *verdict);
 void reboots_judge(const struct verdict *verdict);
 void reboot_waits_judge(const struct verdict *verdict);
@@ -62,5 +62,6 @@ void reboot_alerts_judge(const struct verdict *verdict);
 void named_hosts_judge(const struct verdict *verdict);
 void safe_advice_judge(const struct verdict *verdict);
 void advice_judge(const struct verdict *verdict, struct judge_counts *counts);
+void news_judge(const struct verdict *verdict);
 
 #endif
