@@ -531,7 +531,7 @@ static void advise_for_waiting_child(struct advice *advice, const struct job_sta
 
 static bool child_was_missed(const struct job_status *job)
 {
-    return job_missed_for(job, FIRING_REASON_DEPENDENCY);
+    return job_missed_for(job, FIRING_REASON_DEPENDENCY) || (job_missed_turn(job) && job->cause.ancestors.count > 0);
 }
 
 static struct advised_action trigger_of_child(const struct job_status *job)

@@ -211,13 +211,12 @@ static void miss_child_of_paused_parent(const char *keys)
     advance_to("04:32");
 }
 
-static void expect_parent_advised_until_it_runs(const char *first, const char *second)
+static void expect_parent_advised_until_it_runs(const char *wanted)
 {
-    follow_advice("diff", first);
     advance_to("04:33");
-    expect_text(next_command("diff"), second);
+    expect_text(next_command("diff"), wanted);
     expect_json(http("GET /status/diff"), "{'cause': {'code': 'nobody_asked', 'parent': null}}");
-    baton_start("office", "%s", second);
+    baton_start("office", "%s", wanted);
     advance_to("04:34");
     expect_text(next_command("diff"), "history full");
     advance_to("04:37");
@@ -228,13 +227,24 @@ static void expect_parent_advised_until_it_runs(const char *first, const char *s
 SCENARIO(the_parent_that_a_rerun_waits_for_is_triggered)
 {
     miss_child_of_paused_parent("");
-    expect_parent_advised_until_it_runs("trigger diff --firing 2027-03-01T04:00:00Z", "trigger full --wait");
+    follow_advice("diff", "trigger diff --firing 2027-03-01T04:00:00Z");
+    expect_parent_advised_until_it_runs("trigger full --wait");
 }
 
 SCENARIO(the_parent_that_the_remaining_hosts_wait_for_is_triggered)
 {
     miss_child_of_paused_parent("hosts: each,");
-    expect_parent_advised_until_it_runs("trigger diff --remaining", "trigger full --remaining --wait");
+    baton_ok("trigger diff --remaining");
+    expect_parent_advised_until_it_runs("trigger full --remaining --wait");
+}
+
+SCENARIO(the_parent_is_triggered_before_a_turn_that_nobody_requested)
+{
+    miss_child_of_paused_parent("hosts: each,");
+    follow_advice("diff", "trigger full --remaining --wait && baton trigger diff --remaining");
+    advance_to("04:37");
+    expect_int(execution_count("work"), 2);
+    baton_ok("status");
 }
 
 SCENARIO(the_parent_that_an_overdue_child_waits_for_is_triggered)
