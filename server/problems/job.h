@@ -53,8 +53,8 @@ static inline bool job_missed_for(const struct job_status *job, enum firing_reas
     return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.reason == reason;
 }
 
-/* Whether the problem is a rolling job's turn that never started, for any reason. Only a new trigger makes up for such a
- * turn, and that trigger waits for the job's parents. */
+/* Whether the problem is a rolling job's turn that never started, for any reason. Only a new trigger makes up for such
+ * a turn, and that trigger waits for the job's parents. */
 static inline bool job_missed_turn(const struct job_status *job)
 {
     const struct job_firing *problem = &job->history.problem;
