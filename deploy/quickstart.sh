@@ -61,8 +61,7 @@ detach() {
 # A container's published ports don't lead to its loopback address, so there the node listens on all addresses.
 start_node() {
     address=$(url_of "$1")
-    detach "$1" "$batond" --node "$1" --cluster "$spec" --data-dir "$home/$1" --cluster-key-file "$home/cluster-key" \
-        ${QUICKSTART_SHELL:+--insecure --http ":${address##*:}"}
+    detach "$1" "$batond" --node "$1" --cluster "$spec" --data-dir "$home/$1" ${QUICKSTART_SHELL:+--insecure --http ":${address##*:}"}
 }
 
 # The agents and the command get an empty environment: the caller's settings may be those of a real cluster.
@@ -181,9 +180,9 @@ mkdir -p "$root/build"
 
 say "3. Three nodes on loopback: $spec"
 stop_all
-umask 077 # the cluster key and the data are private, the build is not
+umask 077 # the data is private, the build is not
+export no_proxy='*' # curl uses a proxy even for loopback addresses. The steps above may need the proxy to download.
 mkdir -p "$home"
-head -c 32 /dev/urandom >"$home/cluster-key"
 for node in n1 n2 n3; do
     start_node "$node"
 done
@@ -227,7 +226,7 @@ done
 # shellcheck disable=SC2016 # awk's $1, not the shell's
 verdict='{ n++; s += !S[$1]++; t += !T[$3]++ } END { print n+0 " lines, " s+0 " schedules, " t+0 " tokens" }'
 say "5. The result, from the log that the jobs wrote (schedule node token):"
-say "   awk '$verdict' $home/ran"
+say "   awk '$verdict' \"$home/ran\""
 result=$(awk "$verdict" "$home/ran")
 say "   $result"
 [ "$result" = "20 lines, 20 schedules, 20 tokens" ] || fail "wrong result: each job must run exactly once, with a unique fencing token"
@@ -265,3 +264,5 @@ cat <<END
       curl localhost:7420/locks/report -d '{"holder": "host-a", "ttl_ms": 3600000}'
       curl localhost:7420/locks/report -d '{"holder": "host-b", "ttl_ms": 3600000}'
 END
+[ -z "${http_proxy:-}${all_proxy:-}${ALL_PROXY:-}" ] ||
+    say "   You have set a proxy. If curl sends these requests to it, first run: export no_proxy=localhost,\$no_proxy"
