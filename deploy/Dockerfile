@@ -32,11 +32,13 @@ RUN [ -d /prebuilt ] || deploy/static.sh --libraries
 COPY . .
 RUN . deploy/target.sh && static=/prebuilt \
     && if [ ! -d $static ]; then deploy/static.sh && static=build/static$cross; fi \
-    && cp $static/baton $static/NOTICES /
+    && install -m 755 $static/baton / && install -m 644 $static/NOTICES /
 RUN . deploy/target.sh \
     && cmake -B build/plain -DCMAKE_BUILD_TYPE=Release $cmake_cross \
     && cmake --build build/plain -j "$(nproc)" --target batond \
     && cmake --install build/plain --strip --component batond
+# COPY would keep the checkout's file modes, which depend on the user's umask. Docker's legacy builder has no COPY --chmod.
+RUN install -m 755 deploy/healthcheck.sh / && install -m 644 LICENSE docs/reference/licenses.md /
 
 FROM debian:trixie-slim AS runtime
 # The libraries that batond is linked to, by their names in Debian 13; the public CAs; and the time zones.
@@ -58,9 +60,8 @@ RUN apt-get update \
 FROM runtime
 COPY --from=build /usr/local/sbin/batond /usr/local/sbin/batond
 COPY --from=build /baton /usr/local/bin/baton
-COPY --from=build /NOTICES /usr/local/share/doc/baton/NOTICES
-COPY deploy/healthcheck.sh /usr/local/bin/healthcheck.sh
-COPY LICENSE docs/reference/licenses.md /usr/local/share/doc/baton/
+COPY --from=build /healthcheck.sh /usr/local/bin/healthcheck.sh
+COPY --from=build /LICENSE /NOTICES /licenses.md /usr/local/share/doc/baton/
 
 ARG VERSION=0.9.0
 # The commit that it is built from: --build-arg REVISION="$(git rev-parse HEAD)"
