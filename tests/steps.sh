@@ -16,6 +16,14 @@ jobs=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) # macOS has no nproc
 background_steps=
 mkdir -p "$logs" || exit 1
 
+# Tests compare other programs' messages, numbers and file modes, and send requests to loopback addresses. Downloads keep the user's proxy.
+export LC_ALL=C.UTF-8
+unset LANGUAGE
+umask 022
+if [ -n "${http_proxy:-}${https_proxy:-}${HTTPS_PROXY:-}${all_proxy:-}${ALL_PROXY:-}" ]; then
+    export no_proxy="localhost,127.0.0.1,::1,${no_proxy:-${NO_PROXY:-}}"
+fi
+
 # ---- commands for steps ----
 
 # build PRESET [TARGET...]
@@ -25,10 +33,11 @@ build() {
     cmake --preset "$preset" && cmake --build --preset "$preset" -j "$jobs" -- -k 0 "$@"
 }
 
-# run_ctest PRESET OPTION...: one job more than there are CPUs, because some tests mostly wait.
+# run_ctest PRESET OPTION...: one job more than there are CPUs, because some tests mostly wait. No test downloads anything.
 run_ctest() {
     preset=$1
     shift
+    unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY no_proxy NO_PROXY
     ctest --test-dir "build/$preset" --no-tests=error --output-on-failure -j "$((jobs + 1))" "$@"
 }
 
@@ -79,10 +88,11 @@ require_steps() {
 
 # ---- results ----
 
-# counts LOG STATUS: prints the numbers of passed, failed and skipped tests.
+# counts LOG STATUS: prints the numbers of passed, failed and skipped tests. From version 4.4 on, ctest omits "0 tests failed".
 counts() {
     awk -v status="$2" '
         /^[0-9]+% tests passed, [0-9]+ tests failed out of [0-9]+$/ { counted = 1; passed = $9 - $4; failed = $4 }
+        /^100% tests passed out of [0-9]+$/ { counted = 1; passed = $6; failed = 0 }
         { last = $0 }
         END {
             if (last ~ /^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/) {

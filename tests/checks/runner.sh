@@ -15,6 +15,8 @@ steps() {
     step base - - 'notes each of its runs' sh -c 'echo ran >>base-runs; echo "note: of the base"'
     step counted - base '' echo '3 passed, 0 failed, 2 skipped'
     step ctest - base '' sh -c 'echo "80% tests passed, 1 tests failed out of 5"; echo more; exit 8'
+    step ctest-4.4 - - '' echo '100% tests passed out of 5'
+    step habits - - '' sh -c 'echo "note: \$LC_ALL \${LANGUAGE:-none} \$(umask) \$http_proxy \$no_proxy"'
     step skipped - - '' sh -c 'echo needs root; exit 77'
     step late - - 'fails after its tests' sh -c 'echo "1 passed, 0 failed"; exit 1'
     step isolated - - '' sh -c '! printenv BATON_TEST_RESULTS'
@@ -51,6 +53,12 @@ fresh() {
 base_ran_once() {
     [ "$(wc -l <base-runs)" -eq 1 ]
 }
+
+resets_habits() (
+    umask 077
+    export LC_ALL=POSIX LANGUAGE=de http_proxy=http://127.0.0.1:9 no_proxy=example.com
+    fresh ends 0 '2 passed, 0 failed' base habits && grep -F "| C.UTF-8 none 0022 $http_proxy localhost,127.0.0.1,::1,example.com" out
+)
 
 resumes() {
     touch mend && ends 0 '3 passed, 0 failed' base mended dependent && base_ran_once
@@ -147,6 +155,8 @@ tiers_have_every_step() {
 check 'counts are added up, and a failure in the background fails the run' fresh ends 1 '8 passed, 1 failed, 2 skipped' ctest counted
 check 'a step that two others need runs once' base_ran_once
 check 'the failed steps are listed at the end' test "$(grep '^failed: ' out)" = 'failed: ctest'
+check "ctest 4.4's summary is counted too" fresh ends 0 '6 passed, 0 failed' base ctest-4.4
+check "a step has neither the user's language nor umask, and no proxy for loopback" resets_habits
 check 'a skipped step says why' fresh ends 0 '1 passed, 0 failed, 1 skipped' base skipped
 check 'its reason is shown' grep -x 'skip    skipped: needs root' out
 check 'so is a note' grep -x '        | of the base' out

@@ -15,7 +15,7 @@ import marks
 
 def preload(library: pathlib.Path) -> dict[str, str]:
     sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-    return {"LD_PRELOAD": str(library), "ASAN_OPTIONS": sanitizer}
+    return {"LD_PRELOAD": harness.plain_path(library), "ASAN_OPTIONS": sanitizer}
 
 
 def fault_library(name: str) -> dict[str, str]:

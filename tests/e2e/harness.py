@@ -7,6 +7,7 @@ known here and is gone when the run ends, however it ends.
 import atexit
 import concurrent.futures
 import contextlib
+import functools
 import http.client
 import json
 import os
@@ -30,7 +31,7 @@ ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
 RULES = 10  # what the program under test brings
 TIMEOUTS = {}  # flag to value, for a Cluster that doesn't have that flag; set by worker.py
 NO_CLIENT_FILE = {"BATON_CLIENT_CONFIG": "/dev/null"}  # keeps tests away from the developer's own cluster
-os.environ.update(NO_CLIENT_FILE)
+USER_PROXY = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}  # for downloads
 MOUNTS = []
 PROCESSES = []
 STARTED = []  # nodes that the running test has started; worker.py empties it before each test
@@ -39,11 +40,35 @@ _port_locks = []
 _ids = iter(range(10**9))
 
 
+def _reset_user_settings() -> None:
+    """Keeps the user's client file, language, proxy and umask from the tests and from the programs that they start."""
+    for name in ("LANGUAGE", *USER_PROXY):
+        os.environ.pop(name, None)
+    os.environ.update(NO_CLIENT_FILE, LC_ALL="C.UTF-8")
+    os.umask(0o022)
+
+
+_reset_user_settings()
+
+
+@functools.cache
+def plain_path(path: str | os.PathLike[str]) -> str:
+    """An absolute path of this file that needs no quoting in a shell command, a job file or LD_PRELOAD, which cannot quote at all.
+    If the checkout's path has a space or another special character, the result leads through a symbolic link."""
+    absolute = os.path.abspath(path)
+    special = re.match(r".*[^A-Za-z0-9_./+-][^/]*", absolute, re.DOTALL)
+    if special is None:
+        return absolute
+    link = os.path.join(tempfile.mkdtemp(dir=ROOT), "link")
+    os.symlink(special.group(), link)
+    return link + absolute[special.end() :]
+
+
 def use_build_of(batond):
     """Tests this batond, and the baton of the same build directory unless BATON_PROGRAM names another."""
     global BATOND, BATON
-    BATOND = os.path.abspath(batond)
-    BATON = os.path.abspath(os.environ.get("BATON_PROGRAM") or built("bin/baton"))
+    BATOND = plain_path(batond)
+    BATON = plain_path(os.environ.get("BATON_PROGRAM") or built("bin/baton"))
 
 
 def built(path):

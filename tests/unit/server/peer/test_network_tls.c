@@ -26,9 +26,11 @@ static int make_certificates(void **state)
     (void)state;
     char command[512];
     assert_non_null(mkdtemp(directory));
+    assert_int_equal(setenv("MAKE_CERTS", MAKE_CERTS, 1), 0); /* the checkout's path may have any character */
     (void)snprintf(command, sizeof command,
-                   "%s %s a,10.0.0.1 b >/dev/null && DAYS=1 FAKETIME=-2d " PRELOAD_FAKETIME " %s %s old >/dev/null",
-                   MAKE_CERTS, directory, MAKE_CERTS, directory);
+                   "\"$MAKE_CERTS\" %s a,10.0.0.1 b >/dev/null && DAYS=1 FAKETIME=-2d " PRELOAD_FAKETIME
+                   " \"$MAKE_CERTS\" %s old >/dev/null",
+                   directory, directory);
     return system(command);
 }
 
