@@ -4,7 +4,8 @@
 # timed COMMAND: as the user. Adds its duration to $mine/times.
 timed() {
     timed_status=0
-    as_user "TIMEFORMAT='$1: %0R s (CPU: %0U s user, %0S s system)' && { time $1 >&3 2>&3; } 3>&1 2>/tmp/time" || timed_status=$?
+    as_user "$command_settings && TIMEFORMAT='$1: %0R s (CPU: %0U s user, %0S s system)' &&
+        { time $1 >&3 2>&3; } 3>&1 2>/tmp/time" || timed_status=$?
     sed 's/^/note: /' "$system/tmp/time" >>"$mine/times"
     return "$timed_status"
 }
@@ -35,7 +36,7 @@ nothing_was_rebuilt() {
 
 has_no_warnings() (
     cd "$system$checkout/build" && cat quickstart-build.log tests/build.log >"$mine/build.log" &&
-        ! grep -A 4 -E 'warning: |^CMake (Deprecation )?Warning' "$mine/build.log"
+        ! grep -A 4 -E 'warning: |Warnung: |^CMake (Deprecation )?Warning' "$mine/build.log"
 )
 
 user_owns_checkout() {

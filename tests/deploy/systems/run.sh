@@ -2,7 +2,7 @@
 # Runs the README's two commands as a new user would: in a clean copy of the checkout, on a fresh system, as an ordinary user with sudo.
 # Needs root and a network. Ends with a line `N passed, N failed`.
 #
-#   tests/deploy/systems/run.sh SYSTEM            SYSTEM: debian-13, or ubuntu-stand-in (see ubuntu.sh; it needs micromamba)
+#   tests/deploy/systems/run.sh SYSTEM            SYSTEM: debian-13 (see habits.sh), or ubuntu-stand-in (see ubuntu.sh; it needs micromamba)
 #   tests/deploy/systems/run.sh SYSTEM COMMAND    runs a shell command as that user, in the system that a failed run has left
 #
 # The system is the folder build/systems/SYSTEM, which is removed if all checks pass. Processes, mounts and ports belong to
@@ -25,12 +25,16 @@ name=$2
 system=$work/$name
 mine=$work/transient
 checkout=/home/user/baton
+user_settings='export LANG=C.UTF-8'
+command_settings=true # only for the README's two commands
 USER_ID=1000
 
 . "$root/tests/checks.sh"
 . "$root/tests/deploy/systems/system.sh"
 . "$root/tests/deploy/systems/readme.sh"
+. "$root/tests/deploy/systems/habits.sh"
 . "$root/tests/deploy/systems/ubuntu.sh"
+[ "$name" != debian-13 ] || use_habits
 
 umask 022
 install -d -m 700 "$work" "$mine" # the system has setuid programs
@@ -44,7 +48,13 @@ if [ $# -gt 2 ]; then
 fi
 
 check 'a minimal Debian 13 has a user with sudo and a copy of the checkout' make_system
-[ "$name" = debian-13 ] || [ "$failed" -gt 0 ] || check 'it becomes a stand-in for Ubuntu' make_ubuntu
+[ "$failed" -eq 0 ] || checks_end
+if [ "$name" = debian-13 ]; then
+    check 'the user gets a German locale, a private checkout, and an apt that ignores http_proxy' install_habits
+    check "the user's bash prints German" bash_prints_german
+else
+    check 'it becomes a stand-in for Ubuntu' make_ubuntu
+fi
 [ "$failed" -eq 0 ] || checks_end
 check_readme
 if [ "$name" = debian-13 ]; then

@@ -30,7 +30,7 @@ as_root() {
 
 # as_user SCRIPT: in a login shell, in the copy of the checkout.
 as_user() {
-    as_root setpriv --reuid="$USER_ID" --regid="$USER_ID" --init-groups --reset-env bash -lc "export LANG=C.UTF-8 && cd $checkout && $1"
+    as_root setpriv --reuid="$USER_ID" --regid="$USER_ID" --init-groups --reset-env bash -lc "$user_settings && cd '$checkout' && $1"
 }
 
 apt_install() {
@@ -53,9 +53,9 @@ add_user() {
 
 # With uncommitted changes, and without anything that git ignores.
 copy_checkout() {
-    mkdir "$system$checkout" && git -C "$root" ls-files -z --cached --others --exclude-standard |
+    mkdir -p "$system$checkout" && git -C "$root" ls-files -z --cached --others --exclude-standard |
         tar -C "$root" -c --null --ignore-failed-read --files-from - | tar -C "$system$checkout" -x &&
-        chown -R "$USER_ID:$USER_ID" "$system$checkout"
+        chown -R "$USER_ID:$USER_ID" "$system/home/user"
 }
 
 make_system() {
