@@ -10575,7 +10575,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -10703,7 +10703,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -10820,7 +10820,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -12776,7 +12776,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -13669,7 +13669,7 @@ components:
           nullable: true
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -15574,7 +15574,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string

@@ -6869,8 +6869,8 @@ components:
           pattern: "^[!-~]+$"
         state:
           description: >-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started. The outcome `ended`
-            counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message`
+            says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
           type: string
           enum: [open, running, succeeded, failed, missed]
         reason:

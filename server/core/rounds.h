@@ -66,6 +66,7 @@ enum turn_step {
     TURN_WAITING_TO_REBOOT,
     TURN_REBOOTING,
     TURN_UNRETURNED, /* failed: the host did not return from its reboot */
+    TURN_UNKNOWN,    /* missed or failed, but a restore has lost the real result */
     TURN_OWES_REPORT,
     TURN_AWAITS_STAGE,
     TURN_AWAITS_REPORT,

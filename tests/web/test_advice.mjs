@@ -126,3 +126,21 @@ export async function every_advised_verb_is_a_button_a_link_or_a_command() {
     equal((await sample.innerText()).split("\n"), ["first", "then second", "Or: third"], "the advice of an older node");
     await close(page);
 }
+
+/** Runs in the page. */
+async function describeFiring(firing) {
+    const { notesOf, problemText } = await import("/assets/firings.js");
+    return [problemText(firing), ...notesOf(firing).filter(Boolean)];
+}
+
+export async function a_result_that_a_restore_has_lost_is_not_blamed_on_an_outage() {
+    const source = fs.readFileSync(new URL("../../server/core/ledger/lost_periods.c", import.meta.url), "utf8");
+    const [, message] = source.match(/view->message = slice_of\("(.+)"\)/);
+    const { nodes: { n1: at } } = await order("single");
+    const page = await open(at);
+    const miss = { state: "missed", reason: "service_down", count: 1, message: null };
+    const outage = "the lock service was down (service_down)";
+    equal(await page.evaluate(describeFiring, miss), [`missed: ${outage}`, outage], "an outage");
+    equal(await page.evaluate(describeFiring, { ...miss, message }), ["missed: the result is unknown after a restore"], "a restore");
+    await close(page);
+}

@@ -63,7 +63,7 @@ static const char firings_about[] =
     "missed: it never started. The reason is nobody_asked (no host requested it), previous_running, frozen,\n"
     "drained, group_full, cooling_down, could_not_start, service_down, halted, declined, dependency, hosts_busy,\n"
     "rebooting, stage (an earlier one had not finished), cancelled or skipped (on purpose). A long gap is one row\n"
-    "with a count.\n"
+    "with a count. After a restore, the message says if a firing may have run although it is listed as missed.\n"
     "\n"
     "A rolling job has one row per round. JOB@HOST lists the firings of one host.\n"
     "\n"

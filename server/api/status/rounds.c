@@ -38,6 +38,9 @@ static void describe_step(const struct round_note *note, struct buffer *text)
     case TURN_UNRETURNED:
         buffer_printf(text, "did not return from its reboot");
         break;
+    case TURN_UNKNOWN:
+        buffer_printf(text, "may have succeeded before the restore");
+        break;
     case TURN_OWES_REPORT:
         buffer_printf(text, "has yet to report its stage");
         break;
@@ -212,7 +215,9 @@ void api_render_rounds_host(const struct round *round, struct slice host, const 
     if (round->latest.has_stage) {
         json_put_number(&json, "stage", round->latest.stage);
     }
-    render_turn_progress(&json, &round->latest);
+    if (!firing->is_result_unknown) { /* otherwise the message says the same */
+        render_turn_progress(&json, &round->latest);
+    }
     if (round->latest.obstacle != REBOOT_AWAITS_NOTHING) {
         render_reboot_obstacle(&json, obstacle_of(&round->latest));
     }

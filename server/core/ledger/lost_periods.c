@@ -61,7 +61,7 @@ bool lost_periods_hide_result(const struct table_image *numbers, const struct fi
 void lost_periods_annotate(const struct table_image *numbers, struct firing_view *view)
 {
     view->is_result_unknown = lost_periods_hide_result(numbers, &view->record);
-    if (view->is_result_unknown) {
+    if (view->is_result_unknown) { /* the dashboard recognizes this text: see firings.js */
         view->message = slice_of("result unknown: it may have run before the cluster was restored");
     }
 }

@@ -1,6 +1,6 @@
 /* lost_periods: records the periods of which a restore has lost the record (`struct lost_period` in model/image.h), and
- * finds the firings that the old cluster may have run in them. Only reads use the result: apply treats such a firing
- * like any other. */
+ * finds the firings that the old cluster may have run in them. Only reads and events use the result: apply treats such
+ * a firing like any other. */
 #ifndef BATON_CORE_LEDGER_LOST_PERIODS_H
 #define BATON_CORE_LEDGER_LOST_PERIODS_H
 

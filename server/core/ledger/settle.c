@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #include "core/ledger/local_time.h"
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/precedence.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
@@ -72,7 +73,8 @@ static void move(struct lock_table *table, size_t position, enum firing_state st
         timetable->last_closed_s = record->planned_s;
     }
     if (is_new && (state == FIRING_MISSED || state == FIRING_FAILED)) {
-        const struct firing_event event = {.view = firing_view_of(draft, record)};
+        struct firing_event event = {.view = firing_view_of(draft, record)};
+        lost_periods_annotate(&table->numbers, &event.view);
         event_tell_firing(table, state == FIRING_MISSED ? EVENT_MISSED : EVENT_FAILED, &event);
     }
     ledger_collapse(draft, position);

@@ -76,6 +76,8 @@ void timetable_view_of(const struct lock_table *table, struct schedule_draft *dr
     }
     declarers_view(table, &draft->image, view);
     view_firings(draft, view);
+    lost_periods_annotate(&table->numbers, &view->last_firing);
+    lost_periods_annotate(&table->numbers, &view->last_problem);
 }
 
 /* ---- reads ---- */

@@ -6,6 +6,7 @@
  * round. The *draft* is the schedule that is currently unpacked, and its *ledger* has its records of firings. A
  * *note* describes one host's turn. A *retry* is a trigger (an extra firing) for one host, or for the remaining
  * hosts. A *tick* is the leader's command that opens and closes firings. */
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
@@ -198,6 +199,7 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
     } else if (is_excused || (is_unstarted && !firing_is_to_come(record))) {
         note.result = ROUND_SKIPPED;
     }
+    bool is_unsuccessful = note.result == ROUND_MISSED || note.result == ROUND_FAILED;
     bool may_await_reboot = is_unstarted && (note_awaits_turn(&note) || note.reason == FIRING_REASON_REBOOTING);
     const struct slice rebooting = may_await_reboot ? find_awaited_reboot(table, host) : slice_of(NULL);
     if (slice_is_present(rebooting)) {
@@ -205,6 +207,8 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
         name_copy_set(&note.awaited, rebooting);
     } else if (is_unstarted && note_awaits_turn(&note)) {
         note_add_hold(&note, table, record);
+    } else if (is_unsuccessful && lost_periods_hide_result(&table->numbers, record)) {
+        note.step = TURN_UNKNOWN;
     } else if (record->token != 0) {
         note_add_run(&note, &table->draft.image, permit, record->token);
     }
@@ -221,7 +225,7 @@ static unsigned note_rank(const struct round_note *note)
     unsigned urgency = reason_blame(note->reason);
     if (note_awaits_turn(note)) { /* a host that owes its stage report comes before those that wait for it */
         urgency = note->step == TURN_OWES_REPORT ? 1 : 0;
-    } else if (note->step != TURN_PLAIN) { /* a reboot or a verification best explains the round's state */
+    } else if (note->step != TURN_PLAIN) { /* a reboot, a verification or a restore best explains the round's state */
         urgency = BLAMES - 1;
     }
     return note->result * BLAMES + urgency;
@@ -276,6 +280,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, const
     }
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
+    lost_periods_annotate(&table->numbers, view);
     round->latest = round_note_of(table, permit, host, record);
     round->rerun_of_s = record->trigger == round->key.trigger ? record->rerun_of_s : round->rerun_of_s;
     round->n_hosts++;

@@ -123,8 +123,17 @@ export function explained(reason, isMember = false) {
     return words && reason.includes("_") ? `${words} (${reason})` : words ?? reason;
 }
 
+/**
+ * Whether a restore has lost the firing's real result. The API marks that only by this message.
+ * @param {Firing} firing
+ */
+const isUnknown = (firing) => firing.message === "result unknown: it may have run before the cluster was restored";
+
 /** @param {Firing} firing */
 function reasonText(firing) {
+    if (isUnknown(firing)) {
+        return "the result is unknown after a restore";
+    }
     if (firing.reason === "exit_code" && firing.exit_code !== null) {
         return `exit code ${firing.exit_code}`;
     }
@@ -162,7 +171,8 @@ export function detailsCell(notes, message) {
 export function notesOf(firing) {
     const pending = firing.awaits_reboot ? "rebooting" : firing.pending_reason;
     const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked", "stage"].includes(pending ?? "");
-    const isInMessage = (firing.reason ?? pending) === "halted" && Boolean(firing.message); // "halted by db-2"
+    const namesHalt = (firing.reason ?? pending) === "halted" && Boolean(firing.message); // "halted by db-2"
+    const isInMessage = namesHalt || isUnknown(firing);
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
         firing.unreported && UNREPORTED,

@@ -61,7 +61,7 @@ function cell(row) {
     }
     const { last_result: result, last_success_at: success, last_reboot_at: reboot } = row;
     const isOpen = result?.state === "running" || result?.state === "waiting";
-    return el("td", { class: result && RESULTS[result.state], title: result?.reason && explained(result.reason, true) },
+    return el("td", { class: result && RESULTS[result.state], title: result?.progress ?? (result?.reason && explained(result.reason, true)) },
         row.halts && el("strong", { class: "chip halts" }, "halts the job"),
         el("p", {}, result ? [el("strong", {}, `${MARKS[result.state]} ${result.state}`), " ", !isOpen && ago(result.at)] : "never ran"),
         result?.progress && el("small", {}, result.progress),

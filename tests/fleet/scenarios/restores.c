@@ -48,6 +48,8 @@ SCENARIO(a_firing_after_the_backup_has_an_unknown_result_until_it_is_run_again)
     expect_unknown("report", "report --firing 2027-03-01T03:00:00Z");
     expect_firing("report", "03:00", "{'state': 'missed', 'reason': 'service_down'}");
     expect_contains(baton_ok("history report"), "result unknown");
+    expect_json(http("GET /schedules/report/timetable"),
+                "{'last_problem': {'message': 'result unknown: it may have run before the cluster was restored'}}");
     expect_int(execution_count(NULL), 1);
     baton_ok("trigger report --firing 2027-03-01T03:00:00Z");
     advance_by(2 * MINUTE_MS);
@@ -62,6 +64,9 @@ SCENARIO(a_round_after_the_backup_is_not_repeated)
     restore_at("04:30", back_up_at("02:59"));
     end_pause();
     expect_unknown("patch", "patch --remaining");
+    expect_contains(status_of("patch"), "a may have succeeded before the restore");
+    expect_contains(baton_ok("report patch"), "may have succeeded before the restore");
+    expect_contains(baton_ok("history patch"), "result unknown");
 }
 
 SCENARIO(a_run_and_a_round_that_were_under_way_at_the_backup_are_not_repeated)
