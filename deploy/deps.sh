@@ -11,8 +11,9 @@
 # With DEB_HOST_ARCH (see target.sh) it installs a cross compiler, and that architecture's libraries beside this machine's.
 # A PACKAGE is this machine's unless it is written NAME:ARCH.
 #
-# libraft must be 0.22.1. Debian 12 has that version only in its backports, so the script adds that suite to apt's sources, in a file of
-# its own. Where apt can't provide the version, the build downloads it: see server/replica/libraft/libraft.cmake.
+# libraft must be 0.22.1. Debian 12 has that version only in its backports, so the script adds that suite to apt's sources, and removes
+# it after the installation. --release keeps the suite, so that apt can update the libraries that the release files carry.
+# Where apt can't provide the version, the build downloads it: see server/replica/libraft/libraft.cmake.
 # shellcheck disable=SC2016 # the fields of dpkg-query and apt-get are not the shell's variables
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -170,20 +171,43 @@ install_raft() {
     [ -n "$version" ] && apt_install "libraft-dev$qualifier=$version" "libraft0$qualifier=$version"
 }
 
-# Uses the mirror that the system has for bookworm. A suite that apt can't read would break every later update, so it is not left behind.
-install_raft_from_backports() {
-    uri=$(apt-get indextargets --format '$(RELEASE) $(REPO_URI)' 2>/dev/null | awk '$1 == "bookworm" { print $2; exit }')
-    trap 'as_root rm -f "$sources"; exit 1' HUP INT TERM
+# ---- Debian 12's backports ----
+
+# mirror_of SUITE [OPTION]: where apt gets the packages of that suite. Empty if apt has not downloaded their list, unless the option is
+# --no-release-info.
+mirror_of() {
+    suite=$1
+    shift
+    apt-get indextargets "$@" --format '$(RELEASE) $(COMPONENT) $(IDENTIFIER) $(REPO_URI)' 2>/dev/null |
+        awk -v suite="$suite" '$1 == suite && $2 == "main" && $3 == "Packages" { print $4; exit }'
+}
+
+lacks_backports() {
+    is_debian_12 && [ ! -e "$sources" ] && [ -z "$(mirror_of bookworm-backports --no-release-info)" ]
+}
+
+remove_backports() {
+    as_root rm -f "$sources" || fail "could not remove $sources: remove it as root"
+    say "removed $sources"
+}
+
+# Uses the mirror that the system has for bookworm. Once Debian retires the suite, a file left behind would break every `apt update`.
+use_backports() {
+    uri=$(mirror_of bookworm --no-release-info)
+    trap remove_backports EXIT
+    trap 'exit 1' HUP INT QUIT PIPE TERM
     printf 'Types: deb\nURIs: %s\nSuites: bookworm-backports\nComponents: main\nSigned-By: %s\n' \
         "${uri:-http://deb.debian.org/debian}" /usr/share/keyrings/debian-archive-keyring.gpg |
         as_root tee "$sources" >/dev/null
     say "added $sources"
     apt_update
-    if ! install_raft; then
-        as_root rm -f "$sources"
-        say "removed $sources again"
+    ! raft_is_missing || install_raft || :
+    if "$for_release" && ! raft_is_missing && [ -n "$(mirror_of bookworm-backports)" ]; then
+        say "keeping $sources, for the libraries of the release files. Remove it when you no longer build them"
+    else
+        remove_backports
     fi
-    trap - HUP INT TERM
+    trap - EXIT HUP INT QUIT PIPE TERM
 }
 
 # ---- refusals ----
@@ -250,8 +274,9 @@ if [ -n "$wanted" ] || raft_is_worth_trying; then
         [ -z "$wanted" ] || apt_install $wanted ||
             fail "apt could not install the packages, and says why above. If it would have to remove a package, decide that yourself:
   apt-get install --no-install-recommends $wanted"
-        if raft_is_missing && ! install_raft && is_debian_12; then
-            install_raft_from_backports
+        ! raft_is_missing || install_raft || :
+        if { raft_is_missing || "$for_release"; } && lacks_backports; then
+            use_backports
         fi
     elif [ -n "$wanted" ]; then
         fail "these packages are missing, and installing them needs root:
@@ -263,6 +288,8 @@ Without root, Docker or Podman can run the README's commands: 'deploy/container.
     left=$(missing "$@")
     [ -z "$left" ] || fail "still missing after the installation: $left"
     ! raft_is_missing || "$for_release" || say "libraft $raft_version was not installed, so the build will download and compile it"
+elif "$for_release" && lacks_backports && can_be_root; then
+    use_backports
 fi
 if "$for_release" && raft_is_missing; then
     fail "the release files need Debian's libraft-dev $raft_version, which could not be installed. That takes root, and a mirror that

@@ -39,16 +39,20 @@ echo "libraft-dev | $(cat "$mine/raft-in-main") | main"
 [ ! -e "$mine/backports-read" ] || echo 'libraft-dev | 0.22.1-1~bpo12+1 | backports'
 END
 mock apt-get <<'END'
-echo "$*" >>"$mine/calls"
+[ "$1" = indextargets ] || echo "$*" >>"$mine/calls"
 case " $* " in
+*" --no-release-info "*) ! grep -rqs bookworm-backports /etc/apt/sources.list.d || echo 'bookworm-backports main Packages mirror' ;;
+*" indextargets "*) [ ! -e "$mine/backports-read" ] || echo 'bookworm-backports main Packages mirror' ;;
 *" update "*)
-    [ -e /etc/apt/sources.list.d/baton-bookworm-backports.sources ] || exit 0
-    [ ! -e "$mine/backports-hang" ] || kill "$PPID"
+    rm -f "$mine/backports-read"
+    grep -rqs bookworm-backports /etc/apt/sources.list.d || exit 0
+    [ ! -e "$mine/backports-signal" ] || kill -s "$(cat "$mine/backports-signal")" "$PPID"
     [ ! -e "$mine/backports-gone" ] || exit 100
     touch "$mine/backports-read"
     ;;
 *" install "*)
     case " $* " in *" --no-remove "*) ;; *) exit 100 ;; esac
+    case $* in *bpo*) [ ! -e "$mine/backports-broken" ] || exit 100 ;; esac
     for word; do
         case $word in [a-z]*) word=${word%:amd64} && echo "${word#*=}" >"$mine/installed/${word%=*}" ;; esac
     done
@@ -70,8 +74,9 @@ ubuntu_24() {
     system 0.22.0-1 ID=ubuntu ID_LIKE=debian VERSION_ID=24.04 VERSION_CODENAME=noble
 }
 
+# The test may have been started with signals ignored, and a shell can't trap those.
 on_system() {
-    unshare -rm sh -c 'mount --bind "$mine/etc" /etc && PATH=$mine/bin exec "$@"' sh "$@"
+    env --default-signal unshare -rm sh -c 'mount --bind "$mine/etc" /etc && PATH=$mine/bin exec "$@"' sh "$@"
 }
 
 has() {
@@ -94,7 +99,31 @@ packaged_raft_is_preferred() {
 }
 
 debian_12_gets_backports() {
-    debian_12 && on_system deploy/deps.sh && grep '^0.22.1-1~bpo' "$mine/installed/libraft-dev" && [ -e "$backports" ]
+    debian_12 && on_system deploy/deps.sh && grep '^0.22.1-1~bpo' "$mine/installed/libraft-dev" && [ ! -e "$backports" ] &&
+        rm "$mine/calls" && on_system deploy/deps.sh && [ ! -e "$mine/calls" ]
+}
+
+# existing_source_is_kept FILE [OPTION]
+existing_source_is_kept() {
+    file=$1
+    shift
+    debian_12 && echo 'Suites: bookworm-backports' | tee "$mine/original" >"$file" && on_system deploy/deps.sh "$@" && has libraft-dev &&
+        cmp "$mine/original" "$file" && [ "$(find "${backports%/*}" -type f)" = "$file" ]
+}
+
+failed_installation_removes_backports() {
+    debian_12 && touch "$mine/backports-broken" && on_system deploy/deps.sh && ! has libraft-dev && [ ! -e "$backports" ] &&
+        ! on_system deploy/deps.sh --release && [ ! -e "$backports" ]
+}
+
+# release_keeps_backports PREPARATION [OPTION]
+release_keeps_backports() {
+    "$1" && shift && on_system deploy/deps.sh --release "$@" >"$mine/message" && grep -F "keeping ${backports#"$mine"}" "$mine/message" &&
+        rm "$mine/calls" && on_system deploy/deps.sh --release "$@" && [ ! -e "$mine/calls" ] && on_system deploy/deps.sh && [ -e "$backports" ]
+}
+
+release_removes_lost_backports() {
+    debian_12_gets_backports && touch "$mine/backports-gone" && on_system deploy/deps.sh --release && [ ! -e "$backports" ]
 }
 
 lost_backports_are_removed() {
@@ -107,7 +136,9 @@ backports_are_not_tried_again() {
 }
 
 interrupt_removes_backports() {
-    debian_12 && touch "$mine/backports-hang" && ! on_system deploy/deps.sh && [ ! -e "$backports" ]
+    for signal in HUP INT QUIT PIPE TERM; do
+        debian_12 && echo "$signal" >"$mine/backports-signal" && ! on_system deploy/deps.sh "$@" && [ ! -e "$backports" ] || return 1
+    done
 }
 
 libcurl_is_kept() {
@@ -146,10 +177,18 @@ check 'not Debian 11' refuses ID=debian VERSION_ID=11
 check 'not Fedora, even with dpkg' refuses ID=fedora VERSION_ID=43
 check "Debian's testing suite gets its packaged libraft" packaged_raft_is_preferred ID=debian VERSION_CODENAME=forky
 check 'so does an Ubuntu that has 0.22.1' packaged_raft_is_preferred ID=ubuntu ID_LIKE=debian VERSION_ID=26.04
-check 'Debian 12 gets it from its backports' debian_12_gets_backports
+check 'Debian 12 gets it from its backports, which are then removed' debian_12_gets_backports
 check 'backports that apt cannot read are removed again' lost_backports_are_removed
 check 'also if the script is interrupted' interrupt_removes_backports
-check 'they are not tried again once the build has downloaded libraft' backports_are_not_tried_again
+check 'also with --release' interrupt_removes_backports --release
+check 'also if the installation fails' failed_installation_removes_backports
+check 'a file that already existed is left alone' existing_source_is_kept "$backports"
+check "the user's own backports are not added twice" existing_source_is_kept "${backports%/*}/own.sources" --release
+check '--release keeps the backports, and says so' release_keeps_backports debian_12
+check '--release adds them if libraft is already installed' release_keeps_backports debian_12_gets_backports
+check 'so does --release --client' release_keeps_backports debian_12 --client
+check '--release removes them if apt cannot read them' release_removes_lost_backports
+check 'lost backports are not tried again once the build has downloaded libraft' backports_are_not_tried_again
 check 'another libcurl is kept' libcurl_is_kept
 for script in deploy/archive.sh deploy/packages.sh deploy/static.sh; do
     check "$script needs Debian" release_needs_debian "$script"
