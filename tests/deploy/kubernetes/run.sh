@@ -120,6 +120,30 @@ output_can_be_turned_off() {
         has quiet 'report_output: false' 'keep_output: 0'
 }
 
+# Flux appends build metadata to the chart's version. The second version would be cut off just after its dot.
+versions_are_valid_labels() {
+    long=$(printf '%050d' 1)
+    for version in 1.2.3+4fda46fd8c4e "1.2.3+$long.1"; do
+        helm package "$chart" --version "$version" --app-version "$version" --destination "$out" || return 1
+        helm template baton "$out/baton-$version.tgz" --values "$here/values/everything.yaml" >"$out/labels.yaml" || return 1
+        ! grep -F "$version" "$out/labels.yaml" || return 1
+    done
+    has labels "helm.sh/chart: baton-1.2.3_$long" "app.kubernetes.io/version: \"1.2.3_$long.1\""
+}
+
+# Only the numbers of a file are floats; those of --set are integers.
+large_numbers_are_written_out() {
+    cat >"$out/large-values.yaml" <<END
+settings: {BATON_A: 1000000, BATON_B: 8589934592, BATON_C: "a<b", BATON_D: 0}
+notify: {enabled: true, settings: {BATON_E: 2000000, BATON_F: 0.5}}
+agent: {enabled: true, runAsUser: 1000660000, config: {limits: {heavy: 3000000}}}
+resources: {limits: {memory: 4000000000}}
+END
+    render --values "$out/large-values.yaml" >"$out/large.yaml" &&
+        has large 'value: "1000000"' 'value: "8589934592"' 'value: "a<b"' 'value: "0"' 'value: "2000000"' 'value: "0.5"' \
+            'runAsUser: 1000660000' 'heavy: 3000000' 'memory: 4000000000'
+}
+
 plain_is_rendered() {
     plain_manifests | diff "$plain/baton.yaml" - || {
         echo "deploy/kubernetes/baton.yaml isn't what the chart makes: tests/deploy/kubernetes/run.sh --write"
@@ -144,6 +168,8 @@ check 'on request an agent reaches its node, and keeps its state there' host_is_
 check 'on request no pod names a user or a group' user_is_left_to_the_platform
 check 'agents report and keep output' has agents 'report_output: true' 'keep_output: 10'
 check 'that can be turned off' output_can_be_turned_off
+check 'a version with build metadata gives valid labels' versions_are_valid_labels
+check 'large numbers have no exponent' large_numbers_are_written_out
 check 'each value is explained' values_are_explained
 check 'mistakes are found' mistakes_are_found
 check 'an unknown value is refused' refused "additional properties 'replica' not allowed" --set replica=5

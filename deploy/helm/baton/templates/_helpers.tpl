@@ -8,15 +8,25 @@ app.kubernetes.io/name: baton
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{/* A version as a label's value, which can't contain "+", has at most 63 characters, and ends with a letter or a digit. */}}
+{{- define "baton.versionLabel" -}}
+{{ . | replace "+" "_" | trunc 63 | trimAll "-._" }}
+{{- end }}
+
+{{/* The value of an environment variable. Helm reads the numbers of a values file as floats, and `quote` alone would write 1e+06. */}}
+{{- define "baton.envValue" -}}
+{{ ternary . (toJson .) (kindIs "string" .) | quote }}
+{{- end }}
+
 {{- define "baton.labels" -}}
 {{ include "baton.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/version: {{ include "baton.versionLabel" .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+helm.sh/chart: {{ include "baton.versionLabel" (printf "%s-%s" .Chart.Name .Chart.Version) }}
 {{- end }}
 
 {{- define "baton.image" -}}
-{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default (replace "+" "_" .Chart.AppVersion) }}
 {{- end }}
 
 {{/* Behind a pod's name: where it is found by all others, also before it is ready. */}}

@@ -63,7 +63,7 @@ spec:
             {{- end }}
             {{- range $name, $value := $notify.settings }}
             - name: {{ $name }}
-              value: {{ $value | toString | quote }}
+              value: {{ include "baton.envValue" $value }}
             {{- end }}
           resources:
             requests:

@@ -114,7 +114,7 @@ spec:
             {{- end }}
             {{- range $key, $value := .Values.settings }}
             - name: {{ $key }}
-              value: {{ $value | quote }}
+              value: {{ include "baton.envValue" $value }}
             {{- end }}
           ports:
             - name: http
