@@ -1,7 +1,7 @@
 # Gives the nodes of compose.yaml a cluster key that you already have: deploy/cluster-key, or the file that CLUSTER_KEY_FILE names.
 # The file must belong to user 7420, and be closed to others. For a new cluster, use compose.secure.yaml instead.
 #
-#   docker compose -f deploy/compose.yaml -f deploy/compose.key.yaml up -d
+#   docker compose -f deploy/compose.yaml -f deploy/compose.key.yaml up -d --wait
 
 x-node: &node
   environment:

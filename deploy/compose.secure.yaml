@@ -1,7 +1,7 @@
 # Makes the nodes of compose.yaml require a cluster key from each other, and API tokens from clients. The secrets are in the volume
 # baton-secrets, which docs/operations/containers.md creates.
 #
-#   docker compose -f deploy/compose.yaml -f deploy/compose.secure.yaml up -d
+#   docker compose -f deploy/compose.yaml -f deploy/compose.secure.yaml up -d --wait
 
 x-node: &node
   environment:

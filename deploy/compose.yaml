@@ -1,7 +1,10 @@
 # Three nodes and a Prometheus in containers on one host: docs/operations/containers.md. From the root of a checkout, either of:
 #
-#   docker compose -f deploy/compose.yaml up -d
+#   docker compose -f deploy/compose.yaml up -d --wait
 #   podman-compose -f "$PWD/deploy/compose.yaml" up -d
+#
+# The nodes answer 503 until they have a leader. podman-compose has no --wait, so wait until http://localhost:7420/health answers 200.
+# The nodes take ports 7420 to 7422 of localhost, and Prometheus takes port 9090.
 #
 # The first `up` builds the image; add --build after the sources have changed. `down` keeps the nodes' data, which are in the volumes
 # n1, n2 and n3; `down -v` deletes them. compose.secure.yaml adds a cluster key and API tokens, and compose.notify.yaml adds

@@ -13,8 +13,10 @@ nodes_are_healthy() {
     done
 }
 
+# Nothing polls here: the cluster must serve as soon as the command returns.
 cluster_comes_up() {
-    make_idle_prometheus && timed docker compose -f deploy/compose.yaml up -d && nodes_are_healthy && requests_work
+    make_idle_prometheus && timed docker compose -f deploy/compose.yaml up -d --wait && requests_work &&
+        curl -fsS localhost:7421/locks/report && curl -fsS localhost:7422/locks/report
 }
 
 quickstart_names_the_ports() {
@@ -28,7 +30,7 @@ holds_the_lock() {
 
 key_comes_and_goes() {
     head -c 32 /dev/urandom >deploy/cluster-key && chmod 400 deploy/cluster-key && chown 7420 deploy/cluster-key &&
-        as_user docker compose -f deploy/compose.yaml -f deploy/compose.key.yaml up -d && holds_the_lock &&
+        as_user docker compose -f deploy/compose.yaml -f deploy/compose.key.yaml up -d --wait && holds_the_lock &&
         docker exec baton-n3-1 sh -c 'cat "$BATON_CLUSTER_KEY_FILE"' | cmp - deploy/cluster-key && rm deploy/cluster-key &&
         as_user docker compose -f deploy/compose.yaml up -d && holds_the_lock
 }
@@ -37,7 +39,7 @@ cluster_is_secured() {
     secret=$(as_user docker run --rm -v baton-secrets:/var/lib/baton --entrypoint sh localhost/baton -eCc '
         umask 077; head -c 32 /dev/urandom >cluster-key
         baton token new admin --role admin --file tokens >admin.secret; cat admin.secret') &&
-        as_user docker compose -f deploy/compose.yaml -f deploy/compose.secure.yaml up -d &&
+        as_user docker compose -f deploy/compose.yaml -f deploy/compose.secure.yaml up -d --wait &&
         echo "Authorization: Bearer $secret" >"$mine/header" && holds_the_lock -H "@$mine/header" &&
         curl -s localhost:7420/locks/report | grep '"status":401'
 }
@@ -53,7 +55,7 @@ init_runs_in_the_image() (
         all_files_are_the_users
 )
 
-check "compose up needs no step before it, and the README's requests work" cluster_comes_up
+check "compose up needs no step before it, and the README's requests work straight after it" cluster_comes_up
 check 'docker build works too' as_user docker build -f deploy/Dockerfile -t localhost/baton .
 check 'the quickstart says that its ports are taken' quickstart_names_the_ports
 check 'the volumes work with a cluster key, and again without it' key_comes_and_goes
