@@ -201,13 +201,23 @@ static int64_t action_find_effect(const struct history *history, const struct jo
     return effect_ms;
 }
 
+/* A grant has no firing while the hosts' files disagree, but its run still names the planned time. */
+static int64_t grant_find_due(const struct grant *grant)
+{
+    if (grant->firing != NULL) {
+        return grant->firing->due_ms;
+    }
+    const struct run *run = grant->run;
+    return run->firing.planned_ms != 0 ? time_min(run->firing.planned_ms, run->granted_ms) : run->granted_ms;
+}
+
 /* The repair or the advice may release firings that were waiting. This is when their runs have ended. Excuse: where-to-look. */
 static int64_t job_find_backlog_end(const struct job *job, int64_t at_ms)
 {
     int64_t end_ms = at_ms;
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
-        if ((grant->firing != NULL ? grant->firing->due_ms : grant->run->granted_ms) <= at_ms) {
+        if (grant_find_due(grant) <= at_ms) {
             end_ms = time_max(end_ms, grant->run->unlocked_ms);
         }
     }

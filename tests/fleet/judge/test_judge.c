@@ -948,6 +948,15 @@ static void repair_precedes_old_advice(struct builder *builder, bool is_broken)
     advise(builder, 101, END, "baton trigger job");
 }
 
+/* The run is for a time that the job's settled timetable does not have. The advice awaits it only if it was already due. */
+static void advice_awaits_unsettled_firing(struct builder *builder, bool is_broken)
+{
+    advise(builder, 90, 120, "baton history job");
+    add_probes(builder, 120, END, "ok", "");
+    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
+    add_run(builder, JOB, A, 110, 120, COMMAND_SUCCEEDED)->firing.planned_ms = minute(is_broken ? 110 : 95);
+}
+
 static void advice_revokes(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
@@ -1441,6 +1450,7 @@ static const struct test_case cases[] = {
     CASE(run_ends_before_advice_is_followed, "5.advice-does-not-clear", "changed"),
     CASE(advice_returns_after_pending_run, "5.advice-does-not-clear", "unchanged"),
     CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
+    CASE(advice_awaits_unsettled_firing, "5.advice-does-not-clear", "unchanged"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
