@@ -11,6 +11,7 @@
  * nothing is acknowledged after it.
  *
  * The replica is the module that runs Raft, and the service is the one that handles the API's requests. */
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -25,6 +26,7 @@
 #include "peer/network_uv.h"
 #include "shared/system/own_program.h"
 #include "storage/disk_uv.h"
+#include "storage/permissions.h"
 #include "sys/sd_notify.h"
 
 enum {
@@ -52,8 +54,12 @@ static _Noreturn void node_leave(struct node *node, int exit_code)
 void node_storage_failed(void *arg, const char *path, uint64_t offset, const char *what, int os_error)
 {
     struct node *node = arg;
+    struct error_text error;
+    if (os_error != EACCES || !permissions_explain(node->options->data_dir, PERMISSIONS_WRITE, &error)) {
+        (void)error_set(&error, ERROR_IO, "%s", strerror(os_error));
+    }
     log_error(&node->log, "disk failure: no further requests are acknowledged, exiting", LOG_TEXT("path", path),
-              LOG_U64("offset", offset), LOG_TEXT("what", what), LOG_TEXT("error", strerror(os_error)));
+              LOG_U64("offset", offset), LOG_TEXT("what", what), LOG_TEXT("error", error.text));
     node_leave(node, EXIT_RUNTIME);
 }
 

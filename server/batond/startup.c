@@ -17,6 +17,7 @@
 #include "replica/cluster/bootstrap.h"
 #include "storage/disk_uv.h"
 #include "storage/filesystem.h"
+#include "storage/permissions.h"
 
 /* How long a new single node waits before it bootstraps a cluster. If the node has only lost its data, the members of
  * its old cluster contact it within this time, because they redial after at most 2 s (PEER_BACKOFF_MAX_MS). A node on a
@@ -49,16 +50,17 @@ static int start_fail(struct node *node, int exit_code, const struct error_text 
 }
 
 /* Logs a failure to open the data directory, and returns the exit code. It adds the directory's path, and advice about
- * --data-dir if the directory is inaccessible, because storage knows neither the path nor the flag. */
-static int start_fail_data(struct node *node, enum error failed, const struct error_text *error)
+ * permissions or --data-dir, because storage knows neither the path nor the flag. */
+static int start_fail_data(struct node *node, enum error failed, struct error_text *error)
 {
     const char *directory = node->options->data_dir;
     const struct log_field fields[] = {
         LOG_TEXT("data_dir", directory),
         LOG_TEXT("advice", "give --data-dir a directory that this user may write to, or may create"),
     };
-    bool is_usable = access(directory, R_OK | W_OK | X_OK) == 0;
-    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error->text), fields, is_usable ? 1 : 2);
+    bool is_denied = failed == ERROR_IO && permissions_explain(directory, PERMISSIONS_WRITE, error);
+    bool has_advice = !is_denied && access(directory, R_OK | W_OK | X_OK) != 0;
+    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error->text), fields, has_advice ? 2 : 1);
     return exit_code_of_data(failed);
 }
 
@@ -86,7 +88,14 @@ static int start_storage(struct node *node)
         .arg = node,
     };
     failed = storage_open(&storage, &node->storage, &error);
-    return failed == ERROR_NONE ? EXIT_ASKED : start_fail_data(node, failed, &error);
+    if (failed != ERROR_NONE) {
+        return start_fail_data(node, failed, &error);
+    }
+    /* A directory that is only readable doesn't stop the start, but the node will exit when it needs a new file. */
+    if (permissions_explain(options->data_dir, PERMISSIONS_WRITE, &error)) {
+        log_warning(&node->log, error.text, LOG_TEXT("data_dir", options->data_dir));
+    }
+    return EXIT_ASKED;
 }
 
 /* Takes the node's name and member list from the data directory, if it has them. They take precedence over the

@@ -7,6 +7,7 @@ baton_room(storage
         identity.c
         latency.c
         load.c
+        permissions.c
         publish.c
         record.c
         replace.c

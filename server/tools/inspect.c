@@ -14,6 +14,7 @@
 
 #include "codec/backup.h"
 #include "replica/offline.h"
+#include "storage/permissions.h"
 #include "tools/common.h"
 #include "tools/printer.h"
 #include "tools/tools.h"
@@ -207,6 +208,13 @@ static void tell_look(struct printer *printer, const struct look *look, uint64_t
 
 /* ---- directories, backups and arguments ---- */
 
+/* Reports files that the user may not read. The output has no `damage` and no log position, since both are unknown. */
+static int inspect_fail_denied(const char *path, const struct error_text *text, struct printer *printer)
+{
+    printer_word(printer, "unreadable", text->text);
+    return tool_fail(ERROR_IO, path, text);
+}
+
 static int inspect_directory(const char *path, uint64_t shown, struct printer *printer)
 {
     struct tool_world world;
@@ -215,24 +223,37 @@ static int inspect_directory(const char *path, uint64_t shown, struct printer *p
     struct error_text text = {{0}};
     tool_world_open(&world);
     enum error error = disk_uv_open(&disk, loop_uv_handle(world.uv), path, DISK_UV_LOOK, &text);
+    bool is_denied = error == ERROR_IO && permissions_explain(path, PERMISSIONS_READ, &text);
     if (error == ERROR_NONE) {
         look_until_sure(&look, &world, &disk);
         error = look.error;
+        if (error == ERROR_NONE && permissions_explain(path, PERMISSIONS_WRITE, &text)) {
+            storage_noted(&look, text.text);
+        }
         text = look.text;
+        is_denied = error == ERROR_IO && permissions_explain(path, PERMISSIONS_READ, &text);
         printer_word(printer, "kind", "data directory");
-        tell_look(printer, &look, shown);
+        if (!is_denied) {
+            tell_look(printer, &look, shown);
+        }
         look_end(&look);
         tool_disk_close(&world, &disk);
     }
     tool_world_close(&world);
+    if (is_denied) {
+        return inspect_fail_denied(path, &text, printer);
+    }
     return error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, path, &text);
 }
 
 static int inspect_backup(const char *path, struct printer *printer)
 {
+    struct error_text text = {{0}};
+    if (permissions_explain(path, PERMISSIONS_READ, &text)) {
+        return inspect_fail_denied(path, &text, printer);
+    }
     struct lock_table *table = lock_table_open();
     struct backup_info info;
-    struct error_text text = {{0}};
     enum error error = tool_read_backup(path, table, &info, &text);
     printer_word(printer, "kind", "backup");
     printer_digits(printer, "cluster_id", info.head.cluster_id);
@@ -273,6 +294,7 @@ int tool_inspect(int argc, char *argv[])
     enum error error = read_arguments(argc, argv, &is_json, &shown, &text);
     if (error == ERROR_NONE && stat(argv[1], &about) != 0) {
         error = error_set(&text, ERROR_NOT_FOUND, "%s: %s", argv[1], strerror(errno));
+        error = permissions_explain(argv[1], PERMISSIONS_READ, &text) ? ERROR_IO : error;
     }
     if (error != ERROR_NONE) {
         return tool_fail(error, "", &text);

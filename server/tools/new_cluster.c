@@ -13,11 +13,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "codec/backup.h"
 #include "replica/offline.h"
 #include "shared/setup/setup.h"
+#include "storage/permissions.h"
 #include "storage/storage.h"
 #include "tools/new_cluster.h"
 #include "tools/printer.h"
@@ -374,8 +376,25 @@ void new_cluster_print(const struct new_cluster *tool, unsigned kept)
     new_cluster_print_reboots(tool);
 }
 
+/* Warns if root has written into another user's data directory. A node of that user can't read the new files. */
+static void warn_about_root(const char *directory)
+{
+    struct stat status;
+    if (geteuid() == 0 && stat(directory, &status) == 0 && status.st_uid != 0) {
+        (void)fprintf(stderr,
+                      "batond: WARNING: the new files are owned by root, but %s by user %u. Before you start the node "
+                      "as that user, run chown -R %u:%u on the directory.\n",
+                      directory, (unsigned)status.st_uid, (unsigned)status.st_uid, (unsigned)status.st_gid);
+    }
+}
+
 int new_cluster_end(struct new_cluster *tool, enum error error)
 {
+    if (error == ERROR_NONE) {
+        warn_about_root(tool->options.data_dir);
+    } else if (error == ERROR_IO) {
+        (void)permissions_explain(tool->options.data_dir, PERMISSIONS_WRITE, &tool->text);
+    }
     int exit_code = error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, tool->options.data_dir, &tool->text);
     if (tool->has_disk) {
         tool_disk_close(&tool->world, &tool->disk);
