@@ -10,6 +10,7 @@ baton_room(base
         list.c
         log.c
         loop.c
+        loopback.c
         min_heap.c
         names.c
         slice.c

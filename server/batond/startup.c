@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/loopback.h"
 #include "base/text.h"
 #include "batond/daemon.h"
 #include "peer/network_uv.h"

@@ -9,24 +9,6 @@
 
 /* ---- names and addresses ---- */
 
-bool host_is_loopback(const char *host)
-{
-    static const uint8_t mapped[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-    static const char suffix[] = ".localhost";
-    uint8_t address[16];
-    if (inet_pton(AF_INET, host, address) == 1) {
-        return address[0] == 127;
-    }
-    if (inet_pton(AF_INET6, host, address) == 1) {
-        struct in6_addr loopback = IN6ADDR_LOOPBACK_INIT;
-        return memcmp(address, &loopback, sizeof address) == 0 ||
-               (memcmp(address, mapped, sizeof mapped) == 0 && address[12] == 127);
-    }
-    size_t len = strlen(host);
-    return strcasecmp(host, "localhost") == 0 ||
-           (len > sizeof suffix - 1 && strcasecmp(host + len - (sizeof suffix - 1), suffix) == 0);
-}
-
 bool host_is_any(const char *host)
 {
     static const uint8_t zero[16];

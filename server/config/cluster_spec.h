@@ -36,8 +36,6 @@ struct spec {
 /* Parses HOST:PORT, [IPV6]:PORT or :PORT (all addresses). On ERROR_INVALID, `error` names the invalid part. */
 enum error spec_address_parse(const char *text, struct address *address, struct error_text *error) MUST_CHECK;
 void spec_address_print(const char *host, uint16_t port, struct address_text *text);
-/* True for localhost, *.localhost, 127.0.0.0/8 and ::1. False for "", which listens on all addresses. */
-bool host_is_loopback(const char *host);
 /* True for "", 0.0.0.0 and ::, which listen on all addresses. */
 bool host_is_any(const char *host);
 

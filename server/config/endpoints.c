@@ -5,6 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/loopback.h"
+
 static enum error check_protection(const struct options *options, const struct spec *spec,
                                    const struct endpoints *endpoints, struct error_text *error)
 {

@@ -126,7 +126,12 @@ static bool hello_check_names(struct stream *stream)
     struct peer_set *set = stream->set;
     const struct frame_hello *hello = &stream->hello;
     struct slice own = slice_of(set->name);
-    if (slice_equal(hello->name, own) || memcmp(hello->run_id, set->options.run_id, sizeof hello->run_id) == 0) {
+    bool has_own_run_id = memcmp(hello->run_id, set->options.run_id, sizeof hello->run_id) == 0;
+    if (!stream->dialled && has_own_run_id && slice_equal(hello->name, own) && !slice_equal(hello->to, own)) {
+        stream_refuse(stream, NOTE_REFUSED, "the address of %.*s leads to this node itself", SLICE_PRINT(hello->to));
+        return false;
+    }
+    if (has_own_run_id || slice_equal(hello->name, own)) {
         stream_refuse(stream, NOTE_REFUSED, "it has the same name as this node, %s", set->name);
         return false;
     }

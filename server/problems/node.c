@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/limits.h"
+#include "base/loopback.h"
 #include "core/model/instant.h"
 
 /* A node keeps reporting a slow write or a stall for a while after it happened. Alerts wait this long, so that only
@@ -58,6 +59,25 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct pr
     }
 }
 
+static struct loopback_member addresses_of(const struct replica_member_status *member)
+{
+    return (struct loopback_member){.name = member->name, .http = member->http_address, .raft = member->raft_address};
+}
+
+static void reason_add_unreachable(struct problem_list *list, const struct replica_status *status,
+                                   const struct replica_member_status *member)
+{
+    struct error_text advice = {"check that it is running"};
+    for (size_t i = 0; i < status->n_members; i++) {
+        if (status->members[i].is_self) {
+            (void)loopback_explain(addresses_of(&status->members[i]), addresses_of(member), &advice);
+        }
+    }
+    struct problem *lost = reason_add(list, member->name, "member_unreachable",
+                                      "%s can't be reached from this node: %s.", member->name, advice.text);
+    lost->is_local = true;
+}
+
 /* Adds the problems that need attention, but don't keep this node from serving requests. */
 static void reasons_collect_degrading(const struct health_facts *facts, struct problem_list *list)
 {
@@ -105,10 +125,7 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct p
                 "%s restarted with less data than it had stored, as from an old copy: " REPLICA_ROLLED_BACK_ADVICE ".",
                 status->members[i].name);
         } else if (status->leader != NULL && !status->members[i].reachable) {
-            struct problem *lost =
-                reason_add(list, status->members[i].name, "member_unreachable",
-                           "%s can't be reached from this node: check that it is running.", status->members[i].name);
-            lost->is_local = true;
+            reason_add_unreachable(list, status, &status->members[i]);
         }
     }
 }

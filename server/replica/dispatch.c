@@ -260,14 +260,10 @@ static void on_note(void *arg, struct slice about, const char *sentence)
     }
 }
 
-/* Appends the address at which other members reach this node to `text`, with a terminating NUL. It comes from the
- * node's entry in `--moved` if there is one, and otherwise from the member list that the node was started with. */
+/* Appends the address at which other members reach this node to `text`, with a terminating NUL. */
 static void render_own_raft_address(const struct replica *replica, struct buffer *text)
 {
-    const struct replica_member *own = members_find_moved(replica, replica->options.name);
-    for (const struct replica_member *spec = replica->options.members; own == NULL; spec++) {
-        own = strcmp(spec->name, replica->options.name) == 0 ? spec : NULL;
-    }
+    const struct replica_member *own = members_find_own(replica);
     address_render_host_port(own->host, own->raft_port, text);
     buffer_append(text, "", 1);
 }

@@ -355,6 +355,7 @@ static void replica_tick(void *arg)
         return;
     }
     loop_timer_start(replica->options.loop, replica->tick_timer, REPLICA_TICK_MS);
+    members_tick(replica);
     rollback_tick(replica);
     wall_clock_tick(replica);
     if (replica_running(replica) && !rollback_is_fenced(replica)) {

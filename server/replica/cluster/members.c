@@ -12,13 +12,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/loopback.h"
 #include "replica/cluster/outbox.h"
 #include "replica/state/address.h"
 #include "replica/state/health.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-const struct replica_member *members_find_moved(const struct replica *replica, const char *name)
+/* Members that can connect have done so by then, because they redial after at most 2 s (PEER_BACKOFF_MAX_MS). */
+#define LOOPBACK_WARNING_AFTER_NS 3000000000ull
+
+static const struct replica_member *members_find_moved(const struct replica *replica, const char *name)
 {
     for (size_t i = 0; i < replica->options.n_moved; i++) {
         if (strcmp(replica->options.moved[i].name, name) == 0) {
@@ -26,6 +30,15 @@ const struct replica_member *members_find_moved(const struct replica *replica, c
         }
     }
     return NULL;
+}
+
+const struct replica_member *members_find_own(const struct replica *replica)
+{
+    const struct replica_member *own = members_find_moved(replica, replica->options.name);
+    for (const struct replica_member *spec = replica->options.members; own == NULL; spec++) {
+        own = strcmp(spec->name, replica->options.name) == 0 ? spec : NULL;
+    }
+    return own;
 }
 
 static void member_locate(const struct replica *replica, struct member *member, const struct address *configured)
@@ -61,6 +74,7 @@ struct member *member_add(struct replica *replica, uint64_t id, const struct add
     member->id = id;
     member_locate(replica, member, address);
     member->outbox = outbox_new();
+    member->connected_ns = loop_mono_ns(replica->options.loop);
     const struct storage_identity *identity = storage_identity(replica->options.storage);
     bool same_name = strcmp(address->name, replica->options.name) == 0;
     member->is_self = same_name && (id == 0 || id == identity->node_id);
@@ -122,17 +136,22 @@ void members_settle_streams(struct replica *replica)
     }
 }
 
+/* Makes an address with an unknown incarnation from an entry of SPEC or `--moved`. */
+static void address_of_spec(const struct replica_member *spec, struct address *address)
+{
+    static const uint8_t unknown[16];
+    struct buffer text;
+    buffer_init(&text);
+    address_render(spec->name, unknown, spec, &text);
+    CHECK(address_parse((const char *)text.base, address)); /* the entry was checked at startup */
+    buffer_close(&text);
+}
+
 void members_add_founding(struct replica *replica)
 {
     for (size_t i = 0; i < replica->options.n_members; i++) {
-        const struct replica_member *spec = &replica->options.members[i];
-        static const uint8_t unknown[16];
-        struct buffer text;
-        buffer_init(&text);
-        address_render(spec->name, unknown, spec, &text);
         struct address address;
-        CHECK(address_parse((const char *)text.base, &address)); /* replica_open has checked SPEC */
-        buffer_close(&text);
+        address_of_spec(&replica->options.members[i], &address);
         (void)member_add(replica, 0, &address);
     }
     members_settle_streams(replica);
@@ -231,6 +250,38 @@ void members_sync(struct replica *replica, const struct raft_configuration *conf
     }
     members_drop(replica, is_kept, configuration);
     members_settle_streams(replica);
+}
+
+static struct loopback_member addresses_of(const struct address *address)
+{
+    return (struct loopback_member){.name = address->name, .http = address->http, .raft = address->raft};
+}
+
+/* This node's address comes from its options, because a joining node isn't in its own list of members yet. */
+static void member_warn_of_loopback(const struct replica *replica, const struct member *member)
+{
+    struct address own;
+    struct error_text advice;
+    address_of_spec(members_find_own(replica), &own);
+    if (loopback_explain(addresses_of(&own), addresses_of(&member->address), &advice)) {
+        log_warning(replica->options.log, "not connected to a member", LOG_TEXT("peer", member->address.name),
+                    LOG_TEXT("advice", advice.text));
+    }
+}
+
+void members_tick(struct replica *replica)
+{
+    uint64_t now_ns = loop_mono_ns(replica->options.loop);
+    for (size_t i = 0; i < replica->members.n; i++) {
+        struct member *member = replica->members.list[i];
+        if (member->peer == NULL || member_reachable(member)) {
+            member->connected_ns = now_ns;
+            member->is_loopback_checked = false;
+        } else if (!member->is_loopback_checked && now_ns - member->connected_ns >= LOOPBACK_WARNING_AFTER_NS) {
+            member->is_loopback_checked = true;
+            member_warn_of_loopback(replica, member);
+        }
+    }
 }
 
 void members_close(struct replica *replica)

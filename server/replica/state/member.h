@@ -71,6 +71,8 @@ struct member {
     uint32_t rules_newest;                  /* the newest feature version that it supports; 0: no hello yet */
     bool heard;                             /* the member has been heard from */
     uint64_t heard_ns;                      /* when it was last heard */
+    uint64_t connected_ns;                  /* when both streams were last seen up, or the member was added */
+    bool is_loopback_checked;               /* since `connected_ns`; see members_tick */
     enum member_fitness fitness;            /* from its newest AppendEntries result */
     bool is_left;                           /* the member is silent, so its waiting acquires were dropped */
     uint8_t run_id[16];                     /* identifies the process at the other end of the inbound stream */

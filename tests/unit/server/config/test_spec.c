@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "base/loopback.h"
 #include "base/names.h"
 #include "config/cluster_spec.h"
 
