@@ -3,10 +3,12 @@
 import concurrent.futures
 import dataclasses
 import json
+import os
 import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 import time
 
 import compare
@@ -137,6 +139,22 @@ def finds_faults():
     return len({failure.line for failure in failures}) == len(wrong)
 
 
+def finds_node_and_localhost() -> bool:
+    """Whether the sandbox resolves localhost, and runs a Node.js that is laid out like nvm's in a folder that the sandbox hides."""
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder:
+        prefix = pathlib.Path(folder)
+        for name, text in (("bin/node", '#!/bin/sh\necho "mock node"\n'), ("lib/npm/bin/npm-cli.js", "#!/usr/bin/env node\n")):
+            (prefix / name).parent.mkdir(parents=True)
+            (prefix / name).write_text(text)
+            (prefix / name).chmod(0o755)
+        (prefix / "bin/npm").symlink_to("../lib/npm/bin/npm-cli.js")
+        result = subprocess.run(
+            [HERE / "sandbox.sh", "sh", "-c", "getent hosts localhost >/dev/null && npm"],
+            env={**os.environ, "PATH": f"{prefix}/bin:{os.environ['PATH']}"}, stdout=subprocess.PIPE, text=True, check=False,
+        )  # fmt: skip
+    return result.stdout == "mock node\n"
+
+
 def main():
     update = "--update" in sys.argv
     names = [name for name in sys.argv[1:] if name != "--update"]
@@ -147,7 +165,10 @@ def main():
         return *test(page, update), time.monotonic() - began
 
     with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-        is_awake = pool.submit(finds_faults)
+        self_tests = {
+            "not every fault of tests/docs/faulty.md was found": pool.submit(finds_faults),
+            "the sandbox lacks localhost or the caller's Node.js": pool.submit(finds_node_and_localhost),
+        }
         by_size = sorted(found, key=lambda page: page.stat().st_size, reverse=True)  # the longest first
         tests = {page: pool.submit(timed, page) for page in by_size}
         passed = failed = 0
@@ -160,11 +181,12 @@ def main():
             bad = len({failure.line for failure in failures})
             failed += bad
             passed += max(blocks - bad, 0)
-        if is_awake.result():
-            passed += 1
-        else:
-            print("FAILED  not every fault of tests/docs/faulty.md was found")
-            failed += 1
+        for complaint, self_test in self_tests.items():
+            if self_test.result():
+                passed += 1
+            else:
+                print(f"FAILED  {complaint}")
+                failed += 1
     print(f"\n{passed} passed, {failed} failed")
     return failed != 0
 

@@ -15,17 +15,31 @@ if [ "${1:-}" != --inside ]; then
 fi
 shift
 
-# over FOLDER: puts a layer over it, below $machine. The repository may be on a disk of its own.
+# over FOLDER [PLACE]: shows FOLDER in $machine, at PLACE or at its own path, below a layer that takes all writes.
+# A layer leaves out whatever is mounted below FOLDER.
 over() {
     layer=$(mktemp -d "$layers/XXXXXX")
-    mkdir "$layer/upper" "$layer/work"
-    mount -t overlay overlay -o "lowerdir=$1,upperdir=$layer/upper,workdir=$layer/work" "$machine$1"
+    mkdir -p "$layer/upper" "$layer/work" "$machine${2:-$1}"
+    mount -t overlay overlay -o "lowerdir=$1,upperdir=$layer/upper,workdir=$layer/work" "$machine${2:-$1}"
+}
+
+# link_program FILE: puts one of the caller's programs on the sandbox's PATH. If the sandbox lacks the file, as with nvm in /root or
+# a tool cache on another mount, the program's installation appears below /run, so that the home folder stays empty.
+link_program() {
+    name=${1##*/}
+    file=$(readlink -f "$1")
+    if [ ! -e "$machine$file" ]; then
+        installation=${file%/*}
+        installation=${installation%/bin}
+        over "$installation" "/run/programs/$name"
+        file=/run/programs/$name${file#"$installation"}
+    fi
+    [ "$file" = "/usr/local/bin/$name" ] || ln -sf "$file" "$machine/usr/local/bin/$name"
 }
 
 layers=/mnt
 machine=/mnt/machine
 mount -t tmpfs tmpfs "$layers"
-mkdir "$machine"
 over /
 mount --rbind /dev "$machine/dev"
 mount --rbind /sys "$machine/sys"
@@ -34,8 +48,22 @@ for folder in /tmp /root /run /dev/shm; do
     mount -t tmpfs tmpfs "$machine$folder"
 done
 rm -f "$machine/etc/baton/client.env" # only in the overlay: it names the developer's own cluster
-mkdir -p "$machine$repository" # it may be in one of those folders
-over "$repository"
+over "$repository" # it may be in one of those folders, or on a disk of its own
+
+# tests/deps.sh installs no Node.js if the caller has one. Node.js is asked for its folder, because PATH may lead to a version
+# manager's shim, which needs the caller's home.
+node_folder=$(node -p 'path.dirname(process.execPath)' 2>/dev/null) || node_folder=
+for program in node npm npx; do
+    if found=$(PATH=${node_folder:+$node_folder:}$PATH && command -v "$program"); then
+        link_program "$found"
+    fi
+done
+
+# In a container, /etc/hosts is mounted over an empty file. The file is removed first, because a link could lead out of the sandbox.
+rm -f "$machine/etc/hosts"
+echo '127.0.0.1 localhost' >"$machine/etc/hosts"
+chmod 644 "$machine/etc/hosts"
+
 install -D "$repository/tests/e2e/bin/sendmail" "$machine/usr/local/sbin/sendmail"
 ip link set lo up
 ip address add 10.0.0.1/24 dev lo # the hosts of the examples
