@@ -30,7 +30,8 @@ MARKS = (marks.unsanitized, marks.takes(30), marks.old_release)
 def released(version):
     """The program of that release. It shares nothing with this build but its source's history."""
     marks.refuse_if_ordinary("old_release")
-    made = subprocess.run([os.path.join(FIXTURES, "build.sh"), version], env={**os.environ, **harness.USER_PROXY}, capture_output=True, text=True)
+    online = {**os.environ, **harness.USER_PROXY}
+    made = subprocess.run([os.path.join(FIXTURES, "build.sh"), version], env=online, capture_output=True, text=True)
     check(made.returncode == 0, f"build.sh {version}: {(made.stdout + made.stderr)[-2000:]}")
     return harness.plain_path(made.stdout.strip())
 

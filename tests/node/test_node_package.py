@@ -44,7 +44,8 @@ def with_frameworks(project):
     """Puts the applications into `project`, and their frameworks where Node.js looks next."""
     installed = suite.REPOSITORY / "build/node-apps"
     with suite.exclusive("node-apps"):
-        subprocess.run([suite.REPOSITORY / "tests/npm.sh", APPS, installed], env={**os.environ, **harness.USER_PROXY}, check=True, capture_output=True)
+        online = {**os.environ, **harness.USER_PROXY}
+        subprocess.run([suite.REPOSITORY / "tests/npm.sh", APPS, installed], env=online, check=True, capture_output=True)
     (project.parent / "node_modules").symlink_to(installed / "node_modules")
     shutil.copytree(APPS, project, dirs_exist_ok=True, ignore=shutil.ignore_patterns("package*.json"))
 
