@@ -12,7 +12,7 @@
 # A PACKAGE is this machine's unless it is written NAME:ARCH.
 #
 # libraft must be 0.22.1. Debian 12 has that version only in its backports, so the script adds that suite to apt's sources, and removes
-# it after the installation. --release keeps the suite, because static.sh takes the source of a newer curl from there.
+# it after the installation. --release keeps the suite, so that apt can update the libraries that the release files carry.
 # Where apt can't provide the version, the build downloads it: see server/replica/libraft/libraft.cmake.
 # shellcheck disable=SC2016 # the fields of dpkg-query and apt-get are not the shell's variables
 set -eu
@@ -294,7 +294,4 @@ fi
 if "$for_release" && raft_is_missing; then
     fail "the release files need Debian's libraft-dev $raft_version, which could not be installed. That takes root, and a mirror that
 carries this release's main suite, or bookworm-backports on Debian 12."
-fi
-if "$for_release" && is_debian_12 && [ -z "$(mirror_of bookworm-backports)" ]; then
-    say "warning: apt has no package list of bookworm-backports, so deploy/static.sh would build with Debian 12's older curl" >&2
 fi

@@ -123,8 +123,7 @@ release_keeps_backports() {
 }
 
 release_removes_lost_backports() {
-    debian_12_gets_backports && touch "$mine/backports-gone" && on_system deploy/deps.sh --release 2>"$mine/message" &&
-        [ ! -e "$backports" ] && grep 'older curl' "$mine/message"
+    debian_12_gets_backports && touch "$mine/backports-gone" && on_system deploy/deps.sh --release && [ ! -e "$backports" ]
 }
 
 lost_backports_are_removed() {
@@ -188,7 +187,7 @@ check "the user's own backports are not added twice" existing_source_is_kept "${
 check '--release keeps the backports, and says so' release_keeps_backports debian_12
 check '--release adds them if libraft is already installed' release_keeps_backports debian_12_gets_backports
 check 'so does --release --client' release_keeps_backports debian_12 --client
-check '--release removes them if apt cannot read them, and warns' release_removes_lost_backports
+check '--release removes them if apt cannot read them' release_removes_lost_backports
 check 'lost backports are not tried again once the build has downloaded libraft' backports_are_not_tried_again
 check 'another libcurl is kept' libcurl_is_kept
 for script in deploy/archive.sh deploy/packages.sh deploy/static.sh; do
