@@ -156,7 +156,7 @@ static void repair_append(struct buffer *text, const char *path, const struct de
     if (denial->owner == geteuid()) {
         buffer_printf(text, "Correct the mode: chmod %su+rwX ", recursive);
     } else {
-        buffer_printf(text, "If the path is right and %s is the node's user, run as root: chown %s%u:%u ", user,
+        buffer_printf(text, "If the path is batond's own and %s is the node's user, run as root: chown %s%u:%u ", user,
                       recursive, (unsigned)geteuid(), (unsigned)getegid());
     }
     argument_append(text, path);

@@ -209,10 +209,11 @@ static void tell_look(struct printer *printer, const struct look *look, uint64_t
 /* ---- directories, backups and arguments ---- */
 
 /* Reports files that the user may not read. The output has no `damage` and no log position, since both are unknown. */
-static int inspect_fail_denied(const char *path, const struct error_text *text, struct printer *printer)
+static int inspect_fail_denied(enum error error, const char *path, const struct error_text *text,
+                               struct printer *printer)
 {
     printer_word(printer, "unreadable", text->text);
-    return tool_fail(ERROR_IO, path, text);
+    return tool_fail(error, path, text);
 }
 
 static int inspect_directory(const char *path, uint64_t shown, struct printer *printer)
@@ -241,7 +242,7 @@ static int inspect_directory(const char *path, uint64_t shown, struct printer *p
     }
     tool_world_close(&world);
     if (is_denied) {
-        return inspect_fail_denied(path, &text, printer);
+        return inspect_fail_denied(error, path, &text, printer);
     }
     return error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, path, &text);
 }
@@ -250,7 +251,7 @@ static int inspect_backup(const char *path, struct printer *printer)
 {
     struct error_text text = {{0}};
     if (permissions_explain(path, PERMISSIONS_READ, &text)) {
-        return inspect_fail_denied(path, &text, printer);
+        return inspect_fail_denied(ERROR_NOT_FOUND, path, &text, printer); /* like any backup that can't be opened */
     }
     struct lock_table *table = lock_table_open();
     struct backup_info info;
@@ -294,7 +295,7 @@ int tool_inspect(int argc, char *argv[])
     enum error error = read_arguments(argc, argv, &is_json, &shown, &text);
     if (error == ERROR_NONE && stat(argv[1], &about) != 0) {
         error = error_set(&text, ERROR_NOT_FOUND, "%s: %s", argv[1], strerror(errno));
-        error = permissions_explain(argv[1], PERMISSIONS_READ, &text) ? ERROR_IO : error;
+        (void)permissions_explain(argv[1], PERMISSIONS_READ, &text);
     }
     if (error != ERROR_NONE) {
         return tool_fail(error, "", &text);

@@ -89,4 +89,4 @@ def test_an_unreadable_backup_is_not_damage() -> None:
         backup = save(node.start(wrapper=AS_USER).wait_ready(), f"{node.directory}.backup")
         os.chmod(backup, 0o600)
         code, report = inspect_as_user(node, backup)
-        check(code == 1 and "damage" not in report and "owned by root" in str(report["unreadable"]), str(report))
+        check(code == 65 and "damage" not in report and "owned by root" in str(report["unreadable"]), str(report))
