@@ -67,14 +67,15 @@ static struct loopback_member addresses_of(const struct replica_member_status *m
 static void reason_add_unreachable(struct problem_list *list, const struct replica_status *status,
                                    const struct replica_member_status *member)
 {
-    struct error_text advice = {"check that it is running"};
+    struct error_text advice = {{0}};
     for (size_t i = 0; i < status->n_members; i++) {
         if (status->members[i].is_self) {
             (void)loopback_explain(addresses_of(&status->members[i]), addresses_of(member), &advice);
         }
     }
     struct problem *lost = reason_add(list, member->name, "member_unreachable",
-                                      "%s can't be reached from this node: %s.", member->name, advice.text);
+                                      "%s can't be reached from this node: check that it is running%s%s.", member->name,
+                                      advice.text[0] != 0 ? ". " : "", advice.text);
     lost->is_local = true;
 }
 
