@@ -153,6 +153,29 @@ static bool was_held_by_fault(struct contract_model *model, const char *id, cons
            (model_text_equal(firing->reason, "dependency") && follows_fault(model, id, since_ms, GENERATIONS));
 }
 
+/* False if a run has blocked the firing, and no reboot since `from_ms` can have delayed or prolonged that run. */
+static bool may_follow_late_run(struct contract_model *model, const struct contract_schedule *schedule,
+                                const struct contract_firing *firing, int64_t from_ms)
+{
+    const struct contract_run *run = NULL;
+    for (size_t i = schedule->n_runs; i-- > 0;) {
+        if (schedule->runs[i].outcome == CONTRACT_RUNNING ||
+            schedule->runs[i].ended_wall_ms >= firing->planned_s * 1000) {
+            run = &schedule->runs[i];
+        }
+    }
+    bool may_follow = model->rules < 10 || !model_text_equal(firing->reason, "previous_running") ||
+                      schedule->rolling.constraints.reboots || run == NULL;
+    for (size_t i = 0; !may_follow && i < CONTRACT_SCHEDULES; i++) {
+        const struct contract_schedule *member = &model->schedules[i];
+        may_follow = was_down_between(model, member, from_ms, run->acquired_wall_ms) ||
+                     (rebooted_between(member, from_ms, run->acquired_wall_ms) &&
+                      member->rolling.reboot_from_ms >= run->acquired_wall_ms - HOUR_MS &&
+                      waits_for(model, schedule->id, member, GENERATIONS));
+    }
+    return may_follow;
+}
+
 void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
                                struct contract_firing *firing)
 {
@@ -178,10 +201,12 @@ void model_blame_reboot(struct contract_model *model, const struct contract_sche
         !was_held(model, schedule->id, by_others, firing->first_s * 1000 - back_ms, first_hour_end_ms(firing))) {
         return;
     }
-    firing->is_excused =
-        firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 && period_ms <= HOUR_MS &&
-        (by_others || was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms)) &&
-        !(model->rules >= 8 && was_held_by_fault(model, schedule->id, firing));
+    bool was_delayed = (by_others && may_follow_late_run(model, schedule, firing, firing->first_s * 1000 - back_ms)) ||
+                       (was_held(model, schedule->id, false, firing->first_s * 1000, first_hour_end_ms(firing)) &&
+                        was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms));
+    firing->is_excused = firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 &&
+                         period_ms <= HOUR_MS && was_delayed &&
+                         !(model->rules >= 8 && was_held_by_fault(model, schedule->id, firing));
     if (firing->is_excused ||
         (model_text_equal(firing->reason, "nobody_asked") && own_host_rebooted(model, schedule->id, firing))) {
         firing->reason = "rebooting";

@@ -272,23 +272,65 @@ static bool is_soon_superseded(const struct lock_table *table, const struct firi
            record->window_end_ms - record->planned_s * 1000 <= DELAY_MOST_MS;
 }
 
+/* Returns the run that has blocked the firing, if only a late start of that run can be blamed on a reboot. Otherwise
+ * returns NULL. In a job that reboots its hosts, reboots also prolong runs. */
+static const struct run_image *blocking_run(const struct lock_table *table, const struct firing_image *record)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (table->numbers.rules_version < RULES_VERSION_BLOCKING_RUNS ||
+        record->reason != FIRING_REASON_PREVIOUS_RUNNING || image->rolling.constraints.reboots) {
+        return NULL;
+    }
+    for (size_t i = 0; i < image->n_runs; i++) {
+        if (image->runs[i].outcome == RUN_RUNNING || image->runs[i].ended_wall_ms >= record->planned_s * 1000) {
+            return &image->runs[i];
+        }
+    }
+    return NULL;
+}
+
+/* Whether a reboot may have delayed a run that came due and started within `wait`. A reboot that began more than
+ * DELAY_MOST_MS before the run was prolonged by a fault, such as a power cut, and does not count. */
+static bool reboot_has_delayed_run(const struct lock_table *table, struct wall_span wait)
+{
+    struct pool_cursor at = seek_ended_since(table, wait.from_ms);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        int64_t delay_ms = wait.to_ms - mark->entry->rolling.last_reboot.from_ms;
+        if (delay_ms >= 0 && delay_ms <= DELAY_MOST_MS && is_in_scope(table, SCOPE_AWAITED_HOSTS, mark->entry)) {
+            return true;
+        }
+    }
+    return outage_end_ms(table, wait) != 0;
+}
+
+/* Whether a reboot of the job's own hosts held the firing back until shortly before the window's end. A host that was
+ * back earlier could have started the firing. */
+static bool reboot_has_filled_window(const struct lock_table *table, const struct firing_image *record)
+{
+    const struct wall_span late = {record->window_end_ms - RETURN_MS, record->window_end_ms};
+    return hold_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record)) != 0 &&
+           hold_end_ms(table, SCOPE_OWN_HOSTS, late) != 0;
+}
+
 static bool is_excusable(const struct lock_table *table, const struct firing_image *record)
 {
     if (!is_soon_superseded(table, record) || record->reason == FIRING_REASON_SKIPPED) {
         return false;
     }
     enum scope scope = scope_of(table, record);
-    struct wall_span early = request_span(table, record);
-    if (scope == SCOPE_AWAITED_HOSTS) {
-        /* Runs of the previous firing that a reboot delayed may still block this firing, so look back by one more
-         * window. */
-        early.from_ms -= record->window_end_ms - record->planned_s * 1000;
-        return hold_end_ms(table, scope, early) != 0;
+    if (scope != SCOPE_AWAITED_HOSTS) {
+        return scope == SCOPE_OWN_HOSTS && reboot_has_filled_window(table, record);
     }
-    /* The reboot must also have lasted until shortly before the window's end. A host that was back earlier could have
-     * started the firing. */
-    const struct wall_span late = {record->window_end_ms - RETURN_MS, record->window_end_ms};
-    return hold_end_ms(table, scope, early) != 0 && hold_end_ms(table, scope, late) != 0;
+    /* Runs of the previous firing that a reboot delayed may still block this firing, so look back by one more
+     * window. */
+    struct wall_span early = request_span(table, record);
+    early.from_ms -= record->window_end_ms - record->planned_s * 1000;
+    if (hold_end_ms(table, scope, early) == 0) {
+        return false;
+    }
+    const struct run_image *run = blocking_run(table, record);
+    return run == NULL || reboot_has_delayed_run(table, (struct wall_span){early.from_ms, run->acquired_wall_ms}) ||
+           reboot_has_filled_window(table, record);
 }
 
 void reboots_explain_miss(struct lock_table *table, struct firing_image *record)

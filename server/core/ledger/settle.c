@@ -12,14 +12,17 @@
 
 #include <stdio.h>
 
+#include "core/ledger/last_request.h"
 #include "core/ledger/local_time.h"
 #include "core/ledger/lost_periods.h"
 #include "core/ledger/precedence.h"
+#include "core/ledger/reboots.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/freezes.h"
 #include "core/store/job.h"
 
 int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms)
@@ -467,6 +470,20 @@ static enum reason_source source_of_refusal(const struct lock_table *table, cons
     return request->is_overlap_skip ? SOURCE_OVERLAP_SKIP : reason_source_of_refusal(reason, request->is_of_parent);
 }
 
+/* Whether the job is in a pause that began only after its hosts had stopped requesting the firing. A host that starts
+ * late may still request the firing, but `frozen` would then hide a loss that status has already shown. After an
+ * outage, hosts request a firing however late, so a pause can still be what keeps them from running it. */
+static bool was_lost_before_pause(const struct lock_table *table, const struct firing_image *record)
+{
+    if (table->numbers.rules_version < RULES_VERSION_LATE_PAUSES || record->reason == FIRING_REASON_SERVICE_DOWN) {
+        return false;
+    }
+    const struct table_freeze *pause = freezes_find_over(table, table->draft.image.id);
+    int64_t last_wall_ms = firing_last_request_wall_ms(&table->draft.image, record);
+    return pause != NULL && last_wall_ms != 0 &&
+           !freeze_began_before(pause, reboots_postpone_loss(table, record, last_wall_ms));
+}
+
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -487,7 +504,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
          * change, even if the record already has this reason from a tick. */
         has_changed |=
             table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS && draft->image.timetable.idle_since_s != 0;
-        if (record->reason != reason ? firing_offer_reason(record, source, reason)
+        bool hides_loss = reason == FIRING_REASON_FROZEN && was_lost_before_pause(table, record);
+        if (record->reason != reason ? !hides_loss && firing_offer_reason(record, source, reason)
                                      : note_is_outdated(table, record, request)) {
             keep_note(table, record, request->message, request->cause);
             has_changed = true;

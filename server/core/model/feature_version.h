@@ -167,6 +167,11 @@
 #define RULES_VERSION_LOST_PERIODS       10u
 /* A freeze that replaces the freeze of a restore keeps its actor, and so still blocks forced triggers. */
 #define RULES_VERSION_KEPT_RESTORES      10u
+/* If an earlier run has blocked a firing, a reboot excuses the miss only if it may have delayed that run, or if the
+ * rebooting host could have run the firing. */
+#define RULES_VERSION_BLOCKING_RUNS      10u
+/* A pause that began after the hosts had stopped requesting a firing does not become the reason for the miss. */
+#define RULES_VERSION_LATE_PAUSES        10u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

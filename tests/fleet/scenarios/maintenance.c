@@ -143,6 +143,35 @@ SCENARIO(a_pause_excuses_no_firing_that_was_due_before_it)
     expect_firing("invoice", "03:00", "{'pending_reason': 'nobody_asked'}");
 }
 
+/* Only the drained host requests the firing on time. The other host starts during a later pause, and tries to catch up
+ * because the firing may have been waiting for the group. */
+static void request_a_lost_firing_during_a_pause(void)
+{
+    struct agent *late = agent_start("a", INVOICE("group: db, "));
+    agent_start("b", INVOICE("group: db, "));
+    baton_ok("drain b");
+    agent_stop(late);
+    advance_to("03:10");
+    pause_job("invoice");
+    agent_launch(late);
+    advance_to("03:15");
+    resume_job("invoice");
+    advance_to("03:20");
+    expect_no_runs();
+}
+
+SCENARIO(a_request_during_a_pause_does_not_hide_a_firing_that_was_lost_before)
+{
+    request_a_lost_firing_during_a_pause();
+    expect_json(http("GET /status"), "{'problems': [{'name': 'invoice', 'code': 'drained'}]}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(feature_version_9_counts_a_lost_firing_as_paused, 9)
+{
+    request_a_lost_firing_during_a_pause();
+    expect_firing("invoice", "03:00", PAUSED_SO_FAR);
+}
+
 SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_a_pause_only_if_a_host_asks, 8)
 {
     struct agent *agent = agent_start("a", INVOICE(""));

@@ -381,6 +381,44 @@ SCENARIO(a_long_series_of_reboots_does_not_hide_an_overdue_job)
     expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'overdue'}]}");
 }
 
+/* The run of 03:00 starts on time and blocks the firing of 03:10, so the reboot has no part in the miss. */
+static void reboot_during_a_long_run(void)
+{
+    start("peer", "jobs: [{job: sweep, every: 10m, shell: work 11m}]");
+    advance_to("03:05");
+    reboot_peer("patch", "03:06");
+    advance_to("03:13");
+}
+
+SCENARIO(a_reboot_does_not_excuse_a_firing_that_an_earlier_run_blocks)
+{
+    reboot_during_a_long_run();
+    expect_json(http("GET /status"), "{'problems': [{'name': 'sweep', 'code': 'previous_running'}]}");
+    advance_to("03:21");
+    expect_firing("sweep", "03:10", "{'state': 'missed', 'reason': 'previous_running'}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(feature_version_9_excuses_a_firing_that_an_earlier_run_blocks, 9)
+{
+    reboot_during_a_long_run();
+    advance_to("03:21");
+    expect_firing("sweep", "03:10", EXCUSED);
+}
+
+SCENARIO(a_reboot_that_a_blackout_prolongs_does_not_excuse_the_firing_after_a_late_run)
+{
+    struct agent *a = start("a", PATCH "- {job: sweep, cron: '30 * * * *', shell: work 10m}\n");
+    advance_to("03:00:40");
+    shut_down(a);
+    node_kill(0);
+    advance_to("05:25");
+    node_start(0);
+    boot(a);
+    advance_to("05:40");
+    expect_firing("sweep", "04:30", SUCCEEDED);
+    expect_contains(output_of(baton("status sweep")), "was missed because the previous run had not ended");
+}
+
 /* Both jobs run on time at 03:00, so the reboot has no part in the refusals at 03:10. */
 static void cool_down_after_a_reboot(void)
 {
