@@ -6,12 +6,7 @@
  *      TTL, counts an attempt at the occurrence, and stores the schedule. Otherwise acquire_show fills the outcome.
  *
  * A refusal stores neither the idempotency key nor the occurrence, so a retry is decided afresh. Only step 1, a stage
- * report and the ledger's note of the refusal are kept.
- *
- * An *occurrence* is the name of a firing. The *ledger* is a schedule's record of what became of each firing. A
- * *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. *Constraints* are
- * a job's settings for rolling, its group and its parent jobs. A *stage report* states a participant's place in the
- * order of hosts. */
+ * report and the ledger's note of the refusal are kept. */
 #include "core/commands/acquire.h"
 
 #include "core/commands/apply.h"

@@ -2,13 +2,7 @@
  *
  * acquire_decide (acquire_checks.c) runs the checks and records the decision in a struct acquisition. apply_acquire
  * (acquire.c) then stores the grant and fills the outcome. The leader's previews (acquire_preview.c) run the same
- * checks and store nothing.
- *
- * The *draft* is the schedule, unpacked so that a command can change it. An *occurrence* is the name of a firing. A
- * *trigger* is an extra firing. A *rolling job* runs on every host, and each host is a *participant* with its own
- * schedule JOB@HOST. A *turn* is one host's part of a firing, and hosts with a lower *stage* go first. In a *halt*, the
- * other hosts may not start, because one has failed or is down. *Constraints* are a job's settings for rolling, its
- * group and its *parents*, the jobs that must succeed before it. */
+ * checks and store nothing. */
 #ifndef BATON_CORE_COMMANDS_ACQUIRE_H
 #define BATON_CORE_COMMANDS_ACQUIRE_H
 

@@ -3,14 +3,7 @@
  * recognized a repeat of an earlier request. If no check returns true, the acquire is to be granted.
  *
  * The checks change no stored state and fill no outcome, so that apply_acquire and the leader's previews
- * (acquire_preview.c) can share them.
- *
- * The *draft* is the schedule, unpacked so that a command can change it. An *occurrence* is the name of a firing. A
- * *trigger* is an extra firing, and a *rerun* is a trigger that repeats an earlier firing. A *decline* is an acquire by
- * which a host only reports that it won't run the firing. A *freeze* (or pause) blocks new grants in a scope, and a
- * *drain* blocks them for one host. A *rolling job* runs on every host, and each host is a *participant* with its own
- * schedule JOB@HOST. *Constraints* are a job's settings for rolling, its group and its *parents*, the jobs that must
- * succeed before it. A *notifier* is a `baton notify` process, which sends alerts while it holds its lock. */
+ * (acquire_preview.c) can share them. */
 #include <string.h>
 
 #include "core/commands/acquire.h"

@@ -1,9 +1,5 @@
 /* The checks of an acquire that look beyond its own schedule: halts, parents, and the slots of its job and group.
- * acquire_decide has their order.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. In a *halt*, the
- * other hosts may not start, because one has failed or is down. A *turn pause* is the job's `pause`, a delay after one
- * host's run. A job's *parents* are the jobs in its `after` key. */
+ * acquire_decide has their order. */
 #include <stdio.h>
 
 #include "core/commands/acquire.h"

@@ -1,9 +1,6 @@
 /* Previews an acquire on the leader, before it has a log entry: for the wait queue (lock_table_probe), for the facts
  * about its parents (lock_table_parents), and for refusals that need no entry (lock_table_refuses). A preview runs the
- * same checks as apply, but never stores the draft.
- *
- * The *draft* is the schedule, unpacked so that a command can change it. A job's *parents* are the jobs in its `after`
- * key. */
+ * same checks as apply, but never stores the draft. */
 #include "core/commands/acquire.h"
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"

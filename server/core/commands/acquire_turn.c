@@ -1,10 +1,5 @@
 /* The checks that decide whether it is a participant's turn in a round of a rolling job: stages, stage reports, and the
- * order within a stage. ledger/stages.h has the rules.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one
- * firing of such a job, and a *turn* is one host's part of a round. Hosts with a lower *stage* go first. A *decline* is
- * an acquire by which a host only reports that it won't run the firing. The *ledger* is a schedule's record of what
- * became of each firing. A *provisional* grant lapses unless its holder confirms it. */
+ * order within a stage. ledger/stages.h has the rules. */
 #include "core/commands/acquire.h"
 #include "core/ledger/rollout.h"
 #include "core/model/feature_version.h"

@@ -1,8 +1,5 @@
 /* The checks of an acquire that has `start_within_ms`. An agent sends that field so that the cluster, rather than the
- * host's own clock, decides whether the firing may start now.
- *
- * A *trigger* is an extra firing that an admin has opened. The wall clock is *agreed* if a majority of voters agree on
- * it. */
+ * host's own clock, decides whether the firing may start now. */
 #include "core/commands/acquire.h"
 #include "core/ledger/skips.h"
 

@@ -1,6 +1,4 @@
-/* Records admins' commands in the audit log, and applies the commands that put and delete an acknowledgement.
- *
- * An *acknowledgement* is an admin's statement that a job's current problems are known. */
+/* Records admins' commands in the audit log, and applies the commands that put and delete an acknowledgement. */
 #include "core/commands/apply.h"
 
 #include "core/store/actions.h"

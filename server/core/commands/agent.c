@@ -1,9 +1,7 @@
 /* Applies agents' heartbeats and time-outs, and forgets agents and hosts. An EVENT_HOST is emitted when an agent is
  * new, changes its state or is forgotten.
  *
- * A full heartbeat carries the agent's *report*, which includes its job list. A *short* heartbeat carries only the
- * report's hash, its *revision*. A *declarer* is a host that has sent a schedule's timetable. A *rolling job* runs on
- * every host, and each host is a *participant* with its own schedule JOB@HOST. */
+ * A full heartbeat carries the agent's report, and a short one only the report's revision (model/fleet.h). */
 #include "core/commands/apply.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/participants.h"
@@ -307,7 +305,7 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
 /* ---- forgetting agents and hosts ---- */
 
 /* A host can have 640,000 jobs, and applying one entry must not stall the nodes. So from feature version 6 on, one
- * command forgets at most one agent, or a *portion* of this many participants. */
+ * command forgets at most one agent, or a portion of this many participants. */
 #define PORTION_PARTICIPANTS 500u /* part of feature version 6, so it must not change */
 
 static bool forgets_in_portions(const struct lock_table *table)

@@ -1,10 +1,7 @@
 /* apply: one function for each kind of command, called by lock_table_apply. Each applies its command to the table and
  * fills the outcome, whose code is DONE on entry. `no_growth` is true while the leader is short of disk space, and a
  * command that would enlarge the state is then refused as CAPACITY. A function without that parameter applies its
- * command regardless. Private to core.
- *
- * The *draft* is one schedule, unpacked so that a command can change it. A *notifier* is a `baton notify` process,
- * which sends alerts while it holds its lock. */
+ * command regardless. Private to core. */
 #ifndef BATON_CORE_COMMANDS_APPLY_H
 #define BATON_CORE_COMMANDS_APPLY_H
 

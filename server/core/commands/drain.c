@@ -1,6 +1,4 @@
-/* The commands that put and delete a drain.
- *
- * A *drain* is an admin's order that a host starts no new runs. */
+/* The commands that put and delete a drain. */
 #include "core/commands/apply.h"
 #include "core/model/wall_end.h"
 #include "core/store/draft.h"

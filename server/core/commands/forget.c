@@ -1,8 +1,5 @@
 /* Two commands for an admin's repairs: clearing the occurrences that a schedule remembers, and purging a schedule or a
- * whole rolling job.
- *
- * An *occurrence* is the name of a firing. A *rolling job* runs on every host, and each host is a *participant* with
- * its own schedule JOB@HOST. */
+ * whole rolling job. */
 #include "core/commands/apply.h"
 #include "core/ledger/participants.h"
 #include "core/ledger/view.h"

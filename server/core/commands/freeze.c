@@ -1,7 +1,6 @@
 /* The commands that put and delete a freeze or a planned pause.
  *
- * A *freeze* blocks new grants in a scope, and a *planned pause* does so from a given start time. A restore from a
- * backup sets a freeze of all schedules. */
+ * A restore from a backup sets a freeze of all schedules. */
 #include "core/commands/apply.h"
 
 #include "core/model/feature_version.h"

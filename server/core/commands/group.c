@@ -1,6 +1,4 @@
-/* The commands that put and delete a group.
- *
- * A *group* is a number of slots that several schedules share. */
+/* The commands that put and delete a group. */
 #include "core/commands/apply.h"
 
 #include "core/store/draft.h"

@@ -2,10 +2,7 @@
  *
  * A node is matched again when its boot id changes, and when an agent with that id appears or is forgotten. The match
  * does not end when the host's agent reports a new boot id, so a node that stays down keeps its host through any number
- * of reboots.
- *
- * A *node* is a batond process, and a *host* is a machine whose agent runs jobs. A *turn* is one host's run of a job
- * that runs on every host, including any reboot. */
+ * of reboots. */
 #include "core/commands/apply.h"
 #include "core/store/fleet.h"
 

@@ -1,7 +1,4 @@
-/* Registers a schedule as a notifier's lock, and stores the notifier's state. See struct put_notifier_command.
- *
- * A *notifier* is a `baton notify` process, which sends alerts while it holds its lock. The *draft* is the schedule,
- * unpacked so that a command can change it. */
+/* Registers a schedule as a notifier's lock, and stores the notifier's state. See struct put_notifier_command. */
 #include "core/commands/apply.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"

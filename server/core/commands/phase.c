@@ -1,6 +1,6 @@
 /* Applies the phase that a holder states in a renewal. With PHASE_VERIFYING, it reports that it is running its health
  * check, which needs no permission. With PHASE_REBOOTING, it asks to reboot its host. It repeats that renewal until the
- * response lets it go ahead, and the table decides anew each time:
+ * response lets it go ahead, and the table decides anew each time (reboot_obstacles.c finds the obstacles):
  *
  *     WAITING_TO_REBOOT ── no obstacle ──▶ REBOOTING ── no job is left ──▶ the holder reboots ──▶ VERIFYING
  *             ▲─────────── an obstacle ────────┘
@@ -11,10 +11,7 @@
  *
  * A delayed request must not undo a later one. So only a request with a sequence number can take a grant back to
  * WAITING_TO_REBOOT, or shorten it to the reboot's deadline. Clients of version 0.6.0 send no sequence numbers. For
- * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING.
- *
- * An *obstacle* is something that a reboot has to wait for (reboot_obstacles.c). A *rolling job* runs on every host,
- * and each host is a *participant* with its own schedule JOB@HOST. */
+ * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING. */
 #include "core/commands/phase.h"
 
 #include "core/ledger/reboot_history.h"

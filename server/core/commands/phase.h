@@ -1,8 +1,5 @@
 /* phase: the steps of a renewal that states a phase, such as a request to reboot. phase.c has the rules. In all
- * functions, `grant` belongs to the table's open draft.
- *
- * The *draft* is the schedule, unpacked so that the command can change it. An *obstacle* is something that a reboot has
- * to wait for. A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. */
+ * functions, `grant` belongs to the table's open draft. */
 #ifndef BATON_CORE_COMMANDS_PHASE_H
 #define BATON_CORE_COMMANDS_PHASE_H
 

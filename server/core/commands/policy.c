@@ -1,7 +1,5 @@
 /* The commands that set and delete a policy. A live grant keeps the terms under which it was granted, so neither
- * command changes a grant. After `slots` is lowered, a schedule can therefore have more grants than slots.
- *
- * A *policy* is an admin's settings for one schedule, such as its number of slots and its longest TTL. */
+ * command changes a grant. After `slots` is lowered, a schedule can therefore have more grants than slots. */
 #include "core/commands/apply.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"

@@ -1,8 +1,5 @@
 /* Finds the obstacles that a host must wait for before it reboots. The table's open draft is the participant that asks
- * for the reboot.
- *
- * A *participant* is one host's schedule JOB@HOST in a job that runs on every host, and the *draft* is its unpacked
- * form. A *node* is a batond process. */
+ * for the reboot. */
 #include "core/commands/phase.h"
 #include "core/hosts.h"
 #include "core/model/feature_version.h"

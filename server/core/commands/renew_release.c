@@ -3,8 +3,7 @@
  * deadline, if the lock has one, to the state time plus the TTL. It normally never moves the deadline earlier. The
  * exceptions are old feature versions (renewal_moves_deadline) and a holder that reboots (phase.c).
  *
- * Each grant starts a *run*, whose record is kept for some time after the grant has ended. An *occurrence* is the name
- * of the firing that the run is for. A *provisional* grant is unconfirmed, and lapses unless a renewal confirms it. */
+ * A run's record is kept for some time after its grant has ended. */
 #include "core/commands/apply.h"
 #include "core/commands/phase.h"
 #include "core/ledger/halt.h"

@@ -2,12 +2,8 @@
  *
  * A stop revokes a schedule's live grants. If the schedule has none, the stop ends its open firings instead, with the
  * exceptions in is_to_be_stopped and apply_stop. In both cases it marks the occurrences as stopped, and later acquires
- * for them get ATTEMPTS_EXHAUSTED. The mark is stored with the remembered occurrences and not in the ledger, which is
- * the schedule's record of what became of each firing, because the ledger never decides a grant.
- *
- * An *occurrence* is the name of a firing. The *draft* is the schedule, unpacked so that a command can change it. A
- * *rolling job* runs on every host, with one schedule for each, and a *round* is one firing of it. Hosts with a lower
- * *stage* go first. In a *halt*, the other hosts may not start, because one has failed or is down. */
+ * for them get ATTEMPTS_EXHAUSTED. The mark is stored with the remembered occurrences and not in the ledger, because
+ * the ledger never decides a grant. */
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"

@@ -1,12 +1,11 @@
 /* Applies a tick, by which the leader tells one timetable which of its planned instants have come due.
  *
- * The *ledger* is a schedule's record of what became of each firing. A tick opens a ledger record for each due instant,
- * records a *gap* of older ones as one range of misses, and moves the timetable's cursor, the first instant that no
- * tick has opened. It also closes open records that have no live grant: those whose window ended at least
+ * A tick opens a ledger record for each due instant, records a gap of older ones as one range of misses, and moves the
+ * timetable's cursor. It also closes open records that have no live grant: those whose window ended at least
  * FIRING_GRACE_MS ago, and the oldest planned ones while more than LIMIT_OPEN_FIRINGS are open.
  *
- * The schedule's floor is the newest instant that it has forgotten, so an instant at or below the floor may have run.
- * Such an instant gets a record only if its occurrence is remembered, and a gap that begins there gets no range.
+ * An instant at or below the schedule's floor may have run. Such an instant gets a record only if its occurrence is
+ * remembered, and a gap that begins there gets no range.
  *
  * A schedule with a timetable is never evicted. Instead, a tick may delete it once no host has requested its firings
  * for LIMIT_FORGET_MS. */
@@ -76,8 +75,8 @@ struct ticking {
 };
 
 /* Returns the reason to record for a firing that no host has requested. No request is expected from a drained
- * participant (one host's schedule JOB@HOST in a rolling job), or for the plain schedule JOB if the job runs only on
- * its participants. These two get a reason that status does not report as a problem. */
+ * participant, or for plain JOB if the job runs only on its participants. These two get a reason that status does not
+ * report as a problem. */
 static enum firing_reason reason_of_silence(const struct lock_table *table)
 {
     if (job_participant_is_drained(table)) {

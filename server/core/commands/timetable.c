@@ -1,7 +1,4 @@
-/* The commands that set and delete a timetable.
- *
- * A *timetable* says when a job is due, and a *declarer* is a host that has sent it. The *draft* is the schedule,
- * unpacked so that a command can change it. */
+/* The commands that set and delete a timetable. */
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"

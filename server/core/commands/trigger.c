@@ -1,12 +1,9 @@
-/* Applies a trigger, which opens an extra firing at the current time. The trigger's number is taken from the fencing
- * tokens, so its name "trigger-N" is never reused, not even after a purge or a restore.
+/* Applies a trigger, which opens its firing at the current time. The trigger's number is taken from the fencing tokens,
+ * so its name "trigger-N" is never reused, not even after a purge or a restore.
  *
- * A rolling job runs on every host, and each host is a *participant* with its own schedule JOB@HOST. All participants
- * that have a timetable get the trigger under the same number. If one of them can't take it, none gets it. A trigger
- * can also be only for the *remaining* hosts (is_remaining). It then continues the newest *round* (one firing of a
- * rolling job) that was for all hosts.
- *
- * The *draft* is the schedule, unpacked so that a command can change it. */
+ * In a rolling job, all participants that have a timetable get the trigger under the same number. If one of them can't
+ * take it, none gets it. A trigger can also be only for the *remaining* hosts (is_remaining). It then continues the
+ * newest round that was for all hosts. */
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/skips.h"
