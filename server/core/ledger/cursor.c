@@ -1,7 +1,4 @@
-/* Moves a timetable's *cursor*, the first planned instant for which no tick has opened a firing yet. A *tick* is the
- * leader's command that opens and closes firings. A schedule's *ledger* has a record of what became of each *firing*
- * (a planned time, or a *trigger*, which is an extra firing). A *range* is one record for a series of missed
- * firings. */
+/* Moves a timetable's cursor, and drops the ledger records that the move makes obsolete (see cursor.h). */
 #include "core/ledger/cursor.h"
 
 #include "core/ledger/settle.h"

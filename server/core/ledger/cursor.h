@@ -1,12 +1,8 @@
-/* cursor: moves the cursor of the timetable in the table's draft, and keeps the ledger consistent with it. The cursor
- * (`next_s`) is the first planned instant for which no tick has opened a firing yet. Private to core.
+/* cursor: moves the cursor (`next_s`) of the timetable in the table's draft, and keeps the ledger consistent with it.
+ * Private to core.
  *
  * Invariant: once the cursor is set, every record that stands for a range of missed firings ends before the cursor. A
- * range therefore never covers a firing that no tick has seen.
- *
- * A *tick* is the leader's command that opens and closes firings. The *draft* is the schedule that is currently
- * unpacked, and its *ledger* has a record of what became of each *firing* (a planned time, or a *trigger*, which is
- * an extra firing). */
+ * range therefore never covers a firing that no tick has seen. */
 #ifndef BATON_CORE_LEDGER_CURSOR_H
 #define BATON_CORE_LEDGER_CURSOR_H
 

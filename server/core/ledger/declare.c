@@ -1,6 +1,4 @@
-/* Applies *declarations*, which are timetables that clients send. A *declarer* is a host that has sent one. The
- * *draft* is the schedule that is currently unpacked. A *firing* is a planned time of the job, and a *tick* is the
- * leader's command that opens and closes firings. */
+/* Applies declarations to the timetable in the draft (see declare.h). */
 #include "core/ledger/declare.h"
 
 #include "core/ledger/cursor.h"

@@ -1,16 +1,15 @@
 /* declare: installs, replaces and deletes timetables. Private to core.
  *
- * A declaration is a timetable that a client sends, either with a PUT_TIMETABLE or with an acquire. An acquire's
- * declaration is applied before the acquire is decided. A declaration normally replaces the stored timetable. It does
- * not if it asks to keep an existing timetable, or if the timetable is enforced and the client is not an admin. The
- * client is then still recorded as a declarer, so that the conflict is visible. If a declaration both replaces the
- * timetable and causes a conflict, EVENT_TIMETABLE is sent before EVENT_MISMATCH.
+ * A declaration comes either with a PUT_TIMETABLE or with an acquire. An acquire's declaration is applied before the
+ * acquire is decided. A declaration normally replaces the stored timetable. It does not if it asks to keep an existing
+ * timetable, or if the timetable is enforced and the client is not an admin. The client is then still recorded as a
+ * declarer, so that the conflict is visible. If a declaration both replaces the timetable and causes a conflict,
+ * EVENT_TIMETABLE is sent before EVENT_MISMATCH.
  *
  * `timetable_judge` makes the decision. It has special rules for a stored definition that no declarer uses any more,
  * and for definitions that differ only in the prefix `DST=cron`.
  *
- * An *enforced* timetable is one that only an admin may replace. A *declarer* is a host that has sent the schedule's
- * timetable. The *draft* is the schedule that is currently unpacked. */
+ * An *enforced* timetable is one that only an admin may replace. */
 #ifndef BATON_CORE_LEDGER_DECLARE_H
 #define BATON_CORE_LEDGER_DECLARE_H
 

@@ -1,6 +1,5 @@
-/* Keeps a timetable's *declarers*, the hosts that have sent it. declarers.h defines stale, active and superseded
- * declarers. An *enforced* timetable is one that only an admin may replace. A timetable is *orphaned* if it is not
- * enforced and no declarer has its stored definition. */
+/* Keeps the list of a timetable's declarers. declarers.h says when a declarer is stale, active, superseded or unlisted,
+ * and when a timetable is orphaned. */
 #include "core/ledger/declarers.h"
 
 #include <stdlib.h>
@@ -71,8 +70,8 @@ static bool is_active(const struct lock_table *table, const struct schedule_imag
 
 /* ---- unlisted declarers ---- */
 
-/* A declarer that is not an agent and doesn't fit into the list of declarers is *unlisted*. Only the hash of its name
- * and the day of its last declaration are stored, which is enough to keep the timetable from being deleted. Declarers
+/* A declarer that is not an agent and doesn't fit into the list of declarers is unlisted. Only the hash of its name and
+ * the day of its last declaration are stored, which is enough to keep the timetable from being deleted. Declarers
  * beyond LIMIT_UNLISTED share one entry, and withdrawing does not remove that entry. */
 struct unlisted {
     uint32_t hash;

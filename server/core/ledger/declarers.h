@@ -13,8 +13,7 @@
  *
  * Functions that take no image work on the table's draft, which must have a timetable.
  *
- * The *draft* is the schedule that is currently unpacked. An *enforced* timetable is one that only an admin may
- * replace. *Constraints* are the job keys `group` and `after`, and the keys that configure a rolling job. */
+ * declare.h says what an enforced timetable is. */
 #ifndef BATON_CORE_LEDGER_DECLARERS_H
 #define BATON_CORE_LEDGER_DECLARERS_H
 

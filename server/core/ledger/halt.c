@@ -1,6 +1,4 @@
-/* Begins and ends a *halt*, which keeps the other hosts of a job or group from starting after one has failed. Also
- * begins the *turn pause*, for which a run's slots stay occupied after it has ended. A *rolling job* runs on every
- * host, and each host is a *participant* with its own schedule JOB@HOST. */
+/* Begins and ends halts, and begins the turn pause after a run (see halt.h). */
 #include "core/ledger/halt.h"
 
 #include <stdio.h>

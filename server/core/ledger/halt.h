@@ -1,18 +1,15 @@
 /* halt: begins the turn pause and the halt that can follow a run, and ends halts. Private to core.
  *
- * After a run that counts as an attempt, its slots in the job and in the group stay occupied for the turn pause (the
- * job key `pause`). With `on_error: stop`, an attempt that does not succeed also halts the other hosts of the job and
- * the group. The halt ends when the failed host succeeds in the same or a later run, even if it reports that late, or
- * when an admin resumes or purges the job. A schedule with a halt is never evicted. store/job_halt.h describes how many
- * such failures a job tolerates.
+ * After a run that counts as an attempt, its slots in the job and in the group stay occupied for the turn pause. With
+ * `on_error: stop`, an attempt that does not succeed also halts the other hosts of the job and the group. The halt ends
+ * when the failed host succeeds in the same or a later run, even if it reports that late, or when an admin resumes or
+ * purges the job. A schedule with a halt is never evicted. store/job_halt.h describes how many such failures a job
+ * tolerates.
  *
  * EVENT_HALT is sent after the event of the run, and before the events of its firing. If `halt_share_success` ends a
  * halt in the host's other schedule, that EVENT_HALT comes last.
  *
- * All functions except `halt_share_success` change the table's draft, and the caller must store it.
- *
- * The *draft* is the schedule that is currently unpacked. JOB@HOST is one host's schedule in a *rolling job*, a job
- * that runs on every host. */
+ * All functions except `halt_share_success` change the table's draft, and the caller must store it. */
 #ifndef BATON_CORE_LEDGER_HALT_H
 #define BATON_CORE_LEDGER_HALT_H
 

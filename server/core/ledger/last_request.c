@@ -1,6 +1,4 @@
-/* Predicts until when hosts keep requesting the lock for an open *firing*, which is a planned time of a job or a
- * trigger. A firing's *window* is how late it may start. A host *declines* a firing by reporting that it won't run
- * it now. */
+/* Predicts until when hosts keep requesting the lock for an open firing (see last_request.h). */
 #include "core/ledger/last_request.h"
 
 /* Returns when a host first declined the firing, which may be long after the planned instant if the host had to wait.

@@ -1,9 +1,7 @@
 /* last_request: predicts until when hosts keep requesting an open firing, if no reboot delays them. Private to core.
  *
  * Agents declare these time limits with the timetable, in `struct job_info`. client/run/firing/wait_table.c has the
- * agent's side of the rules.
- *
- * A *firing* is a planned time of a job, or a trigger. Its *window* is how late it may start. */
+ * agent's side of the rules. */
 #ifndef BATON_CORE_LEDGER_LAST_REQUEST_H
 #define BATON_CORE_LEDGER_LAST_REQUEST_H
 

@@ -1,5 +1,4 @@
-/* Searches a schedule's *ledger*, its records of firings, by *local time*: the date and time of day that the cron
- * expression matched. `facts` is what the leader has computed about the requested instant. */
+/* Searches a schedule's ledger by local time (see local_time.h). */
 #include "core/ledger/local_time.h"
 
 #include "core/model/ledger.h"

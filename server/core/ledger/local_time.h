@@ -4,10 +4,7 @@
  * The *local time* of a firing is the date and time of day that the cron expression matched, in seconds like Unix time.
  * It stays the same when new zone rules move the firing's instant. The leader supplies it with the tick or acquire that
  * creates the record, or with a later tick. A record loses it when it is merged into a range. As long as the zone rules
- * stay the same, these searches find nothing.
- *
- * The *ledger* is a schedule's record of what became of each firing. A *range* is one record for a series of missed
- * firings. A *tick* is the leader's command that opens and closes firings. */
+ * stay the same, these searches find nothing. */
 #ifndef BATON_CORE_LEDGER_LOCAL_TIME_H
 #define BATON_CORE_LEDGER_LOCAL_TIME_H
 

@@ -1,7 +1,4 @@
-/* Decides whether a job's *parents*, the jobs in its `after` key, have succeeded. A *verdict* is the result for one
- * schedule. A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST.
- * *Plain JOB* is the schedule with the job's own id. A *trigger* is an extra firing, and a *rerun* is a trigger that
- * repeats an earlier firing. */
+/* Decides whether a job's parents have succeeded, from the verdict (model/verdict.h) on each of their schedules. */
 #include "core/ledger/parents.h"
 
 #include "core/model/feature_version.h"

@@ -1,11 +1,8 @@
-/* parents: decides whether a job's parents, the jobs in its `after` key, have succeeded. Private to core.
+/* parents: decides whether a job's parents have succeeded. Private to core.
  *
  * Each parent is judged by its last planned firing at or before the instant of the child's firing. The leader computes
  * that firing's instant (`struct parent_facts`). It uses the timetable of the parent's first participant that has one,
- * or else the parent's own timetable. If the child's firing is a *trigger* (an extra firing), the parent's triggers can
- * count too.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. */
+ * or else the parent's own timetable. If the child's firing is a trigger, the parent's triggers can count too. */
 #ifndef BATON_CORE_LEDGER_PARENTS_H
 #define BATON_CORE_LEDGER_PARENTS_H
 

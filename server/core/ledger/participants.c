@@ -1,7 +1,4 @@
-/* Stores a schedule's *constraints* (the job keys `group` and `after`, and the keys that configure a rolling job), and
- * lets schedules join and leave rolling jobs. A *rolling job* runs on every host, and each host is a *participant* with
- * its own schedule JOB@HOST. An *enforced* timetable is one that only an admin may replace. A *declarer* is a host that
- * has sent the schedule's timetable. The *draft* is the schedule that is currently unpacked. */
+/* Stores a schedule's constraints, and lets schedules join and leave rolling jobs (see participants.h). */
 #include "core/ledger/participants.h"
 
 #include "core/ledger/declare.h"

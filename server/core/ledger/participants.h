@@ -7,12 +7,7 @@
  *
  * From feature version 6 on, while an agent that is up lists a schedule, only a PUT_TIMETABLE from such an agent's host
  * or without a holder changes the schedule's constraints. The constraints of an acquire then apply only to that
- * acquire, unless they make the schedule join a job.
- *
- * *Constraints* are the job keys `group` and `after`, and the keys that configure a rolling job. A *rolling job* runs
- * on every host, and each host is a *participant* with its own schedule JOB@HOST. An *enforced* timetable is one that
- * only an admin may replace. A *declarer* is a host that has sent the schedule's timetable. The *draft* is the schedule
- * that is currently unpacked. */
+ * acquire, unless they make the schedule join a job. */
 #ifndef BATON_CORE_LEDGER_PARTICIPANTS_H
 #define BATON_CORE_LEDGER_PARTICIPANTS_H
 
@@ -52,9 +47,9 @@ bool statement_record_declarer(struct lock_table *table, const struct put_timeta
  * cease to be enforced. */
 void participants_follow_timetable(struct lock_table *table, bool no_growth, struct slice job);
 /* Removes an active participant from its job and deletes its timetable, because its host is being forgotten. The job's
- * last participant normally stays as a *placeholder* instead, so that its missed firings raise the alarm that the job
- * has no host. No placeholder stays if an agent lists the job as an ordinary one, under the id JOB. `has_vanished`
- * means that the host is forgotten only because its agent was gone for too long. */
+ * last participant normally stays as a placeholder instead, so that its missed firings raise the alarm that the job has
+ * no host. No placeholder stays if an agent lists the job as an ordinary one, under the id JOB. `has_vanished` means
+ * that the host is forgotten only because its agent was gone for too long. */
 void participant_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished);
 /* Removes the job's placeholder, and returns false if there is none. Called when a command declares constraints for a
  * participant or for the schedule JOB itself, or when the job is purged. */

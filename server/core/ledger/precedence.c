@@ -1,6 +1,5 @@
-/* Decides which reason is recorded for a firing that has not started. A *source* is the kind of event that offers a
- * new reason (see precedence.h). A *participant* is a host of a rolling job, and its *stage* orders it among the
- * others. */
+/* Decides which reason is recorded for a firing that has not started. A *source* is the kind of event that offers a new
+ * reason (see precedence.h). */
 #include "core/ledger/precedence.h"
 
 #include <assert.h>

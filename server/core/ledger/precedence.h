@@ -2,10 +2,7 @@
  *
  * An open record holds the reason with which it will be missed if it never starts, at first `nobody_asked`. Each
  * refusal, abandoned grant, stop or tick *offers* a new reason. A table in precedence.c lists, for each source of an
- * offer, the reasons that it may replace.
- *
- * A *firing* is a planned time of a job, or a trigger. A *tick* is the leader's command that opens and closes
- * firings. A *participant* is a host of a rolling job. A grant *lapses* if its holder does not confirm it. */
+ * offer, the reasons that it may replace. */
 #ifndef BATON_CORE_LEDGER_PRECEDENCE_H
 #define BATON_CORE_LEDGER_PRECEDENCE_H
 

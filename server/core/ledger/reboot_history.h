@@ -6,8 +6,7 @@
  * reboot. So a reboot is recorded when the holder then begins to verify, or succeeds. A reboot is also presumed if the
  * holder got permission to reboot and was never heard from again.
  *
- * A *participant* is one host's schedule in a rolling job. The *draft* is the schedule that is currently unpacked. To
- * *verify* is to run the job's health check. */
+ * To *verify* is to run the job's health check. */
 #ifndef BATON_CORE_LEDGER_REBOOT_HISTORY_H
 #define BATON_CORE_LEDGER_REBOOT_HISTORY_H
 

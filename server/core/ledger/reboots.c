@@ -1,7 +1,4 @@
-/* Finds out whether a planned reboot has held back a *firing*, which is a planned time of a job or a trigger. A
- * firing's *window* is how late it may start. A *rolling job* runs on every host, and each host is a *participant*
- * with its own schedule JOB@HOST. A job's *parents* are the jobs in its `after` key. An *excused* miss raises no
- * alarm. */
+/* Finds out whether a planned reboot has held back a firing (see reboots.h). */
 #include "core/ledger/reboots.h"
 
 #include "base/min_max.h"
@@ -187,8 +184,8 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
 
 /* ---- faults that coincide with a reboot ---- */
 
-/* Whether the schedule is *absent*: it has agents, but none is up, and no reboot of its hosts since `since_ms` explains
- * that. */
+/* Whether the schedule is absent, in that it has agents, but none is up, and no reboot of its hosts since `since_ms`
+ * explains that. */
 static bool schedule_is_absent(const struct lock_table *table, struct slice id, int64_t since_ms)
 {
     struct listing_cursor lists = job_lists_seek(table, id);

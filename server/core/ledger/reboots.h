@@ -11,9 +11,7 @@
  * The reason in a firing's record shows whether the firing waits for one of its own hosts, for other hosts, or for
  * something that no reboot explains.
  *
- * The *draft* is the schedule that is currently unpacked. A *participant* is one host's schedule in a rolling job. A
- * firing is *lost* once no host will request it again, and a job is *overdue* if it has had no success for too long.
- * A *retry* is a firing's next attempt after a failure. */
+ * core/status decides when a firing is lost (status/derive.h), and when a job is overdue (status/overdue.c). */
 #ifndef BATON_CORE_LEDGER_REBOOTS_H
 #define BATON_CORE_LEDGER_REBOOTS_H
 

@@ -1,7 +1,4 @@
-/* The *rollout* is the first ROLLOUT_MS of a new rolling job with stages, in which its hosts wait for the others to
- * join (see rollout.h). A *rolling job* runs on every host, and each host is a *participant* with its own schedule
- * JOB@HOST. A *turn* is one host's part of a firing of such a job. The *draft* is the schedule that is currently
- * unpacked. */
+/* Makes the hosts of a new rolling job with stages wait up to ROLLOUT_MS for the others to join (see rollout.h). */
 #include "core/ledger/rollout.h"
 
 #include "core/ledger/settle.h"

@@ -4,14 +4,10 @@
  * A round includes only the hosts that already have the job, so the first host to load the file could run before the
  * hosts of an earlier stage, such as a canary. Therefore, for ROLLOUT_MS after the first participant has joined, no
  * agent's turn starts while a host that is up still lacks the job. A participant that joins in this time also gets the
- * triggers (extra firings) that were opened before it joined. Planned firings need not be copied to the new
- * participant, because its agent requests them by itself.
+ * triggers that were opened before it joined. Planned firings need not be copied to the new participant, because its
+ * agent requests them by itself.
  *
- * Both functions work on the participant in the table's draft.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one
- * firing of such a job, and a *turn* is one host's part of a round. The *draft* is the schedule that is currently
- * unpacked. */
+ * Both functions work on the participant in the table's draft. */
 #ifndef BATON_CORE_LEDGER_ROLLOUT_H
 #define BATON_CORE_LEDGER_ROLLOUT_H
 

@@ -1,13 +1,6 @@
-/* Each time a run of a firing changes, the firing's record is *settled*: its state is derived afresh from the
- * occurrences that the schedule remembers and the runs that it retains. So grants, late results and ticks need no state
- * transitions of their own, and the order in which they come doesn't matter.
- *
- * The *draft* is the schedule that is currently unpacked, and its *ledger* has a record of what became of each
- * *firing* (a planned time, or a *trigger*, which is an extra firing). A firing's *window* is how late it may start.
- * A *range* is one record for a series of missed firings. A *tick* is the leader's command that opens and closes
- * firings. A *participant* is one host's schedule in a rolling job. A grant *lapses* if its holder does not confirm
- * it, and is *abandoned* if the holder gives it back without starting. A host *declines* a firing by reporting that
- * it won't run it now. The timetable's *note* is the newest message that explained a refusal or decline. */
+/* Each time a run of a firing changes, the firing's record is settled afresh from the occurrences that the schedule
+ * remembers and the runs that it retains. So grants, late results and ticks need no state transitions of their own, and
+ * the order in which they come doesn't matter. */
 #include "core/ledger/settle.h"
 
 #include <stdio.h>
@@ -41,7 +34,7 @@ struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms)
 }
 
 /* Whether the record's window has ended. Always true if the schedule has no timetable. Otherwise the wall clock must
- * have reached the window's end, and must be agreed, which means that a majority of voters has the same time. */
+ * have reached the window's end, and must be agreed. */
 static bool window_is_over(const struct lock_table *table, const struct firing_image *record)
 {
     return !table->draft.image.has_timetable ||
@@ -379,8 +372,7 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
 }
 
 /* Lets the new `record` inherit the state and reason that the ledger already has for its firing: in a range of misses,
- * or in a *twin*, a record of the same firing at another instant (see local_time.h). The firing is then taken out of
- * the range, or the twin is removed. */
+ * or in a twin (see local_time.h). The firing is then taken out of the range, or the twin is removed. */
 static void take_over(struct lock_table *table, const struct firing_request *request, struct firing_image *record)
 {
     struct schedule_draft *draft = &table->draft;

@@ -1,12 +1,7 @@
 /* settle: updates the ledger in the table's draft when its firings are requested, refused, granted or finished. Private
  * to core.
  *
- * No function here stores the draft. The calling command does that.
- *
- * The *draft* is the schedule that is currently unpacked, and its *ledger* has a record of what became of each
- * *firing* (a planned time, or a *trigger*, which is an extra firing). *Facts* are what the leader has computed from
- * the cron expression and the time zone. A host *declines* a firing by reporting that it won't run it now. A
- * *participant* is one host's schedule in a rolling job. */
+ * No function here stores the draft. The calling command does that. */
 #ifndef BATON_CORE_LEDGER_SETTLE_H
 #define BATON_CORE_LEDGER_SETTLE_H
 

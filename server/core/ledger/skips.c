@@ -1,6 +1,4 @@
-/* Closes the turns that are lost to a pause or drain (see skips.h). A *turn* is one host's part of a firing of a
- * rolling job. A *pause* keeps a job from starting, and a *drain* keeps a host from starting jobs. A *tick* is the
- * leader's command that opens and closes firings. */
+/* Closes the turns that are lost to a pause or drain (see skips.h). */
 #include "core/ledger/skips.h"
 
 #include "core/ledger/settle.h"

@@ -10,12 +10,7 @@
  * Once one participant has lost its turn to a pause of the whole job, the round is over for all agents, including those
  * that would wait longer or get the job later.
  *
- * All functions work on the table's draft.
- *
- * The *draft* is the schedule that is currently unpacked. A *rolling job* runs on every host, and each host is a
- * *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job, and a *turn* is one host's part
- * of a round. A *pause* keeps a job from starting, and a *drain* keeps a host from starting jobs. A *tick* is the
- * leader's command that opens and closes firings. */
+ * All functions work on the table's draft. */
 #ifndef BATON_CORE_LEDGER_SKIPS_H
 #define BATON_CORE_LEDGER_SKIPS_H
 

@@ -1,7 +1,5 @@
 /* soundness: validates the timetable, the ledger and the rolling state of a schedule's image, before load.c loads it
- * into the table. Private to core.
- *
- * The *image* is the schedule as a snapshot saves it, and the *ledger* has its records of firings. */
+ * into the table. Private to core. */
 #ifndef BATON_CORE_LEDGER_SOUNDNESS_H
 #define BATON_CORE_LEDGER_SOUNDNESS_H
 

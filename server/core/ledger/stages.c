@@ -1,9 +1,4 @@
-/* Orders the hosts of a rolling job by their *stage*: lower stages run first (see stages.h). A *rolling job* runs on
- * every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one firing of such a
- * job, and a *turn* is one host's part of a round. A *halt* keeps the other hosts from starting after one has
- * failed. A participant is *absent* if none of its agents is up, and its host is neither drained nor rebooting. The
- * *draft* is the schedule that is currently unpacked. A *pool* is a sorted index of schedules, and a *mark* is an
- * entry in one (store/pools.h). */
+/* Orders the turns of a rolling job's participants, by stage and within a stage (see stages.h). */
 #include "core/ledger/stages.h"
 
 #include "core/model/feature_version.h"

@@ -25,13 +25,7 @@
  * so, it refuses an acquire that has been in the queue only briefly (WAIT_BRIEF), or that an agent sends before it
  * queues. So a participant that does not ask delays the others by at most LIMIT_TURN_HOLD_MS.
  *
- * All functions work on the participant in the table's draft.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is
- * one firing of such a job, and a *turn* is one host's part of a round. A *halt* keeps the other hosts from starting
- * after one has failed. A participant is *absent* if none of its agents is up, and its host is neither drained nor
- * rebooting. A *tick* is the leader's command that opens and closes firings. The *draft* is the schedule that is
- * currently unpacked. */
+ * All functions work on the participant in the table's draft. */
 #ifndef BATON_CORE_LEDGER_STAGES_H
 #define BATON_CORE_LEDGER_STAGES_H
 

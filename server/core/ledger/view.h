@@ -1,7 +1,4 @@
-/* view: builds the views of a timetable and its ledger that outcomes, events and reads show. Private to core.
- *
- * The *ledger* is a schedule's record of what became of each firing. The *draft* is the schedule that is currently
- * unpacked. */
+/* view: builds the views of a timetable and its ledger that outcomes, events and reads show. Private to core. */
 #ifndef BATON_CORE_LEDGER_VIEW_H
 #define BATON_CORE_LEDGER_VIEW_H
 
