@@ -2,10 +2,7 @@
  *
  * A command that names its sender (`struct origin`) is recorded as an action if it succeeds and is not a repeat. The
  * history has one size limit for changes of settings and another for all other actions, so that a tool that rewrites
- * all policies every hour cannot evict the record of who paused a job.
- *
- * An *acknowledgement* marks a job's problem as known. A pause blocks new runs of the jobs in its *scope*, and a drain
- * those of one host. A *halt* records a failed run, which may keep a rolling job's other hosts from starting. */
+ * all policies every hour cannot evict the record of who paused a job. */
 #ifndef BATON_CORE_MODEL_ACTION_H
 #define BATON_CORE_MODEL_ACTION_H
 

@@ -5,17 +5,8 @@
  * its own, such as ticks.
  *
  * A command is a plain value that owns no memory: each string is a slice into the request or the decoded entry, and is
- * *absent* if its `base` is NULL. Fields named `token` are fencing tokens. Names in capitals, such as NOT_FOUND, are
- * codes of outcome.h. Feature versions are described in feature_version.h.
- *
- * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
- * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time. A
- * provisional grant is *unconfirmed*, and may lapse, until its holder renews it. *State time* is the lock table's
- * monotonic clock, by which locks expire. The wall clock is *agreed* if a majority of voters has the same time.
- *
- * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *round* is
- * one firing of such a job, in which hosts with a lower *stage* go first. A *halt* keeps the job's other hosts from
- * starting, because one has failed or is down. */
+ * absent if its `base` is NULL. Fields named `token` are fencing tokens. Names in capitals, such as NOT_FOUND, are
+ * codes of outcome.h. Feature versions are described in feature_version.h. */
 #ifndef BATON_CORE_MODEL_COMMAND_H
 #define BATON_CORE_MODEL_COMMAND_H
 
@@ -144,7 +135,7 @@ struct acquire_command {
      * Since feature version 5, an enforced timetable also refuses an `occurrence` that is more than LIMIT_AHEAD_MS in
      * the future: with OUTSIDE_WINDOW, or with NOT_READY if the wall clock is not agreed. */
     bool wants_firing;
-    /* Requests a provisional grant. Unless a renewal confirms it, the grant lapses (ends as abandoned) after
+    /* Requests a provisional grant. Unless a renewal confirms it, the grant lapses and ends as abandoned after
      * LIMIT_PROVISIONAL_MS, or after its TTL if that is shorter. A provisional acquire that reuses the idempotency key
      * of a lapsed grant counts as a new request. */
     bool is_provisional;
@@ -215,12 +206,12 @@ struct release_command {
      * and for at most LIMIT_RUNS_PER_SCHEDULE runs. Since feature version 4.
      *
      * A release can arrive after its grant has expired, has lapsed unconfirmed, or has lost its slot to a revocation.
-     * The release is then refused as LOCK_LOST, but its outcome is stored as the run's *late outcome*, and the
+     * The release is then refused as LOCK_LOST, but its outcome is stored as the run's late outcome, and the
      * occurrence's attempts are recounted (run_counts). The late outcomes `succeeded` and `ended` are special:
      * - Only they are accepted for a lapsed run.
      * - Only they can replace an earlier late outcome, and nothing replaces them.
      * - They close the occurrence even if it has been granted again. If the new grant is unconfirmed, it is
-     *   abandoned. */
+     * abandoned. */
     struct run_report report;
 };
 
@@ -255,8 +246,7 @@ struct put_schedule_command {
 
 /* The body of COMMAND_DELETE_SCHEDULE, which deletes a policy, of COMMAND_DELETE_ACK, and of two commands that are
  * NOT_FOUND if the table knows nothing under the id:
- * - COMMAND_CLEAR_OCCURRENCES forgets every occurrence without a live grant, and the *floor*, the instant up to which
- *   forgotten occurrences are refused.
+ * - COMMAND_CLEAR_OCCURRENCES forgets every occurrence without a live grant, and the floor.
  * - COMMAND_PURGE_SCHEDULE deletes the whole schedule, and since feature version 7 a rolling job's participants too. It
  *   is refused as LOCK_HELD if one of their grants is live. */
 struct delete_schedule_command {
@@ -272,8 +262,8 @@ struct revoke_command {
     bool is_stop; /* stops the whole job (commands/stop.c), ignoring `token` and `force`; since feature version 5 */
 };
 
-/* Creates or changes a group, which is a limit that several schedules share. While the group's schedules together have
- * `slots` live grants or more, none of them gets a new grant. */
+/* Creates or changes a group. While the group's schedules together have `slots` live grants or more, none of them gets
+ * a new grant. */
 struct put_group_command {
     struct slice name;
     uint32_t slots; /* 0 … LIMIT_GROUP_SLOTS */
@@ -368,9 +358,8 @@ struct delete_timetable_command {
     struct slice agent;
 };
 
-/* Opens and closes the firings of one schedule, and moves its cursor, the first instant that no tick has opened.
- * `instants_s` lists the firings that have come due. The *gap* consists of older instants, which are normally recorded
- * as one range of misses. See commands/tick.c.
+/* Opens and closes the firings of one schedule, and moves its cursor. `instants_s` lists the firings that have come
+ * due. The *gap* consists of older instants, which are normally recorded as one range of misses. See commands/tick.c.
  *
  * The wall clock must be agreed, the gap, `instants_s` and `next_s` must be in ascending order, and neither the gap nor
  * an instant may precede `expected_next_s`. Otherwise the tick does nothing. If the timetable has no `window_ms`, a
@@ -392,10 +381,9 @@ struct tick_command {
     int64_t outage_to_ms;
 };
 
-/* Opens an extra firing outside the timetable. If the record of an earlier trigger still has the same idempotency key,
- * the command is a repeat and opens nothing. The refusals include NO_TIMETABLE; NOT_READY without an agreed wall clock;
- * and CAPACITY with `field` "triggers" if LIMIT_TRIGGERS triggers are already open or running. commands/trigger.c has
- * the others. */
+/* Opens a trigger. If the record of an earlier trigger still has the same idempotency key, the command is a repeat and
+ * opens nothing. The refusals include NO_TIMETABLE; NOT_READY without an agreed wall clock; and CAPACITY with `field`
+ * "triggers" if LIMIT_TRIGGERS triggers are already open or running. commands/trigger.c has the others. */
 struct trigger_command {
     struct slice schedule_id;
     struct slice idempotency_key; /* always present */
@@ -419,7 +407,7 @@ struct resume_command {
     struct slice host;
 };
 
-/* Registers a notifier's lock, or stores the notifier's state. A *notifier* is a `baton notify` process.
+/* Registers a notifier's lock, or stores the notifier's state.
  *
  * With `token` 0, registers the schedule as a notifier's lock, which no freeze or drain blocks (schedule_is_notifier)
  * and whose default margin is 0. The outcome is `repeated` if it is registered already, and NAME_IN_USE if it has a

@@ -1,23 +1,20 @@
-/* constraints: a job's settings for rolling over its hosts, for sharing a group's slots and for running after other
- * jobs (its parents), and the state that enforces them. Since feature version 5.
+/* constraints: a job's settings for rolling over its hosts, for sharing a group's slots and for running after its
+ * parents, and the state that enforces them. Since feature version 5.
  *
  * Each host of a rolling job has a schedule JOB@HOST whose constraints name JOB. That schedule is a participant of the
  * job until its timetable is deleted or its host is forgotten, and a former participant afterwards. The job of any
- * other schedule is its own id, so the schedule JOB itself ("plain JOB"), the participants and the former participants
- * all belong to one job.
+ * other schedule is its own id, so plain JOB, the participants and the former participants all belong to one job.
  *
  * docs/internals/rolling.md says which file enforces which rule.
  *
- * A *round* is one firing of a rolling job, and a *turn* is one host's part of a round. A *halt* keeps the job's other
- * hosts from starting, because one has failed or is down. Only a failure is stored as a halt (`struct halt_image`).
- * *State time* is the lock table's monotonic clock, by which locks expire. */
+ * A failed or absent host can halt a job, but only a failure is stored as a halt (`struct halt_image`). */
 #ifndef BATON_CORE_MODEL_CONSTRAINTS_H
 #define BATON_CORE_MODEL_CONSTRAINTS_H
 
 #include "core/model/firing.h"
 
 #define PARALLEL_ALL UINT32_MAX
-/* Participants run in ascending order of their *stages*. One without a stage gets this value, and so runs last. */
+/* Participants run in ascending order of their stages. One without a stage gets this value, and so runs last. */
 #define STAGE_LAST   (LIMIT_STAGE + 1)
 
 enum staging {
@@ -33,7 +30,7 @@ struct constraints {
     struct slice job;   /* the rolling job; absent: each firing runs on one host */
     struct slice group; /* absent: none */
     struct slice after; /* the parents: 1 … LIMIT_PARENTS job ids, each followed by '\n'; absent: none */
-    uint64_t pause_ms;  /* the *turn pause*, between two turns; 0 … LIMIT_TTL_MS */
+    uint64_t pause_ms;  /* the turn pause; 0 … LIMIT_TTL_MS */
     uint32_t parallel;  /* how many hosts may run at once; 1 … LIMIT_JOB_HOSTS, or PARALLEL_ALL */
     bool halts;         /* `on_error: stop`: failures beyond `max_failures` halt the job */
     /* Since feature version 6. */

@@ -1,11 +1,6 @@
 /* event: a change of the lock table, as it is passed to the table's observer (lock_table_observe).
  *
- * The comment on each kind of event first names the member of the union in `struct event` that is set.
- *
- * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
- * *trigger* is an extra firing that an admin opens. A *declarer* is a host that has sent a schedule's timetable. A
- * *late outcome* is one that the holder reports after its run has ended. A *halt* records a failed run, which may keep
- * a rolling job's other hosts from starting. */
+ * The comment on each kind of event first names the member of the union in `struct event` that is set. */
 #ifndef BATON_CORE_MODEL_EVENT_H
 #define BATON_CORE_MODEL_EVENT_H
 

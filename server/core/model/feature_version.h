@@ -6,16 +6,7 @@
  *
  * Each comment says what holds at that version and above, in outline: the code that tests the name has the exact
  * conditions. The meaning of a released version never changes, because logs that were written under it are replayed.
- * tests/rules replaces this module's functions to test an upgrade.
- *
- * A *firing* is a time at which a job is due, and a *trigger* is an extra firing that an admin opens. An
- * *occurrence* is a firing's name, usually its planned time. A *tick* is the leader's command that opens and closes
- * firings. A *child* job runs after its *parent* jobs. A *notifier* is a `baton notify` process. The wall clock is
- * *agreed* if a majority of voters has the same time.
- *
- * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *round* is
- * one firing of such a job, and a *turn* is one host's part of a round. Hosts with a lower *stage* go first. A
- * *halt* keeps the job's other hosts from starting, because one has failed or is down. */
+ * tests/rules replaces this module's functions to test an upgrade. */
 #ifndef BATON_CORE_MODEL_FEATURE_VERSION_H
 #define BATON_CORE_MODEL_FEATURE_VERSION_H
 

@@ -1,4 +1,4 @@
-/* firing: one record of a schedule's ledger, the history of what became of each firing. Since feature version 4.
+/* firing: one record of a schedule's ledger. Since feature version 4.
  *
  * A record stands for a planned instant in whole seconds, a range of missed instants, or a trigger. A planned firing's
  * window ends `window_ms` after its instant, or at the next instant if the timetable has no `window_ms`. Wall-clock
@@ -6,15 +6,7 @@
  *
  * Ticks (commands/tick.c), acquires (ledger/settle.c) and triggers (commands/trigger.c) create records, and only while
  * the schedule has a timetable. ledger/settle.c derives a record's state from its runs. If several reasons explain a
- * miss, ledger/precedence.c chooses one.
- *
- * A *firing* is a time at which a job is due, and a *trigger* is an extra firing that an admin opens. A *tick* is
- * the leader's command that opens and closes firings. A provisional grant is *unconfirmed*, and may lapse, until its
- * holder renews it.
- *
- * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *round* is
- * one firing of such a job, in which hosts with a lower *stage* go first. A *halt* keeps the job's other hosts from
- * starting, because one has failed or is down. */
+ * miss, ledger/precedence.c chooses one. */
 #ifndef BATON_CORE_MODEL_FIRING_H
 #define BATON_CORE_MODEL_FIRING_H
 

@@ -1,6 +1,5 @@
 /* Packs and unpacks a schedule's timetable, its `struct rolling_image` (its constraints, and the state that enforces
- * them) and its *ledger*, which has a record of what became of each firing. schedule_pack.c does the rest of the
- * schedule.
+ * them) and its ledger. schedule_pack.c does the rest of the schedule.
  *
  * A ledger's *hot* records are the newest ones, up to the last that is open, running or claimed by an unconfirmed
  * grant. They are unpacked with the schedule. The older, *cold* records are unpacked only on demand.

@@ -1,5 +1,4 @@
-/* Parses, validates and hashes the reports that agents send with their heartbeats. A report's hash is its
- * *revision*, which a short heartbeat sends instead of the report. */
+/* Parses, validates and hashes the reports that agents send with their heartbeats. */
 #include "core/model/fleet.h"
 
 #include "base/checksum.h"

@@ -1,13 +1,11 @@
 /* fleet: agents, their job lists, and drains. Since feature version 5.
  *
- * An agent, the process that runs a host's jobs, is identified by its host and its name. The lock table stores changes
- * of an agent's state or report, not every heartbeat (commands/agent.c). The leader keeps the time of the last
- * heartbeat in memory (replica/presence). Whether an agent is up never grants or ends a lock. Wall-clock times are
- * taken from log entries.
+ * An agent is identified by its host and its name. The lock table stores changes of an agent's state or report, not
+ * every heartbeat (commands/agent.c). The leader keeps the time of the last heartbeat in memory (replica/presence).
+ * Whether an agent is up never grants or ends a lock. Wall-clock times are taken from log entries.
  *
- * A *freeze*, or pause, refuses new grants for a set of schedule ids, its scope. A *drain* refuses new grants to a
- * holder, even if no agent runs there. Neither blocks the lock of a `baton notify` process. Drains expire like freezes,
- * in the order of their deadlines, and by host name if those are equal. */
+ * A drain refuses new grants to a holder, even if no agent runs there. Neither a drain nor a freeze blocks the lock of
+ * a notifier. Drains expire like freezes, in the order of their deadlines, and by host name if those are equal. */
 #ifndef BATON_CORE_MODEL_FLEET_H
 #define BATON_CORE_MODEL_FLEET_H
 

@@ -1,10 +1,4 @@
-/* image: the logical state of the lock table, as a snapshot saves and loads it.
- *
- * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
- * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time.
- * *State time* is the lock table's monotonic clock, by which locks expire. It follows the leader's *cluster time*,
- * which log entries carry. The wall clock is *agreed* if a majority of voters has the same time. A *rolling job* runs
- * on every host. A *halt* records a failed run, which may keep the job's other hosts from starting. */
+/* image: the logical state of the lock table, as a snapshot saves and loads it. */
 #ifndef BATON_CORE_MODEL_IMAGE_H
 #define BATON_CORE_MODEL_IMAGE_H
 
@@ -139,9 +133,9 @@ struct run_image {
  * which instants are past.
  *
  * Of the future instants and of the other names, the record that was added first is forgotten first. Of the past
- * instants, the earliest is forgotten first, and becomes the *floor*. Instants up to the floor are refused, because
- * they may have run. A floor that lies in the future by the agreed wall clock refuses nothing, and is replaced by the
- * next past instant that is forgotten. */
+ * instants, the earliest is forgotten first, and becomes the floor. Instants up to the floor are refused, because they
+ * may have run. A floor that lies in the future by the agreed wall clock refuses nothing, and is replaced by the next
+ * past instant that is forgotten. */
 #define OCCURRENCES_MAX (3 * LIMIT_OCCURRENCES_PER_SCHEDULE + LIMIT_SLOTS)
 struct occurrence_image {
     struct slice name; /* as the first request spelled it */

@@ -1,5 +1,4 @@
-/* instant: parses the instants in occurrences, which are the names that clients give to a job's firings. Pure: no
- * locale, no time zone database, no clock.
+/* instant: parses the instants in occurrences. Pure: no locale, no time zone database, no clock.
  *
  * The state machine depends on exactly which texts the two parsers accept, so a released grammar must never change. */
 #ifndef BATON_CORE_MODEL_INSTANT_H

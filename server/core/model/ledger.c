@@ -1,7 +1,5 @@
-/* Searches, merges and trims a schedule's *ledger*, its records of what became of each firing (see ledger.h). A
- * *range* is one record for several missed firings. A *tick* is the leader's command that opens and closes firings.
- * The *cursor* is the first instant that no tick has opened. A record with `is_ahead` is for an instant that was far
- * in the future. */
+/* Searches, merges and trims a schedule's ledger (see ledger.h). A record with `is_ahead` is for an instant that was
+ * far in the future. */
 #include "core/model/ledger.h"
 
 #include <string.h>

@@ -1,15 +1,11 @@
-/* ledger: keeps the firing records of an unpacked schedule (a draft) as a sorted list of limited length. Private to
- * core. The newest planned instant comes first, and among equal instants the highest trigger number.
+/* ledger: keeps the firing records of a draft as a sorted list of limited length. Private to core. The newest planned
+ * instant comes first, and among equal instants the highest trigger number.
  *
  * Unpacking a schedule unpacks its records only up to the last one that is open, running or claimed by an unconfirmed
  * grant. That is usually one record or none. The others, the *cold* records, stay packed in `draft->cold`. They are
  * unpacked on demand, newest first, so that a long ledger does not slow down every command.
  *
- * A *position* is an index into `draft->firings`. It is valid until a record is inserted or removed.
- *
- * A *firing* is a time at which a job is due, and a *trigger* is an extra firing that an admin opens. A *tick* is
- * the leader's command that opens and closes firings. A *range* is one record for several missed firings. A
- * provisional grant is *unconfirmed*, and may lapse, until its holder renews it. */
+ * A *position* is an index into `draft->firings`. It is valid until a record is inserted or removed. */
 #ifndef BATON_CORE_MODEL_LEDGER_H
 #define BATON_CORE_MODEL_LEDGER_H
 

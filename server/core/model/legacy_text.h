@@ -4,8 +4,7 @@
  * message. Each function here returns the structured field if that is set, and parses the message otherwise. The
  * wordings that it looks for are those of released programs, so they must stay even if a message is reworded.
  *
- * A `refusal_note` records why an acquire was refused. A *rejection* is an agent's report of a problem with its
- * configuration. */
+ * A `refusal_note` records why an acquire was refused. */
 #ifndef BATON_CORE_MODEL_LEGACY_TEXT_H
 #define BATON_CORE_MODEL_LEGACY_TEXT_H
 

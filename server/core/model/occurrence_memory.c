@@ -1,7 +1,5 @@
-/* Limits the number of *occurrences*, the names of firings, that a schedule remembers so that it does not grant them
- * again. This file decides which are forgotten first, and maintains the *floor*: the newest past instant that was
- * forgotten, up to which no instant can run again (floor_holds has the exception). The wall clock is *agreed* if a
- * majority of voters has the same time. */
+/* Limits the number of occurrences that a schedule remembers so that it does not grant them again. This file decides
+ * which are forgotten first, and maintains the floor (floor_holds says when the floor applies). */
 #include <string.h>
 
 #include "core/model/feature_version.h"

@@ -2,17 +2,7 @@
  *
  * lock_table_apply fills an outcome on every node. The leader hands its outcome to the waiting request, through a frame
  * if a follower forwarded the command, and api renders it as an HTTP response. An outcome is a plain value that owns no
- * memory and is never written to the log. Its parts are *views*, read-only descriptions of the state that reads and
- * events use too.
- *
- * A *schedule* is everything that is stored under one lock name. A *firing* is a time at which a job is due, and a
- * *trigger* is an extra firing that an admin opens. An *occurrence* is a firing's name, usually its planned time.
- * The *floor* is the instant up to which forgotten occurrences are refused. *State time* is the lock table's
- * monotonic clock, by which locks expire.
- *
- * A *rolling job* runs on every host, and each of these *participants* has its own schedule JOB@HOST. A *turn* is
- * one host's part of a firing. A *halt* keeps the job's other hosts from starting, because one has failed or is
- * down. */
+ * memory and is never written to the log. Its parts are views, which reads and events use too. */
 #ifndef BATON_CORE_MODEL_OUTCOME_H
 #define BATON_CORE_MODEL_OUTCOME_H
 

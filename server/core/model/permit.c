@@ -1,5 +1,4 @@
-/* Checks requests against a *permit*, the permissions of a client's API token. A permit *covers* the names that
- * begin with one of its prefixes. */
+/* Checks requests against a permit. */
 #include "core/model/permit.h"
 
 bool permit_role_parse(struct slice name, enum permit_role *role)

@@ -1,5 +1,4 @@
-/* permit: the permissions of a client's API token. They are called a permit because in core a "token" is a fencing
- * token.
+/* permit: checks what a client may do. In core, "token" always means a fencing token.
  *
  * This module has only values and pure checks. Loading API tokens and authenticating a request happen outside core. The
  * node that receives a request checks its permit, and the leader checks it again if the request was forwarded. A NULL
@@ -19,7 +18,7 @@ enum permit_role { PERMIT_READ = 1, PERMIT_LOCK, PERMIT_ADMIN };
 struct permit {
     struct slice name; /* the API token's name, for display */
     enum permit_role role;
-    /* The permit *covers* the schedule ids and group names that begin with one of these prefixes. They are sorted
+    /* The permit covers the schedule ids and group names that begin with one of these prefixes. They are sorted
      * bytewise, and none is a prefix of another. There is at least one, and an empty one covers everything. */
     const struct slice *prefixes;
     size_t n_prefixes;   /* 1 … LIMIT_TOKEN_PREFIXES */

@@ -2,8 +2,8 @@
 
 #include "base/check.h"
 
-/* A blocker, which names the job and the host that keep a firing from starting, is sent as a freeze (an admin's block
- * on new grants) of this duration. A client that knows only freezes may wait that long before it retries. */
+/* A blocker is sent as a freeze of this duration. A client that knows only freezes may wait that long before it
+ * retries. */
 #define BLOCKER_SHOWN_MS 5000u
 
 /* The form in which each code of OUTCOME_CORE_TABLE is sent: a code that released clients know, and the exact cause.

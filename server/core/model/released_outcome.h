@@ -4,8 +4,7 @@
  * refusal of OUTCOME_CORE_TABLE is sent under the known code that calls for the same reaction, and `blocked_by` gives
  * the exact cause. api and codec share this mapping. The state machine must not use it.
  *
- * A *freeze* is an admin's block on new grants. A *blocker* names the job and the host that keep a firing from
- * starting. */
+ * A *blocker* names the job and the host that keep a firing from starting. */
 #ifndef BATON_CORE_MODEL_RELEASED_OUTCOME_H
 #define BATON_CORE_MODEL_RELEASED_OUTCOME_H
 

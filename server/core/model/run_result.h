@@ -1,8 +1,6 @@
-/* run_result: predicates that combine a run's outcome with its *late outcome*, which the holder reported after the run
- * had already ended, for example by expiry. Private to core.
+/* run_result: predicates that combine a run's outcome with its late outcome. Private to core.
  *
- * An *occurrence* is the firing of the job that the run is an attempt at. A *planned expiry* is the end of a lock
- * whose holder announced that it would not release it. */
+ * A *planned expiry* is the end of a lock whose holder announced that it would not release it. */
 #ifndef BATON_CORE_MODEL_RUN_RESULT_H
 #define BATON_CORE_MODEL_RUN_RESULT_H
 

@@ -1,4 +1,4 @@
-/* schedule: everything that the table stores under one lock name, in two forms. Private to core.
+/* schedule: the two forms in which the table holds a schedule. Private to core.
  *
  * The packed form (`struct schedule`) is the stored one: a single immutable block, which a snapshot can read on another
  * thread. A snapshot in progress may be reading any block whose `epoch` is older than the table's, so replacing
@@ -7,12 +7,7 @@
  * The unpacked form (`struct schedule_draft`) is the one that commands edit: the structs of image.h, in arrays with
  * room for what one command adds. A change unpacks, edits, packs and swaps the pointer. That takes a few microseconds
  * with a full history (16 runs, 64 occurrences), and some tens with all slots taken. In return the table needs no mutex
- * or reference count, and a held lock takes little memory.
- *
- * An *occurrence* is the name of a firing, usually its planned time. The *floor* is the newest past instant that was
- * dropped from the remembered occurrences. The *ledger* is a schedule's record of what became of each firing. A *tick*
- * is the leader's command that opens and closes firings. A *halt* records a failed run, which may keep a rolling job's
- * other hosts from starting. */
+ * or reference count, and a held lock takes little memory. */
 #ifndef BATON_CORE_MODEL_SCHEDULE_H
 #define BATON_CORE_MODEL_SCHEDULE_H
 
@@ -170,7 +165,7 @@ struct occurrence_history draft_find_history(struct schedule_draft *draft, const
                                              uint32_t rules_version);
 
 /* Whether the instant is at or below the schedule's floor, and so may have run even if it is not remembered. Returns
- * false if the floor lies in the future by a wall clock on which a majority of voters agrees. */
+ * false if the floor lies in the future by the agreed time. */
 bool schedule_is_below_floor(const struct schedule_image *image, struct instant instant,
                              const struct table_image *numbers);
 

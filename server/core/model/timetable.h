@@ -7,12 +7,7 @@
  * Instants whose names end in _s are Unix seconds within 0 … FIRING_NEVER_S. Wall-clock times are taken from log
  * entries.
  *
- * ledger/declare.c installs, replaces and deletes timetables. ledger/declarers.c records the *declarers*, the hosts
- * that have sent a timetable.
- *
- * A *tick* is the leader's command that opens and closes firings, and the *cursor* is the first instant that no tick
- * has opened. The *ledger* is a schedule's record of what became of each firing. A *trigger* is an extra firing that
- * an admin opens. The wall clock is *agreed* if a majority of voters has the same time. */
+ * ledger/declare.c installs, replaces and deletes timetables. ledger/declarers.c records the declarers. */
 #ifndef BATON_CORE_MODEL_TIMETABLE_H
 #define BATON_CORE_MODEL_TIMETABLE_H
 

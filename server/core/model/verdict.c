@@ -1,7 +1,4 @@
-/* Decides whether a firing of a *parent* job has succeeded, for a *child* job that runs after it (see verdict.h).
- * The *ledger* is a schedule's record of what became of each firing. A *trigger* is an extra firing that an admin
- * opens. A *participant* is one host's schedule of a rolling job. The *cursor* is the first planned instant that has
- * not been opened as a firing. */
+/* Decides whether a firing of a parent has succeeded, for a child that waits for it (see verdict.h). */
 #include "core/model/verdict.h"
 
 #include "core/model/feature_version.h"

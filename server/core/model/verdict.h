@@ -1,9 +1,5 @@
-/* verdict: decides from a schedule's ledger whether one of its planned firings has succeeded, for the jobs that wait
- * for it. The schedule is the *parent*, and a job that names it in `after` is a *child*. Private to core.
- *
- * The *ledger* is a schedule's record of what became of each firing. A *trigger* is an extra firing that an admin
- * opens, and a *rerun* is a trigger that repeats a past firing. A *rolling job* runs on every host, and each of
- * these *participants* has its own schedule JOB@HOST. */
+/* verdict: decides from a schedule's ledger whether one of its planned firings has succeeded, for the children that
+ * wait for it. Private to core. */
 #ifndef BATON_CORE_MODEL_VERDICT_H
 #define BATON_CORE_MODEL_VERDICT_H
 

@@ -1,10 +1,8 @@
-/* wall_end: the wall-clock time at which a freeze (an admin's pause of jobs), a host's drain or the acknowledgement of
- * a problem ends.
+/* wall_end: the wall-clock time at which a freeze, a drain or an acknowledgement ends.
  *
- * Their deadlines are in *state time*, the lock table's monotonic clock, which stands still while the cluster has no
- * leader. With only a deadline, every outage would extend them. So they normally also have an end by the wall clock,
- * and are over when state time reaches the deadline or the wall clock reaches that end, whichever comes first. Only an
- * *agreed* wall clock counts, which is one on which a majority of voters agrees.
+ * Their deadlines are in state time, which stands still while the cluster has no leader. With only a deadline, every
+ * outage would extend them. So they normally also have an end by the wall clock, and are over when state time reaches
+ * the deadline or the wall clock reaches that end, whichever comes first. Only the agreed time counts.
  *
  * Locks, and the freeze that a restore sets, protect mutual exclusion, which must not depend on a wall clock. They have
  * no such end. */
