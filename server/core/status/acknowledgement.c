@@ -1,5 +1,4 @@
-/* Decides whether an acknowledgement (`baton ack`) still covers a job's problems, and collects the causes that a new
- * one stores.
+/* Decides whether an acknowledgement still covers a job's problems, and collects the causes that a new one stores.
  *
  * An acknowledgement stores hashes of pairs of a cause and a host. It holds as long as every pair that the job
  * currently has is among them. A job's status shows only one cause, so this file searches for each kind of cause
@@ -10,12 +9,7 @@
  * separately.
  *
  * A job that is not rolling moves between its hosts. So a new acknowledgement stores its failure for each host that has
- * failed in the same way since the last success, and also stores the earlier attempts of the failed firing.
- *
- * The *draft* is the schedule that is currently unpacked. The *parts* of a rolling job are its participants, the
- * schedules JOB@HOST, and *plain JOB*, the schedule with the job's own id, while a host uses it. A rolling job's
- * *summary* is built in two walks over its parts. A *turn* is one host's part of a firing. A *halt* keeps the other
- * hosts from starting after one has failed. */
+ * failed in the same way since the last success, and also stores the earlier attempts of the failed firing. */
 #include <stdio.h>
 
 #include "base/checksum.h"

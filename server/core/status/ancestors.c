@@ -1,10 +1,6 @@
-/* Finds the ancestors of a job (its parents by `after`, their parents, and so on) that keep it from starting. Whether a
- * parent blocks a job depends on the job's firing. The search uses the firing that the job is waiting to run, or if
- * there is none, assumes a trigger that is opened now.
- *
- * A *firing* is a planned time of a job, or a *trigger*, which is an extra firing. A *rolling job* runs on every host,
- * and each host is a *participant* with its own schedule JOB@HOST. A *round* is one firing of such a job. A *halt*
- * keeps the other hosts from starting after one has failed. */
+/* Finds the ancestors of a job (its parents, their parents, and so on) that keep it from starting. Whether a parent
+ * blocks a job depends on the job's firing. The search uses the firing that the job is waiting to run, or if there is
+ * none, assumes a trigger that is opened now. */
 #include "core/ledger/lost_periods.h"
 #include "core/ledger/parents.h"
 #include "core/model/ledger.h"

@@ -1,9 +1,8 @@
 /* derive: declarations that the files of core/status share. A function that takes no schedule or id works on the
- * table's draft, the schedule that is currently unpacked. Further descriptions are at the functions' definitions.
- * The *parts* of a rolling job are its participants, the schedules JOB@HOST, and *plain JOB*, the schedule with the
- * job's own id, while a host uses it. A *round* is one firing of such a job, and a *turn* is one host's part of a
- * round. A *halt* keeps the other hosts from starting after one has failed. A *retry* is a firing's next attempt, but
- * in `retry_facts` a *trigger* (an extra firing). *Notes* are warnings. */
+ * table's draft. Further descriptions are at the functions' definitions.
+ *
+ * status.h says what the parts of a rolling job are. An open firing is *lost* once no host will request it again. In
+ * `retry_facts`, a retry is a trigger. */
 #ifndef BATON_CORE_STATUS_DERIVE_H
 #define BATON_CORE_STATUS_DERIVE_H
 
@@ -112,7 +111,7 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
 /* Returns when the holder's agents for the job went down; 0: they are not down, or the host is drained or rebooting. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
-/* If the participant `id` is absent (see store/pools.h), returns the `job_deciding_agent` of its host; else NULL. */
+/* If the participant `id` is absent, returns the `job_deciding_agent` of its host; else NULL. */
 const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id);
 bool job_awaits_reboot(const struct lock_table *table, struct slice id);
 
@@ -139,7 +138,7 @@ size_t job_list_hosts(const struct lock_table *table, struct slice id, struct jo
 
 /* Collects the facts about the schedule `id` that decide whether status advises a trigger. */
 struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name);
-/* Returns an absent host (see store/pools.h) of the rolling job with a stage below `stage`, if there is one. */
+/* Returns an absent host of the rolling job with a stage below `stage`, if there is one. */
 struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage);
 
 /* ---- pending_run.c ---- */

@@ -1,12 +1,5 @@
 /* Derives a job's history of problems and successes: from its ledger if it has a timetable, and otherwise from the runs
- * that its schedule retains.
- *
- * The *draft* is the schedule that is currently unpacked, and its *ledger* has a record of what became of each
- * *firing* (a planned time, or a *trigger*, which is an extra firing). A firing's *window* is how late it may start.
- * A *range* is one record for a series of missed firings. A *retry* is a firing's next attempt after a failure, and
- * a *rerun* is a trigger that repeats an earlier firing. An open firing is *lost* once no host will request it
- * again. A *participant* is one host's schedule in a rolling job. A *halt* keeps the other hosts from starting after
- * one has failed. A *declarer* is a host that has sent the schedule's timetable. */
+ * that its schedule retains. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/lost_periods.h"
@@ -350,8 +343,8 @@ static void show_failed_start(const struct schedule_image *image, struct firing_
     }
 }
 
-/* Whether the firing at `position` has a rerun (a trigger that repeats it) that is open or running. The ledger is
- * sorted newest first, so a rerun comes before its original. */
+/* Whether the firing at `position` has a rerun that is open or running. The ledger is sorted newest first, so a rerun
+ * comes before its original. */
 static bool ledger_has_open_rerun(const struct schedule_draft *draft, size_t position)
 {
     const struct firing_image *record = &draft->firings[position];

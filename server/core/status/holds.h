@@ -1,7 +1,5 @@
 /* holds: looks up the pause that covers a schedule, and the drain of a host, for core/status. A zeroed view means that
- * there is none.
- *
- * A *pause* keeps a job from starting, and a *drain* keeps a host from starting jobs. */
+ * there is none. */
 #ifndef BATON_CORE_STATUS_HOLDS_H
 #define BATON_CORE_STATUS_HOLDS_H
 

@@ -1,7 +1,5 @@
-/* Assembles everything that status shows of one job: from its schedule, or for a rolling job from its summary.
- *
- * A *rolling job* runs on every host. Its *summary* (rolling_summary.c) combines its *parts*, which are mainly its
- * *participants*, the schedules JOB@HOST. The *draft* is the schedule that is currently unpacked. */
+/* Assembles everything that status shows of one job: from its schedule, or for a rolling job from the summary of its
+ * parts (rolling_summary.c). */
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
 #include "core/model/instant.h"

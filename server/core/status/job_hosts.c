@@ -1,7 +1,6 @@
 /* Looks up the agents that list a job: their state, whether they can start the job, and their definitions of it.
  *
- * An agent's *job list* names the jobs that it has. Agents with equal lists share one. `notes` holds the warnings
- * that status shows about a job. */
+ * Agents with equal job lists share one list. */
 #include "core/status/derive.h"
 #include "core/status/holds.h"
 #include "core/store/fleet.h"

@@ -3,10 +3,7 @@
  *
  * The ledger records no refusal after a firing's first attempt, so status cannot distinguish a retry that is waiting
  * for the lock from one that every host has given up. Every retry therefore has the same deadline, whatever kind of
- * client runs the job.
- *
- * A *firing* is a planned time of a job, or a trigger, and a *retry* is its next attempt after a failure. The *ledger*
- * has a schedule's records of firings. */
+ * client runs the job. */
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

@@ -1,8 +1,5 @@
-/* Finds out whether an open firing is *lost*, which means that no host will request it again. That may happen long
- * before the ledger closes the firing as missed.
- *
- * A *firing* is a planned time of a job, or a trigger, and its *window* is how late it may start. The *ledger* has a
- * schedule's records of firings. */
+/* Finds out whether an open firing is lost (see derive.h). Hosts may stop requesting a firing long before the ledger
+ * closes the firing as missed. */
 #include "core/ledger/declarers.h"
 #include "core/ledger/last_request.h"
 #include "core/ledger/reboots.h"

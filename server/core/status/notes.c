@@ -1,6 +1,4 @@
-/* Finds the notes (warnings) about the schedule in the draft, such as a slow run or hosts that disagree.
- *
- * The *draft* is the schedule that is currently unpacked. */
+/* Finds the notes about the schedule in the draft, such as a slow run or hosts that disagree. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

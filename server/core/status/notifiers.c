@@ -3,9 +3,7 @@
  *
  *     report FEATURE_VERSION UNIX_MS UNDELIVERED_MS ERROR
  *
- * The report is part of the stored state so that standby notifiers can read it from a cluster of any version.
- *
- * A *notifier* is a `baton notify` process, which sends messages about problems and stores its state in the cluster. */
+ * The report is part of the stored state so that standby notifiers can read it from a cluster of any version. */
 #include "core/model/feature_version.h"
 #include "core/status/derive.h"
 #include "core/store/pools.h"

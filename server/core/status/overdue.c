@@ -2,9 +2,7 @@
  * cost an `@at` job its only firing. This is judged separately from the job's state, because a pause or skip excuses a
  * missed firing, but not a lack of successes. A planned reboot postpones the deadline. In a rolling job, drained hosts
  * don't count, and `flags_are_overdue` has an exception for hosts that skip. An overdue job that has no other problem
- * is `failing`.
- *
- * A *participant* is one host's schedule in a rolling job, a job that runs on every host. */
+ * is `failing`. */
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

@@ -1,8 +1,4 @@
-/* Finds the rolling jobs, and walks through the schedules of one job in steps of bounded size.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *halt*
- * keeps the other hosts from starting after one has failed. A *pool* is a sorted index of schedules, and a *mark* is
- * an entry in one (store/pools.h). */
+/* Finds the rolling jobs, and walks through the schedules of one job in steps of bounded size. */
 #include "core/status/derive.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"

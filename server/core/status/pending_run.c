@@ -1,8 +1,5 @@
 /* Finds out whether a schedule is running, or is going to run without a new trigger. If so, status should not advise a
- * trigger, which would run the job a second time.
- *
- * A *trigger* is an extra firing. The *draft* is the schedule that is currently unpacked. A *retry* is a firing's next
- * attempt after a failure. An open firing is *lost* once no host will request it again. */
+ * trigger, which would run the job a second time. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"

@@ -1,6 +1,4 @@
-/* Reads the rows of the report on the hosts of rolling jobs (core/report.h). A *rolling job* runs on every host, and
- * each host is a *participant* with its own schedule JOB@HOST. A *turn* is one host's part of a firing of such a
- * job. */
+/* Reads the rows of the report on the hosts of rolling jobs (core/report.h). */
 #include "core/report.h"
 
 #include "core/status/derive.h"

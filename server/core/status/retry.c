@@ -1,7 +1,4 @@
-/* Collects the facts that show whether a trigger could end a job's problem, and what has become of the last trigger.
- *
- * A *trigger* is an extra firing. A *rolling job* runs on every host, and a *turn* is one host's part of a firing. A
- * *participant* is one host's schedule in such a job. The *draft* is the schedule that is currently unpacked. */
+/* Collects the facts that show whether a trigger could end a job's problem, and what has become of the last trigger. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/status/holds.h"

@@ -1,8 +1,6 @@
-/* Derives the state of a rolling job from the states of its *parts*. The parts are the job's participants, which are
- * the schedules JOB@HOST. *Plain JOB*, the schedule with the job's own id, is a part too while a host uses it.
+/* Derives the state of a rolling job from the states of its parts (see status.h).
  *
- * The *draft* is the schedule that is currently unpacked. A host *holds the others back* if it has a halt (after a
- * failure) or is down. */
+ * A host *holds the others back* if it has a halt or is down. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

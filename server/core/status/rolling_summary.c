@@ -2,9 +2,7 @@
  * chooses the rounds to show. The second counts the hosts in these rounds and the conflicts, and collects the causes
  * for an acknowledgement.
  *
- * The *parts* of a rolling job are its participants, the schedules JOB@HOST, and *plain JOB*, the schedule with the
- * job's own id, while a host uses it. A *round* is one firing of such a job, and a *turn* is one host's part of a
- * round. *Blame* (`reason_blame`) ranks how far a problem is the host's own fault. */
+ * *Blame* (`reason_blame`) ranks how far a problem is the host's own fault. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"

@@ -1,11 +1,7 @@
 /* Reads the rounds of a rolling job from the ledgers of its participants (see core/rounds.h). Each walk over the
  * participants counts the turns of one round, and finds the key of the next older round.
  *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. *Plain JOB*
- * is the schedule with the job's own id. A *round* is one firing of such a job, and a *turn* is one host's part of a
- * round. The *draft* is the schedule that is currently unpacked, and its *ledger* has its records of firings. A
- * *note* describes one host's turn. A *retry* is a trigger (an extra firing) for one host, or for the remaining
- * hosts. A *tick* is the leader's command that opens and closes firings. */
+ * In this file, a *note* describes one host's turn. */
 #include "core/ledger/lost_periods.h"
 #include "core/ledger/stages.h"
 #include "core/ledger/view.h"
@@ -57,8 +53,8 @@ static bool key_is_older(struct round_key a, struct round_key b)
     return a.planned_s != b.planned_s ? a.planned_s < b.planned_s : a.trigger < b.trigger;
 }
 
-/* Returns the position of the draft's newest retry that belongs to the round `key`, or LEDGER_NONE. A *retry* is a
- * trigger for one host, or for the remaining hosts. It belongs to the last preceding round that was for all hosts. */
+/* Returns the position of the draft's newest retry that belongs to the round `key`, or LEDGER_NONE. A retry belongs to
+ * the last preceding round that was for all hosts. */
 static size_t find_retry(struct schedule_draft *draft, struct round_key key)
 {
     size_t newest = LEDGER_NONE;

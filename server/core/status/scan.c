@@ -9,9 +9,7 @@
  *
  * A rolling job is counted from the entries of its participants.
  *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. *Plain JOB*
- * is the schedule with the job's own id. A *tally* combines the states of these schedules. The *draft* is the
- * schedule that is currently unpacked. */
+ * A *tally* combines the states of a rolling job's participants and of plain JOB. */
 #include <stdlib.h>
 
 #include "base/checksum.h"

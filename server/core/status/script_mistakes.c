@@ -2,8 +2,7 @@
  * request that comes too early. The table stores no refused request, so the mistakes are inferred from the retained
  * runs and the ledger. A mistake is reported until a newer grant is free of it, or the timetable changes.
  *
- * The *ledger* has a schedule's records of *firings*, its planned times. A lock with `release=no` is meant to be left
- * to expire. */
+ * A lock with `release=no` is meant to be left to expire. */
 #include "base/min_max.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

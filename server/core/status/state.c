@@ -1,9 +1,7 @@
 /* Derives the state of one schedule. The schedule gets the first state in `enum job_state` whose condition holds,
  * except that the callers check for `paused`.
  *
- * The *ledger* has a schedule's records of firings. A *participant* is one host's schedule in a rolling job. An
- * *outage* is a time in which the cluster had no leader. The *status cache* (scan.c) keeps derived states until the
- * schedule changes or `until_ms` is reached. */
+ * The status cache (scan.c) keeps a derived state until the schedule changes or `until_ms` is reached. */
 #include <stdlib.h>
 
 #include "core/ledger/declarers.h"
