@@ -1,6 +1,5 @@
-/* Stores the history of admins' commands (*actions*), and the *acknowledgements* with which admins mark a job's problem
- * as known. An action's *subject* is what it applied to, such as a job. The *agreed time* is the wall-clock time of a
- * majority of voters. */
+/* Stores the history of admins' commands, and the acknowledgements (see actions.h). An action's *subject* is what it
+ * applied to, such as a job. */
 #include "core/store/actions.h"
 
 #include "core/model/wall_end.h"

@@ -1,6 +1,5 @@
-/* actions: stores the history of admins' commands (*actions*), and the *acknowledgements* with which admins mark a
- * job's problem as known (model/action.h). Each of them is an immutable block, and is saved in snapshots as a `struct
- * fleet_item`.
+/* actions: stores the history of admins' commands (*actions*), and the acknowledgements (model/action.h). Each of them
+ * is an immutable block, and is saved in snapshots as a `struct fleet_item`.
  *
  * Acknowledgements count towards `state_bytes`, the size of the replicated state, which is limited. Actions do not, so
  * that an admin's action to free space is recorded even when the state is full. */
@@ -33,8 +32,8 @@ uint64_t actions_check(const struct lock_table *table);
 
 const char *ack_bad_field(const struct action_image *ack); /* the name of the first invalid field, or NULL */
 uint64_t ack_ttl_ms(const struct action_image *ack);
-/* Returns when the acknowledgement ends, in state time (the lock table's monotonic clock). It ends when its TTL has
- * passed in state time, or earlier if a majority of nodes agrees that the TTL has passed on the wall clock. */
+/* Returns when the acknowledgement ends, in state time. It ends when its TTL has passed in state time, or earlier if
+ * the TTL has passed in agreed time. */
 uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack);
 /* Returns the job's acknowledgement, even if it has expired, or NULL if there is none. */
 struct table_action *acks_find(const struct lock_table *table, struct slice job);

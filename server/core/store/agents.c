@@ -1,9 +1,5 @@
-/* Stores the agents. For each job list, it also counts the agents that are up, and those that are *available*, which
- * means up and on a host that is not drained.
- *
- * A *job list* is the set of jobs that one or more agents report. A *rolling job* runs on every host. A *participant*
- * is one of its hosts, with the schedule JOB@HOST. `state_bytes` is the size of the replicated state, which is
- * limited. */
+/* Stores the agents. For each job list, it also counts the agents that are up, and those that are available
+ * (model/fleet.h). */
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"

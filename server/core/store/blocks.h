@@ -1,8 +1,5 @@
 /* blocks: the memory layout of groups and freezes. Each is an immutable block; table.h describes how blocks are
- * replaced.
- *
- * A *group* is a set of slots that several schedules share; a schedule's policy or its constraints may name one. A
- * *freeze* is an admin's pause of the schedules in a scope. */
+ * replaced. */
 #ifndef BATON_CORE_STORE_BLOCKS_H
 #define BATON_CORE_STORE_BLOCKS_H
 

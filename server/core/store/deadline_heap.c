@@ -6,9 +6,7 @@
  * An entry has two words. The first holds the deadline, truncated to 40 bits, in its high bits, and the schedule's slot
  * number in its low 24 bits. The second is the fencing token, which breaks ties. Deadlines are compared with
  * wrap-around arithmetic. That is safe because all of them lie within LIMIT_TTL_MS after `heap_base_ms`, which advances
- * only after everything due has expired.
- *
- * A schedule's *slot* is its number in the lock table, and its *handle* is the table's fixed record for that slot. */
+ * only after everything due has expired. */
 #include "core/store/deadline_heap.h"
 
 #include <assert.h>

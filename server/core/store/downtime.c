@@ -1,6 +1,5 @@
-/* Records the service's outages, during which *state time*, the lock table's monotonic clock, stood still. The *anchor*
- * is the state time and the wall-clock time of the last log entry on whose wall clock a majority agreed. After a change
- * of leader, an outage is measured from the anchor. */
+/* Records the service's outages, during which state time stood still. The *anchor* is the state time and the wall-clock
+ * time of the last log entry with an agreed time. After a change of leader, an outage is measured from the anchor. */
 #include "core/store/downtime.h"
 
 #include <string.h>

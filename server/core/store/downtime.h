@@ -1,6 +1,6 @@
-/* downtime: records the service's outages, during which *state time*, the lock table's monotonic clock, stood still.
- * The length of an outage counts as elapsed time for cool-downs, for the delays between a job's attempts, and for the
- * period after which a job is overdue. See `struct downtime` in model/image.h. */
+/* downtime: records the service's outages, during which state time stood still. The length of an outage counts as
+ * elapsed time for cool-downs, for the delays between a job's attempts, and for the period after which a job is
+ * overdue. See `struct downtime` in model/image.h. */
 #ifndef BATON_CORE_STORE_DOWNTIME_H
 #define BATON_CORE_STORE_DOWNTIME_H
 

@@ -1,8 +1,4 @@
-/* Opens a schedule's draft, records the end of a run in it, and checks whether the table has room for a change.
- *
- * The *draft* is the unpacked copy of a schedule that a command edits. An *occurrence* names one firing of a job, and a
- * schedule's *occurrence memory* records the attempts and the success of recent ones. A run *counts* as an attempt
- * unless it never started (`run_counts`). */
+/* Opens a schedule's draft, records the end of a run in it, and checks whether the table has room for a change. */
 #include "core/store/draft.h"
 
 #include <string.h>
@@ -28,10 +24,10 @@ void table_reopen_draft(struct lock_table *table, const struct table_handle *han
     schedule_unpack(table_schedule(table, handle), &table->draft);
 }
 
-/* Decides whether the schedule is the lock of a notifier (`baton notify`) rather than a job. Any API token with the
- * role `lock` can set the flag `is_notifier` on an unused name, and a job must not be hidden that way. So the flag is
- * ignored if the schedule has a timetable or a policy, or belongs to a rolling job, even if it got those later. (Before
- * feature version 6, only a timetable overrides the flag.)
+/* Decides whether the schedule is the lock of a notifier rather than a job. Any API token with the role `lock` can set
+ * the flag `is_notifier` on an unused name, and a job must not be hidden that way. So the flag is ignored if the
+ * schedule has a timetable or a policy, or belongs to a rolling job, even if it got those later. (Before feature
+ * version 6, only a timetable overrides the flag.)
  *
  * As an exception, a policy does not override the flag if the notifier has saved its own data (`notifier_state`). That
  * data can be forged, however, so a policy with `expected_every_ms` overrides the flag even then. A real notifier holds

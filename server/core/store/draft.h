@@ -1,12 +1,11 @@
 /* draft: the steps that commands share when they change a schedule, and the capacity checks. Private to core.
  *
- * Stored schedules are immutable. A command unpacks one into the table's *draft* with table_open_draft, edits the
- * draft, and stores it with table_keep (retention.h). A draft that is not stored has no effect. After table_free_slot,
+ * Stored schedules are immutable. A command unpacks one into the table's draft with table_open_draft, edits the draft,
+ * and stores it with table_keep (retention.h). A draft that is not stored has no effect. After table_free_slot,
  * however, it must be stored, because that function also lowers `table->held`.
  *
- * An *occurrence* names one firing of a job, and a schedule's *occurrence memory* records the attempts and the success
- * of recent ones. A *participant* is one host's schedule, JOB@HOST, of a job that runs on every host. The *state* is
- * all replicated data, and the *current entry* is the log entry that is being applied. */
+ * A schedule's *occurrence memory* records the attempts and the success of recent occurrences. The *current entry* is
+ * the log entry that is being applied. */
 #ifndef BATON_CORE_STORE_DRAFT_H
 #define BATON_CORE_STORE_DRAFT_H
 
@@ -19,8 +18,8 @@ struct table_handle *table_open_draft(struct lock_table *table, struct slice sch
  * slices are valid for as long as this schedule is unchanged. */
 void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
 
-/* Whether the schedule is the lock of a notifier (`baton notify`). A notifier's lock does not count as a job, and is
- * granted even while jobs are paused (a freeze) or the holder's host is drained. */
+/* Whether the schedule is the lock of a notifier. A notifier's lock does not count as a job, and is granted even while
+ * jobs are paused or the holder's host is drained. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image);
 
 /* A grant ends in two steps: `table_end_run` ends its run, and `table_free_slot` removes the grant. They are usually

@@ -1,7 +1,4 @@
-/* Stores the drains, indexed by host, by deadline and by wall-clock end.
- *
- * A *drain* is an admin's order that a host starts no new runs. `state_bytes` is the size of the replicated state,
- * which is limited. */
+/* Stores the drains, indexed by host, by deadline and by wall-clock end. */
 #include "core/model/wall_end.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"

@@ -23,8 +23,8 @@ static void tell(struct lock_table *table, struct event *event)
     }
 }
 
-/* Emits an event about the schedule that is unpacked in `table->draft`. If the schedule is one host's part of a rolling
- * job (a job that runs on every host), the event also names the job. */
+/* Emits an event about the schedule that is unpacked in `table->draft`. If the schedule is a participant of a rolling
+ * job, the event also names the job. */
 static void tell_of_draft(struct lock_table *table, struct event *event)
 {
     event->job = table->draft.image.rolling.constraints.job;

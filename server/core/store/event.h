@@ -21,8 +21,7 @@ void event_tell_mismatch(struct lock_table *table, const struct mismatch_event *
 void event_tell_unused(struct lock_table *table, const struct timetable_plan *plan);
 void event_tell_host(struct lock_table *table, const struct host_event *host, bool is_gone);
 void event_tell_drain(struct lock_table *table, const struct drain_event *drain, bool is_gone);
-/* Reports the halt of the schedule that is unpacked in `table->draft`. A *halt* records a failed run, which may keep
- * the job's other hosts from starting. */
+/* Reports the halt of the schedule that is unpacked in `table->draft`. */
 void event_tell_halt(struct lock_table *table, bool is_gone);
 
 #endif

@@ -1,4 +1,4 @@
-/* Saves, loads and checks all *fleet items* together: agents, job lists, drains, admin actions, nodes, removed jobs and
+/* Saves, loads and checks all fleet items together: agents, job lists, drains, admin actions, nodes, removed jobs and
  * planned pauses. */
 #include "core/store/fleet.h"
 

@@ -7,9 +7,7 @@
  * rather than changed. A job list is changed in place. A snapshot therefore copies the list's `image`, in which
  * `lost_wall_ms` and `orphan_index` can change.
  *
- * A *job list* is the set of jobs that one or more agents report. A *drain* is an admin's order that a host starts no
- * new runs. Its deadline is in *state time*, the lock table's monotonic clock. Its wall-clock end is compared with the
- * *agreed time*, the wall clock of a majority of voters. */
+ * A drain's deadline is in state time, and its wall-clock end is compared with the agreed time. */
 #ifndef BATON_CORE_STORE_FLEET_H
 #define BATON_CORE_STORE_FLEET_H
 

@@ -1,9 +1,7 @@
-/* Stores the freezes, which are admins' pauses of jobs. While a freeze lasts, new grants in its scope are refused.
- * `acquire_refuses_freeze` has the exceptions, for forced triggers and for notifiers.
+/* Stores the freezes. `acquire_refuses_freeze` enforces them, with exceptions for forced triggers and for notifiers.
  *
- * A scope is a schedule id, or a prefix followed by '*'; "*" covers every schedule. To find the freezes that cover an
- * id, the whole id is looked up, and then each of its prefixes whose length some scope has. So the number of look-ups
- * is bounded by the id's length, however many freezes there are. */
+ * To find the freezes that cover an id, the whole id is looked up, and then each of its prefixes whose length some
+ * scope has. So the number of look-ups is bounded by the id's length, however many freezes there are. */
 #include "core/store/freezes.h"
 
 #include <assert.h>

@@ -1,8 +1,7 @@
-/* freezes: stores the freezes, which are admins' pauses of jobs. Each blocks new grants in a *scope*: a schedule id, or
- * a prefix followed by '*'. `acquire_refuses_freeze` has the exceptions. A restore from a backup freezes "*".
+/* freezes: stores the freezes, which `acquire_refuses_freeze` enforces. A restore from a backup freezes "*".
  *
- * Freezes are indexed by scope, by deadline and by wall-clock end. The deadline is in *state time*, the lock table's
- * monotonic clock. The wall-clock end is compared with the *agreed time*, the wall clock of a majority of voters. */
+ * Freezes are indexed by scope, by deadline and by wall-clock end. The deadline is in state time, and the wall-clock
+ * end is compared with the agreed time. */
 #ifndef BATON_CORE_STORE_FREEZES_H
 #define BATON_CORE_STORE_FREEZES_H
 

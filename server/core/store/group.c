@@ -1,5 +1,4 @@
-/* Stores the groups, whose slots several schedules share. A schedule joins a group through its *policy*, which an admin
- * sets, or its *constraints*, which a client sends.
+/* Stores the groups.
  *
  * A snapshot saves a group's name, its number of slots, and whether constraints have created it (`is_implicit`). The
  * group's grants and its count of schedules are derived from the schedules; index.c and pools.c keep them up to date.

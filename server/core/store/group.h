@@ -1,8 +1,4 @@
-/* group: stores the groups. A group has a number of slots that several schedules share, which limits how many grants
- * they can have at once.
- *
- * A schedule joins a group through its *policy*, which an admin sets, or its *constraints*, which a client sends. An
- * *outcome* is a command's result. */
+/* group: stores the groups. A schedule joins a group through its policy or its constraints. */
 #ifndef BATON_CORE_STORE_GROUP_H
 #define BATON_CORE_STORE_GROUP_H
 

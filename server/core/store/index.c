@@ -1,9 +1,6 @@
 /* Maintains the indexes over the schedules (`struct table_index` in table.h) and the groups' counters. When a schedule
  * is stored, `index_change` compares its old version with the new one, and updates the indexes that are affected.
- * Usually only the live grants differ, and the old grants can be read without unpacking the old version.
- *
- * A schedule's *slot* is its number in the lock table. A timetable's `due_s` is when the leader next has to open or
- * close one of its firings. */
+ * Usually only the live grants differ, and the old grants can be read without unpacking the old version. */
 #include "core/store/index.h"
 
 #include <assert.h>
@@ -39,9 +36,9 @@ static const struct ordered_order order_of_ids = {.compare = compare_ids, .compa
 #define HOLDING_SLOT_BITS 21u
 #define HOLDING_SLOT_MASK ((1ull << HOLDING_SLOT_BITS) - 1)
 
-/* A *holding* is an element of the holder index: the hash of a holder's name in the high bits, and a schedule's slot in
- * the low bits. The name itself is stored only in the schedule. Holders with equal hashes share their holdings, so code
- * that reads the index must compare the name. */
+/* A holding has the hash of a holder's name in the high bits, and a schedule's slot in the low bits. The name itself is
+ * stored only in the schedule. Holders with equal hashes share their holdings, so code that reads the index must
+ * compare the name. */
 static_assert(LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE <= HOLDING_SLOT_MASK, "each slot can be in a holding");
 
 struct holding_probe {

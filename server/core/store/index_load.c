@@ -2,10 +2,7 @@
  *
  * Adding schedules in arbitrary order takes a search in each index, and with a million schedules most of that time goes
  * to cache misses. So the schedules are first sorted by id, and their grants by the hash of the holder. Each element is
- * then inserted next to the previous one, usually at the end of the index.
- *
- * The *holder index* finds the schedules in which a given holder has a grant. The *pools* are the index in pools.h, and
- * the table's *draft* is its buffer for one unpacked schedule. */
+ * then inserted next to the previous one, usually at the end of the index. */
 #include "core/store/index_load.h"
 
 #include <stdlib.h>

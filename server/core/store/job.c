@@ -1,9 +1,4 @@
-/* Works out the settings and counts that apply to all schedules of one job.
- *
- * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. *Constraints*
- * are the settings that a client sends for a job, such as `parallel`, a group and the *parents*, the jobs that it runs
- * after. A *halt* keeps the job's other hosts from starting, because one has failed or is down. A *pool* is an indexed
- * set of schedules (pools.h). */
+/* Works out the settings and counts that apply to all schedules of one job. */
 #include "core/store/job.h"
 
 #include "core/model/feature_version.h"

@@ -1,12 +1,7 @@
 /* job: the constraints, policy and counts that apply to all schedules of one job, mostly read from the pools (pools.h).
  * Private to core.
  *
- * Returned slices are valid until the table's next change.
- *
- * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. Its
- * *constraints* are the settings that its client sends. They include the *turn pause* between the runs of two hosts,
- * the *parents* that the job runs after, and `halts`, with which failed hosts stop the others. The table's *draft* is
- * the unpacked schedule that the current command or read works on. */
+ * Returned slices are valid until the table's next change. */
 #ifndef BATON_CORE_STORE_JOB_H
 #define BATON_CORE_STORE_JOB_H
 

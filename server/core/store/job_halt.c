@@ -1,6 +1,4 @@
-/* Decides whether a job is *halted*: whether failed or absent hosts keep its other hosts from starting (job_halt.h). A
- * *participant* is a host of a rolling job; it is *absent* if its agents are down or have stopped, unless it is drained
- * or rebooting. A *pool* is an indexed set of schedules, with a *mark* for each (pools.h). */
+/* Decides whether a job is halted, and which failed or absent host is the cause (see job_halt.h). */
 #include "core/store/job_halt.h"
 
 #include "core/model/feature_version.h"

@@ -1,11 +1,9 @@
 /* job_halt: decides whether failed or absent hosts keep the other hosts of a job or group from starting. Private to
- * core. A *participant* is a host of a rolling job, which runs on every host. A *group* is a set of slots that several
- * jobs share.
+ * core.
  *
- * A job is *halted* while more than `max_failures` of its hosts have failed. Only the failed hosts may then start. If
- * the job has `on_error: stop` (the flag `halts`), absent hosts count towards `max_failures` too, except the host that
- * is requesting the lock. A host is *absent* if its agents are down or have stopped (pools.h has the details). From
- * feature version 7 on, a job that has participants is halted only with `on_error: stop`.
+ * A job is halted while more than `max_failures` of its hosts have failed. Only the failed hosts may then start. If the
+ * job has `on_error: stop` (the flag `halts`), absent hosts count towards `max_failures` too, except the host that is
+ * requesting the lock. From feature version 7 on, a job that has participants is halted only with `on_error: stop`.
  *
  * A halted job also blocks the other jobs of a group. A failed host blocks the group whose slot its failed run had
  * taken. An absent host with `on_error: stop` blocks the group that its own settings name. */

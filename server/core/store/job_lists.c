@@ -1,5 +1,4 @@
-/* Stores the job lists, each of which is the set of jobs that one or more agents report. An index of *listings* maps a
- * schedule id to the lists that contain it. */
+/* Stores the job lists. An index of *listings* maps a schedule id to the lists that contain it. */
 #include "core/store/fleet.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"

@@ -1,6 +1,4 @@
-/* Stores the *plans*: pauses of jobs that are to begin at a later time. When a plan begins, it creates a *freeze*,
- * which blocks new grants in its scope of schedule ids. *Cluster time* is the clock by which locks expire, and the
- * *agreed* wall clock is that of a majority of voters. */
+/* Stores the planned pauses, and creates a freeze when one begins (see planned_pauses.h). */
 #include "core/store/planned_pauses.h"
 
 #include "core/model/feature_version.h"

@@ -1,6 +1,4 @@
-/* planned_pauses: stores the *plans*, which are pauses of jobs that are to begin at a later time. A plan is identified
- * by its scope (a schedule id, or a prefix followed by '*') and its start. A *freeze* is a pause that is in effect, and
- * the *agreed* wall clock is that of a majority of voters.
+/* planned_pauses: stores the planned pauses, or *plans*. A plan is identified by its scope and its start.
  *
  * A plan begins with the first log entry whose agreed wall clock has reached the plan's start. That entry creates an
  * ordinary freeze until the plan's end, or extends the scope's freeze. Creating the freeze never fails, because the

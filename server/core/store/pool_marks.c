@@ -1,10 +1,5 @@
-/* Computes a schedule's *marks*. A *pool* is an indexed set of schedules, and a mark puts a schedule into one pool (see
- * pools.h). The marks depend only on the schedule and on its host's agents, drain and reboot. They do not depend on the
- * time or on the feature version.
- *
- * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. A *round* is one
- * firing of a rolling job, and a *turn* is one participant's part of a round. A schedule's *ledger* records what became
- * of each firing. */
+/* Computes a schedule's marks (see pools.h). The marks depend only on the schedule and on its host's agents, drain and
+ * reboot. They do not depend on the time or on the feature version. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -97,9 +92,8 @@ static bool stands_aside(enum firing_reason reason)
 }
 
 /* Adds the marks for the participant's turn in the firing `record`. Returns true if the turn is running, or if it is
- * still to come and the host is neither drained nor absent (its agents are down or have stopped). A firing that was
- * triggered for this participant alone (`is_solo`) is not a round, so it gets no marks, but the result is computed in
- * the same way. */
+ * still to come and the host is neither drained nor absent. A firing that was triggered for this participant alone
+ * (`is_solo`) is not a round, so it gets no marks, but the result is computed in the same way. */
 static bool mark_turn(struct marking *marking, const struct firing_image *record)
 {
     const struct schedule_image *image = &marking->draft->image;

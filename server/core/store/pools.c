@@ -1,5 +1,4 @@
-/* Maintains the *pools*, which are indexed sets of schedules, such as the hosts of one rolling job. An indexed schedule
- * has an *entry*, with a *mark* for each pool that it is in (pools.h). */
+/* Maintains the pools, and the entries that hold each schedule's marks (see pools.h). */
 #include "core/store/pools.h"
 
 #include <stdio.h>

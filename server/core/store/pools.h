@@ -1,20 +1,14 @@
-/* pools: the index over the schedules that have constraints, a halt, a turn pause or a waived failure. Private to core.
+/* pools: the index over the schedules that have constraints, a halt, a turn pause or a failure that a resume has
+ * waived. Private to core.
  *
- * Each such schedule has an *entry*, and the entry has a *mark* for each pool that the schedule is in. The marks of all
+ * Each such schedule has an *entry*, and the entry has a mark for each pool that the schedule is in. The marks of all
  * entries are in one set, ordered by:
  *
  *     (kind, name of a job, group or host, key, value, schedule id)
  *
- * A *pool* is the range of marks with the same kind, name and key, such as the participants of one job. Finding its
- * size or its lowest value costs O(log n), so no acquire iterates over the participants of its job. The index is
- * derived from schedules, agents and drains, and is not saved in snapshots. An entry is replaced whenever its schedule
- * or its host changes.
- *
- * A *rolling job* runs on every host. A *participant* is one of its hosts, with the schedule JOB@HOST. A *round* is one
- * firing of that job, and a *turn* is one participant's part of a round. *Constraints* are the settings that a client
- * sends for a job. They include the *turn pause* between two turns, the *parents* that the job runs after, and the
- * *stage*, by which turns are ordered. A *halt* records a failed run, which may keep the other hosts from starting. An
- * admin's resume can *waive* a failure. */
+ * The marks of one pool have the same kind, name and key, and so are adjacent. Finding a pool's size or its lowest
+ * value costs O(log n), so no acquire iterates over the participants of its job. The index is derived from schedules,
+ * agents and drains, and is not saved in snapshots. An entry is replaced whenever its schedule or its host changes. */
 #ifndef BATON_CORE_STORE_POOLS_H
 #define BATON_CORE_STORE_POOLS_H
 
@@ -24,9 +18,8 @@
 /* The comment on each kind says which schedules are in the pool, and then gives the value and the key of their marks.
  * Value and key are 0 unless stated. A value of the form LIMIT − x makes the largest x sort first.
  *
- * A participant is *absent* if agents of its host list it, none of them is up, and the host is neither drained nor
- * rebooting. A participant is *present* if it is neither absent nor drained. When the host of a job's last participant
- * is forgotten, the participant can remain as a *placeholder*, which still counts as a participant. */
+ * A participant that no agent of its host lists is never absent. A participant is *present* if it is neither absent nor
+ * drained. A placeholder still counts as a participant. */
 enum pool_kind {
     /* ---- pools named after a job ---- */
     POOL_NAMED, /* schedules whose constraints name the job: current and former participants */

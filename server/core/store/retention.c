@@ -1,7 +1,6 @@
-/* A schedule is forgotten after LIMIT_FORGET_MS unless it has a lock, a policy, a timetable or a halt (a failed run
- * that may block the job's other hosts). The schedules to be forgotten have their own ordered set, apart from the
- * deadline heap, so that the next expiry of a lock is found at once. Every change of a schedule passes through
- * table_keep, which maintains that set.
+/* A schedule is forgotten after LIMIT_FORGET_MS unless it has a lock, a policy, a timetable or a halt. The schedules to
+ * be forgotten have their own ordered set, apart from the deadline heap, so that the next expiry of a lock is found at
+ * once. Every change of a schedule passes through table_keep, which maintains that set.
  *
  * An element of the set is one number. Its high bits hold the time at which the schedule is to be forgotten, truncated
  * to 40 bits, and its low 24 bits hold the schedule's slot number. Times are compared with wrap-around arithmetic. That
@@ -91,10 +90,10 @@ bool forgetting_has(const struct lock_table *table, const struct table_handle *h
     return ordered_find(&table->forgetting, &waiting, &waiting);
 }
 
-/* Drops old records from the schedule's *ledger*, its history of firings, until the ledger fits. A command is never
- * refused for the size of a ledger, so this is what keeps ledgers within the limit for `state_bytes`. A ledger may keep
- * its previous size, but may grow only into free room. Once half of the limit is used, a ledger does not grow beyond
- * LIMIT_FIRINGS_ASSURED records. */
+/* Drops old records from the schedule's ledger until the ledger fits. A command is never refused for the size of a
+ * ledger, so this is what keeps ledgers within the limit for `state_bytes`. A ledger may keep its previous size, but
+ * may grow only into free room. Once half of the limit is used, a ledger does not grow beyond LIMIT_FIRINGS_ASSURED
+ * records. */
 static void trim_ledger(const struct lock_table *table, const struct table_handle *handle, struct schedule_draft *draft)
 {
     const struct ledger_size before = draft->ledger_before;

@@ -1,8 +1,7 @@
 /* retention: stores and deletes schedules (table_keep, table_drop), and keeps the idle ones ordered by the time at
  * which they are to be forgotten. Private to core.
  *
- * A schedule is *idle* while it has no lock, no policy, no timetable and no failed run that may block its job's other
- * hosts. A *draft* is the unpacked copy of a schedule that a command edits. */
+ * A schedule is *idle* while it has no lock, no policy, no timetable and no halt. */
 #ifndef BATON_CORE_STORE_RETENTION_H
 #define BATON_CORE_STORE_RETENTION_H
 

@@ -1,7 +1,5 @@
 /* Allocates slots, replaces the packed blocks of schedules, and delays freeing any block that a snapshot may still
- * read. table.h describes the layout.
- *
- * A schedule's *slot* is its number in the lock table, and a *chunk* is an array of consecutive slots. */
+ * read. table.h describes the layout. */
 #include "core/store/slab.h"
 
 #include <stdlib.h>

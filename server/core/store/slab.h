@@ -1,8 +1,8 @@
 /* slab: stores each schedule as a packed, immutable block in a numbered slot, with copy-on-write for snapshots.
  * Commands reach it through table_keep (retention.h). Private to core.
  *
- * A *draft* is the unpacked form of a schedule, and a *chunk* is an array of consecutive slots. Replaced memory is
- * `doomed` while a snapshot may read it, and then `dead` until it is freed. */
+ * A *chunk* is an array of consecutive slots. Replaced memory is `doomed` while a snapshot may read it, and then `dead`
+ * until it is freed. */
 #ifndef BATON_CORE_STORE_SLAB_H
 #define BATON_CORE_STORE_SLAB_H
 

@@ -1,11 +1,8 @@
 /* status_cache: caches the job state that core/status derives for the schedule in each slot. The cache only saves time,
  * and affects no result.
  *
- * An entry is dropped when its schedule changes, or when an agent that lists the schedule or that agent's host changes.
- *
- * A *rolling job* runs on each of its hosts. A *participant* is one of those hosts, with the schedule JOB@HOST.
- * *Cluster time* is the clock by which locks expire. The leader advances it, and it stands still while there is no
- * leader. */
+ * An entry is dropped when its schedule changes, or when an agent that lists the schedule or that agent's host
+ * changes. */
 #ifndef BATON_CORE_STORE_STATUS_CACHE_H
 #define BATON_CORE_STORE_STATUS_CACHE_H
 

@@ -24,10 +24,7 @@
  * epoch. So a chunk is copied before its first change, and replaced memory goes to the `doomed` lists instead of
  * free(). When the snapshot is released, that memory moves to the `dead` lists, and each later log entry frees a
  * bounded part of it, so that neither step stalls the loop. Taking a snapshot normally allocates nothing, and chunks
- * are small, because a large allocation makes glibc consolidate all its free small blocks, which has taken 80 ms.
- *
- * A *group* is a set of lock slots that several schedules share, and a *freeze* is an admin's pause of jobs. An
- * *outcome* is a command's result. *State time* is the table's monotonic clock, which log entries advance. */
+ * are small, because a large allocation makes glibc consolidate all its free small blocks, which has taken 80 ms. */
 #ifndef BATON_CORE_STORE_TABLE_H
 #define BATON_CORE_STORE_TABLE_H
 

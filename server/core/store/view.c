@@ -1,6 +1,6 @@
-/* Builds the read-only *views* of a schedule for commands' outcomes, events and reads. A view is made from a *draft*,
- * the unpacked form of a schedule, but its slices point into the table's memory, usually the packed block. So a view
- * outlives the draft, and is valid until the table's next change. */
+/* Builds the views of a schedule for commands' outcomes, events and reads. A view is made from a draft, but its slices
+ * point into the table's memory, usually the packed block. So a view outlives the draft, and is valid until the table's
+ * next change. */
 #include "core/store/view.h"
 
 #include <stdlib.h>
@@ -62,9 +62,9 @@ struct run_view run_view_of(const struct schedule_draft *draft, const struct run
     return view;
 }
 
-/* When the schedule becomes overdue, in state time (the lock table's monotonic clock), or UINT64_MAX if its policy has
- * no `expected_every_ms`. The interval counts from the last success, or from the policy's creation if there has been no
- * success since then. Outages of the service count as elapsed time. */
+/* When the schedule becomes overdue, in state time, or UINT64_MAX if its policy has no `expected_every_ms`. The
+ * interval counts from the last success, or from the policy's creation if there has been no success since then. Outages
+ * of the service count as elapsed time. */
 static uint64_t overdue_ms_of(const struct table_image *numbers, const struct schedule_image *image)
 {
     uint64_t since_ms = image->policy.created_ms;

@@ -1,5 +1,4 @@
-/* view: builds the read-only *views* of a schedule for events, reads and outcomes. An *outcome* is a command's result,
- * and a *draft* is the unpacked form of a schedule. */
+/* view: builds the views of a schedule for events, reads and outcomes. */
 #ifndef BATON_CORE_STORE_VIEW_H
 #define BATON_CORE_STORE_VIEW_H
 
