@@ -1,7 +1,5 @@
 /* actions: read-only access to the table's audit log of admin actions, which api/status renders. The images point into
- * the table, and are valid until its next change.
- *
- * An *image* is a stored action as a plain struct. A *permit* is the permissions of the client's API token. */
+ * the table, and are valid until its next change. */
 #ifndef BATON_CORE_ACTIONS_H
 #define BATON_CORE_ACTIONS_H
 

@@ -2,7 +2,7 @@
  * server/problems uses it to warn, and server/service to explain a CAPACITY refusal. It only reads, and apply never
  * calls it.
  *
- * The *state* is all data that the table replicates, and a *name* is a schedule id. */
+ * The *state* is all data that the table replicates. A *name* is a schedule id. */
 #ifndef BATON_CORE_CAPACITY_H
 #define BATON_CORE_CAPACITY_H
 

@@ -10,8 +10,8 @@
  * which any build may change, and they must never change for a released feature version. A field that a later version
  * adds may be hashed only in states of that version or above.
  *
- * An *image* is a stored item as a plain struct. The *numbers* are the table's clocks and counters, and *fleet items*
- * are its other records, such as agents, drains and the audit log. */
+ * The *numbers* are the table's clocks and counters, and *fleet items* are its other records, such as agents, drains
+ * and the audit log. */
 #include <string.h>
 
 #include "core/model/feature_version.h"

@@ -1,9 +1,6 @@
 /* hosts: read-only access to the lock table's agents and drains, grouped by host. A host is known if it has an agent or
  * a drain. server/service uses this for the host routes, and server/replica for heartbeats and boot ids. Results point
- * into the table, and are valid until its next change.
- *
- * An *agent* is the `baton agent` process that runs a host's jobs, and a *drain* is an admin's order that a host starts
- * no new runs. */
+ * into the table, and are valid until its next change. */
 #ifndef BATON_CORE_HOSTS_H
 #define BATON_CORE_HOSTS_H
 

@@ -3,11 +3,7 @@
  * produces, and should accept nothing else.
  *
  * One rule is not checked in general, because it would take an index that nothing else needs: that no fencing token
- * appears in two schedules. Such a duplicate is detected only if both grants take slots of the same group.
- *
- * An *image* is stored state as a plain struct, and *apply* is the code that applies committed log entries. A
- * *schedule* is everything that is stored under one lock name. Each grant of its lock starts a *run*, and an
- * *occurrence* is the name of the firing that the run is for. */
+ * appears in two schedules. Such a duplicate is detected only if both grants take slots of the same group. */
 #include "core/load.h"
 
 #include "core/commands/apply.h"
@@ -113,9 +109,9 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
            phase_is_sound(image, grant, numbers) && reboot_is_sound(grant, numbers);
 }
 
-/* Checks the *late outcome*, which a holder reported after the table had already ended its run. A revoked run that
- * still had its slot may have any outcome that a holder can report. The same holds for a run whose lock was already
- * gone, except that before feature version 4 only a success was recorded for it. */
+/* Checks the late outcome. A revoked run that still had its slot may have any outcome that a holder can report. The
+ * same holds for a run whose lock was already gone, except that before feature version 4 only a success was recorded
+ * for it. */
 static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, const struct table_image *numbers)
 {
     int late = run->late_outcome;
@@ -381,8 +377,8 @@ static bool floor_is_sound(const struct schedule_image *image)
     if (!image->has_floor) {
         return image->floor_s == 0 && image->floor_ns == 0;
     }
-    /* The floor is the newest instant whose occurrence was forgotten. So it must be an instant that an occurrence can
-     * name: in the years 0 to 9999, with a UTC offset of up to a day. */
+    /* The floor comes from a forgotten occurrence, so it must be an instant that an occurrence can name: in the years 0
+     * to 9999, with a UTC offset of up to a day. */
     return image->floor_s >= -62167219200 - 86400 && image->floor_s < 253402300800 + 86400 &&
            image->floor_ns < 1000000000u;
 }

@@ -3,9 +3,7 @@
  * unpacks its schedule into the table's draft, decides, and stores the draft with table_keep if anything has changed.
  * Only a bug or a lack of memory can make either step fail, and both abort the process (law 8).
  *
- * A *schedule* is everything that is stored under one lock name. The *state time* is the table's clock: each entry
- * carries the leader's cluster time, and the state time is the largest one that has been applied. The laws are listed
- * in ARCHITECTURE.md. */
+ * The laws are listed in ARCHITECTURE.md. */
 #include "core/lock_table.h"
 
 #include <stdlib.h>
@@ -98,7 +96,7 @@ static struct schedule_due second_due(const struct lock_table *table)
 }
 
 /* Ends a grant whose deadline has been reached, and frees its slot. A provisional grant that its holder has not
- * confirmed *lapses*: its run is abandoned, and uses up no attempt. */
+ * confirmed lapses: its run is abandoned, and uses up no attempt. */
 static void end_grant(struct lock_table *table, struct schedule_draft *draft, uint64_t token)
 {
     struct grant_image *grant = draft_find_grant(draft, token);

@@ -1,8 +1,7 @@
 /* lock_table: the replicated state machine, and the entry header of server/core.
  *
- * The table owns all replicated state: each schedule's grants (held locks), runs, occurrences, policy and timetable, as
- * well as groups, freezes, agents and the counter for fencing tokens. A schedule is everything that is stored under one
- * lock name.
+ * The table owns all replicated state: each schedule's grants, runs, occurrences, policy and timetable, as well as
+ * groups, freezes, agents and the counter for fencing tokens.
  *
  * Every node has its own table. For each committed log entry, replica/requests/apply.c calls lock_table_advance once,
  * and then lock_table_apply for each command. The log holds commands, not their results: apply is deterministic, so the
@@ -10,16 +9,9 @@
  * is an outcome too. The other functions serve reads, the leader's previews and snapshots. Unless a comment says
  * otherwise, call them on the event loop's thread.
  *
- * The table does no I/O, reads no clock, and knows nothing of Raft, JSON or the encoding (codec). Each entry carries
- * the leader's cluster time, and the table's *state time* is the largest such time that has been applied. A lock
- * expires when an entry moves the state time to its deadline or beyond, so it never expires between entries or by the
- * wall clock.
- *
- * A *firing* is a time at which a job is due, an *occurrence* is its name, and a *trigger* is an extra firing. The
- * *ledger* is a schedule's record of what became of each firing. A *freeze* (or pause) blocks new grants in a scope,
- * and a *drain* blocks them for one host. A *rolling job* runs on every host, and each host is a *participant* with its
- * own schedule JOB@HOST. A *round* is one firing of such a job, and a *turn* is one host's part of a round. The *agreed
- * time* is the wall-clock time of a majority of voters. */
+ * The table does no I/O, reads no clock, and knows nothing of Raft, JSON or the encoding (codec). Time reaches it only
+ * through the entries. A lock expires when an entry moves the state time to its deadline or beyond, so it never expires
+ * between entries or by the wall clock. */
 #ifndef BATON_CORE_LOCK_TABLE_H
 #define BATON_CORE_LOCK_TABLE_H
 
@@ -184,8 +176,8 @@ struct queue_names {
 };
 struct queue_names lock_table_queue_of(struct lock_table *table, const struct acquire_command *command);
 
-/* The timetables of an acquire's parents (the jobs in its `after`). From these, the leader computes which firing of
- * each parent the acquire depends on (struct parent_facts). A parent without a timetable has a plan whose hash is 0. */
+/* The timetables of an acquire's parents. From these, the leader computes which firing of each parent the acquire
+ * depends on (struct parent_facts). A parent without a timetable has a plan whose hash is 0. */
 struct parent_query {
     uint64_t hash; /* a hash of the parents' ids and timetables; never 0 */
     int64_t at_s;  /* the instant at which the parents are judged; 0: the acquire names no instant or trigger */
@@ -238,9 +230,8 @@ bool lock_table_next_timetable(struct lock_table *table, const struct list_query
  * most FIRINGS_MAX. */
 size_t lock_table_firings(struct lock_table *table, struct slice schedule_id, size_t max, struct firing_view *views);
 
-/* The next three functions read a timetable's plan, from which the leader builds ticks, the commands that open and
- * close firings. They unpack no schedule, and cost O(log n) for n timetables. They return false if there is no such
- * timetable. */
+/* The next three functions read a timetable's plan, from which the leader builds ticks. They unpack no schedule, and
+ * cost O(log n) for n timetables. They return false if there is no such timetable. */
 bool lock_table_plan(const struct lock_table *table, struct slice schedule_id, struct timetable_plan *plan);
 /* Finds the next timetable after `after_id` (absent: the first) in the order of schedule ids, for a sweep over all
  * timetables. */

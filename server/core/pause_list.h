@@ -1,6 +1,4 @@
-/* pause_list: reads the planned pauses that have not begun, a page at a time.
- *
- * A *planned pause* blocks new grants in a scope from a given start time. */
+/* pause_list: reads the planned pauses that have not begun, a page at a time. */
 #ifndef BATON_CORE_PAUSE_LIST_H
 #define BATON_CORE_PAUSE_LIST_H
 

@@ -1,8 +1,5 @@
 /* report: reads one row for each host of each rolling job, in the order of the ids JOB@HOST. server/service calls
- * report_reader_step until `is_done`. The caller owns the reader, and the table may change between two steps.
- *
- * A *rolling job* runs on every host. A *turn* is one host's part of one firing, and hosts with a lower *stage* take
- * theirs first. A *permit* is the permissions of the client's API token. */
+ * report_reader_step until `is_done`. The caller owns the reader, and the table may change between two steps. */
 #ifndef BATON_CORE_REPORT_H
 #define BATON_CORE_REPORT_H
 

@@ -2,8 +2,8 @@
  * cluster's first log entry.
  *
  * The old cluster may have granted locks after the state was saved, and these are unknown here. So fencing tokens
- * continue above any that it can have issued, and a *freeze* (a pause of all jobs) blocks new grants until such a lock
- * must have expired. Only the lock of a notifier, which sends alerts, is exempt. */
+ * continue above any that it can have issued, and a freeze of all jobs blocks new grants until such a lock must have
+ * expired. Only the lock of a notifier is exempt. */
 #include "core/ledger/lost_periods.h"
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"

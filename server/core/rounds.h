@@ -1,12 +1,8 @@
-/* rounds: reads the rounds of a rolling job from its hosts' ledgers, for the status routes of server/service. A round
- * is one firing on all hosts of the job, and a turn is one host's part in it. docs/reference/status.md has the rules.
+/* rounds: reads the rounds of a rolling job from its hosts' ledgers, for the status routes of server/service.
+ * docs/reference/status.md has the rules.
  *
  * A job may have thousands of hosts, so it is read in steps, and the table may change between them. The caller owns the
- * reader, which copies what it needs and never points into the table.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. The *ledger* is
- * a schedule's record of what became of each firing. A *trigger* is an extra firing that an admin has opened. Hosts
- * with a lower *stage* go first. */
+ * reader, which copies what it needs and never points into the table. */
 #ifndef BATON_CORE_ROUNDS_H
 #define BATON_CORE_ROUNDS_H
 
@@ -49,8 +45,7 @@ struct round_key {
 };
 
 /* The candidates for the round that a job's status shows as `whole_round`: `running` if there is one, and otherwise
- * `newest`. Both are rounds for all hosts, and not retries. A *retry* is a trigger for one host, or for the remaining
- * hosts of an earlier round. */
+ * `newest`. Both are rounds for all hosts, and not retries. */
 struct round_choice {
     struct round_key newest;
     struct round_key running; /* the newest round that is running */

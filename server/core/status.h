@@ -5,14 +5,7 @@
  * so that they don't stall the event loop; the caller owns the struct that holds their progress. Nothing here changes
  * replicated state, and the current time is an argument. Slices are valid until the table's next change.
  *
- * In a job's history, a *problem* is a firing or run that failed or was missed. A *note* is a warning that leaves the
- * job's state unchanged.
- *
- * A *rolling job* runs on every host, and each host is a *participant* with its own schedule JOB@HOST. A *round* is one
- * firing of such a job, and a *turn* is one host's part of a round. Hosts with a lower *stage* go first. In a *halt*,
- * the other hosts may not start, because one has failed or is down. A *trigger* is an extra firing that an admin has
- * opened. The *ledger* is a schedule's record of what became of each firing. A job's *parents* are the jobs in its
- * `after` key. A *drained* host starts no new runs. A *permit* is the permissions of the client's API token. */
+ * In a job's history, a *problem* is a firing or run that failed or was missed. */
 #ifndef BATON_CORE_STATUS_H
 #define BATON_CORE_STATUS_H
 
@@ -106,7 +99,7 @@ struct pending_run {
     bool may_be_waiting;          /* a next attempt is late without a known reason, and may or may not come */
 };
 
-/* What has become of the last *retry*, a trigger that follows a problem. See retry_state_of in status/retry.c. */
+/* What has become of the last trigger that followed a problem. See retry_state_of in status/retry.c. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
 /* The facts that decide whether status advises a trigger. For a job that is not rolling, only the fields up to `job`
@@ -266,8 +259,8 @@ struct job_notes {
     uint64_t early_lead_ms;
 };
 
-/* The causes of a job's problems, as an acknowledgement (`baton ack`) stores them: one hash for each pair of a cause
- * and a host. In a rolling job, each host with a problem adds its own causes. */
+/* The causes of a job's problems, as an acknowledgement stores them: one hash for each pair of a cause and a host. In a
+ * rolling job, each host with a problem adds its own causes. */
 struct job_causes {
     uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
     size_t n;
@@ -335,10 +328,10 @@ struct job_status {
     struct job_holder holders[LIMIT_SLOTS];
 };
 
-/* A rolling job's state is derived from its *parts*: its participants JOB@HOST, and the plain schedule JOB while a host
- * uses it. The job gets the worst state among the parts with the highest precedence. So a host that is drained, skips
- * the job or is paused decides the state only if no host is PRECEDENCE_COUNTED. A host with CAUSE_PARTICIPANT_DOWN, or
- * whose failure counts towards a halt, is PRECEDENCE_COUNTED even if it is drained or paused. */
+/* A rolling job's state is derived from its *parts*: its participants, and plain JOB while a host uses it. The job gets
+ * the worst state among the parts with the highest precedence. So a host that is drained, skips the job or is paused
+ * decides the state only if no host is PRECEDENCE_COUNTED. A host with CAUSE_PARTICIPANT_DOWN, or whose failure counts
+ * towards a halt, is PRECEDENCE_COUNTED even if it is drained or paused. */
 enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
