@@ -1,10 +1,9 @@
 /* advice: the actions that end a problem, as data. `baton status` prints each as a command line after "Next:".
  *
  * These actions are meant to be safe. They don't kill a run whose host may be alive, trigger a job that is already
- * waiting to run, or let a rolling job (one that runs on every host) go on past a missing host. A command with such a
- * risk is offered only as the *alternative*, together with a *purpose*: a phrase that says what the command will cause.
- * The same goes for a command that ends or overrides a pause or a drain, unless that pause or drain is itself what is
- * reported: see hold.h. */
+ * waiting to run, or let a rolling job go on past a missing host. A command with such a risk is offered only as the
+ * *alternative*, together with a *purpose*: a phrase that says what the command will cause. The same goes for a command
+ * that ends or overrides a pause or a drain, unless that pause or drain is itself what is reported: see hold.h. */
 #ifndef BATON_PROBLEMS_ADVICE_H
 #define BATON_PROBLEMS_ADVICE_H
 
@@ -40,7 +39,7 @@ bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: unk
 /* One command to advise, such as `baton trigger backup --wait`. Unused fields are absent or 0. */
 struct advised_action {
     enum advice_verb verb;
-    /* The command's arguments. `job` and `host` together mean JOB@HOST, that host's part of a rolling job. */
+    /* The command's arguments. `job` and `host` together mean the participant JOB@HOST. */
     struct slice job; /* a job's id, the scope of a freeze, or a prefix of such scopes */
     struct slice host;
     struct slice group;

@@ -38,9 +38,9 @@ static const struct {
                         {ADVISE_STATUS, .all = true}},
 };
 
-/* Adds a note (information that is not a fault) if the cluster is near this capacity limit, or a problem if it has
- * reached the limit. The entry names no job, and is shown even to a client whose API token covers only some jobs,
- * because the limit affects those jobs too. */
+/* Adds a note if the cluster is near this capacity limit, or a problem if it has reached the limit. The entry names no
+ * job, and is shown even to a client whose API token covers only some jobs, because the limit affects those jobs
+ * too. */
 static void cluster_add_capacity(const struct lock_table *table, enum capacity capacity, struct problem_list *list)
 {
     uint64_t permille = capacity_used_permille(table, capacity);

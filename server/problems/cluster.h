@@ -1,6 +1,5 @@
 /* cluster: the problems and notes in the replicated state that concern no single job or host, such as a capacity limit,
- * a restore or a failing notifier. It also has the notes about old pauses and drains. A *note* is an entry of GET
- * /status that is not a fault (problem.h). */
+ * a restore or a failing notifier. It also has the notes about old pauses and drains. */
 #ifndef BATON_PROBLEMS_CLUSTER_H
 #define BATON_PROBLEMS_CLUSTER_H
 

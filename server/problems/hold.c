@@ -1,5 +1,4 @@
-/* A *hold* is a pause of a job or a drain of a host that keeps the job from running again (hold.h). This file adapts
- * the job's *advice* to it: the commands that `baton status` suggests, and one riskier *alternative*. */
+/* Adapts a job's advice (advice.h) to a hold (hold.h). */
 #include "problems/hold.h"
 
 #include "problems/text.h"

@@ -1,4 +1,4 @@
-/* The problems and notes of a host and its agents. A *note* is an entry of GET /status that is not a fault. */
+/* The problems and notes of a host and its agents. */
 #include "problems/host.h"
 
 #include "core/model/instant.h"

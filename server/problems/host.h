@@ -1,5 +1,4 @@
-/* host: derives the problems and notes of a host and its agents from the facts that the service has collected. A *note*
- * is an entry of GET /status that is not a fault (problem.h). */
+/* host: derives the problems and notes of a host and its agents from the facts that the service has collected. */
 #ifndef BATON_PROBLEMS_HOST_H
 #define BATON_PROBLEMS_HOST_H
 

@@ -1,6 +1,5 @@
-/* The problem and the notes of a job in GET /status. A *note* is an entry that is not a fault. A problem's *root* is
- * the problem that caused it, and into which merge.c merges it. A *halt* keeps the hosts of a rolling job from
- * starting, because one host has failed or is down. */
+/* The problem and the notes of a job in GET /status. A problem's *root* is the problem that caused it, and into which
+ * merge.c merges it. */
 #include "problems/job.h"
 
 #include "core/model/instant.h"

@@ -1,6 +1,6 @@
-/* job: the problem and the notes of a job. A *note* is an entry of GET /status that is not a fault (problem.h).
- * core/status decides the job's state and its cause, and these functions add a code, a text and advice: the commands
- * that the operator should run. They are called while the response of GET /status is built. */
+/* job: the problem and the notes of a job. core/status decides the job's state and its cause, and these functions add a
+ * code, a text and advice: the commands that the operator should run. They are called while the response of GET /status
+ * is built. */
 #ifndef BATON_PROBLEMS_JOB_H
 #define BATON_PROBLEMS_JOB_H
 

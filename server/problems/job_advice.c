@@ -7,13 +7,8 @@
  *
  * The rules leave most pauses and drains to hold.c, which adapts the advice afterwards.
  *
- * A *trigger* is an extra firing, opened by `baton trigger`, and a *rerun* is a trigger that repeats an earlier firing
- * under its planned time. A *rolling job* runs on every host. A *round* is one firing of it, and a *turn* is one host's
- * part of a round. The job is *halted* while its other hosts may not start, because one has failed or is down. A
- * *canary* is a host in an earlier stage of a rolling job, which must run before the later stages.
- *
- * A *child* is a job with the key `after`, which names its *parents*. Its *ancestors* are those parents and the jobs
- * that they in turn wait for. */
+ * A *canary* is a host in an earlier stage of a rolling job. A job's *ancestors* are its parents and the jobs that they
+ * in turn wait for. */
 #include "problems/job.h"
 
 #define PURPOSE_OF_GOING_ON "To go on without that host, so that the other hosts run the job"

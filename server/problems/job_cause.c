@@ -1,8 +1,7 @@
 /* Builds the code and the text of a job's problem for GET /status, from the cause that core/status has derived.
  *
- * A *rolling job* runs on every host, and is *halted* while its other hosts may not start, because one has failed or is
- * down. A job that is run by a *script* has no agent: the script takes the lock over HTTP. A *retry* is a further run
- * after the one that failed or was missed. */
+ * A job that is run by a *script* has no agent: the script takes the lock over HTTP. In these texts, a retry is any
+ * further run after the one that failed or was missed. */
 #include <inttypes.h>
 
 #include "base/names.h"

@@ -1,5 +1,5 @@
 /* Builds this node's health report for the other cluster members, and combines all members' reports into one list. The
- * entries of a report are called *reasons*. Each is a problem, or a *note*, which is not a fault. */
+ * entries of a report are called *reasons*. Each is a problem, or a note. */
 #include "problems/members.h"
 
 #include <stdio.h>
@@ -121,8 +121,7 @@ void members_add_own_health(const struct health_facts *facts, struct node_hosts 
     problem_list_close(&own);
 }
 
-/* The health reports whose *reasons* (the problems and notes in a report) have been added to the list so far. This
- * node's own report is the first. */
+/* The health reports whose reasons have been added to the list so far. This node's own report is the first. */
 struct listed_reports {
     const struct frame_health *reports[LIMIT_MEMBERS + 1]; /* one more, since this node may not be a member yet */
     size_t n;

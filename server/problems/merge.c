@@ -1,6 +1,5 @@
 /* Merges problems into their root cause, so that GET /status shows the cause once. For example, a host that is down has
- * one entry, which names the jobs that it has stopped. Problems that an operator has acknowledged are not merged. A
- * *note* is an entry that is not a fault (problem.h). */
+ * one entry, which names the jobs that it has stopped. Problems that an operator has acknowledged are not merged. */
 #include "core/model/fleet.h"
 #include "core/status.h"
 #include "problems/problem.h"

@@ -1,5 +1,5 @@
-/* problem: the common record for everything that needs an operator's attention. A *problem* is a fault, such as a
- * failed job or a host that is down. A *note* is information that is not a fault.
+/* problem: the common record for everything that needs an operator's attention: the problems, such as a failed job or a
+ * host that is down, and the notes.
  *
  * The module keeps no state, and knows neither JSON nor HTTP. For GET /status, GET /health or a metrics scrape, the
  * service creates a list, has the functions in job.h, host.h, node.h and cluster.h fill it, and renders it. The `baton`

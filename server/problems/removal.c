@@ -1,4 +1,4 @@
-/* Lists the jobs that were removed from all hosts as *notes*: entries of GET /status that are not faults. */
+/* Lists the jobs that were removed from all hosts as notes. */
 #include "problems/removal.h"
 
 #define ALERT_AFTER_MS 20000u /* gives a job that is being moved time to appear on its new host */

@@ -1,5 +1,4 @@
-/* removal: the notes about jobs that were removed from all hosts. A *note* is an entry of GET /status that is not a
- * fault (problem.h). */
+/* removal: the notes about jobs that were removed from all hosts. */
 #ifndef BATON_PROBLEMS_REMOVAL_H
 #define BATON_PROBLEMS_REMOVAL_H
 
