@@ -1,10 +1,8 @@
 /* agent: the state of `baton agent`, and the functions that its source files share.
  *
  * One event loop (loop.c) owns all of this state. Other threads serve it: the *link* sends lock requests, the *sync
- * thread* declares timetables and follows the service's events, and *tasks* access the disk. A *pending* is a firing (a
- * due time of a job) that this host has not finished with. Its *checks* are the job's `only_if`, `skip_if` and `stage`
- * commands. The host *declines* a firing if a check rules it out or its `limit` is full. A *turn* is one host's part of
- * a firing of a rolling job (one that runs on every host). A turn is stored on disk to outlast a reboot.
+ * thread* declares timetables and follows the service's events, and *tasks* access the disk. A *pending* is a firing
+ * that this host has not finished with. A turn is stored on disk to outlast a reboot.
  *
  * The functions are grouped by file, and each file calls only the files listed before it. Details are at the
  * definitions. A function that returns a `uint64_t` returns the milliseconds until the loop must call it again, or
@@ -232,8 +230,8 @@ void legacy_ids_apply(struct agent *agent, struct load *load); /* `load` is a fi
 /* At startup: returns `config`. If the previous agent used legacy ids, closes it and returns a copy with those ids. */
 struct config *legacy_ids_restore(struct agent *agent, struct config *config);
 
-/* resume.c: after a reboot, continues this host's part of a rolling job (its turn), which `baton run` saved to disk
- * before the reboot. `record` is the name of the saved file, in the directory of lock records. */
+/* resume.c: after a reboot, continues this host's turn, which `baton run` saved to disk before the reboot. `record` is
+ * the name of the saved file, in the directory of lock records. */
 void agent_resume_turn(struct agent *agent, const char *record);
 
 /* notice.c: handles the notices that the sync thread sends to the loop. */

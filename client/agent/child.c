@@ -1,9 +1,8 @@
 /* The agent's side of a `baton run` process: starts it, handles the events that it sends over its socket (the
  * *channel*), and evaluates its exit.
  *
- * A *turn* is one host's part of a firing of a rolling job (a job that runs on every host), including any reboot.
- * `baton run` *stores* its turn on disk before a reboot, and a new process *resumes* it afterwards. The *sync
- * thread* (sync/sync.h) finds stored turns, and releases the locks of dead processes. */
+ * `baton run` *stores* its turn on disk before a reboot, and a new process *resumes* it afterwards. The *sync thread*
+ * (sync/sync.h) finds stored turns, and releases the locks of dead processes. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

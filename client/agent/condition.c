@@ -1,7 +1,5 @@
-/* Runs a firing's *checks* before its lock request: the job's `only_if` and `skip_if` commands, and its `stage`
- * command, whose output orders the hosts of a rolling job. The host *declines* the firing (does not run it for now) if
- * a check rules it out, or if the job's `limit` of concurrent commands is full. If the checks must be repeated once the
- * lock is granted, `baton run` does that. */
+/* Runs a firing's checks before its lock request, and declines the firing if a check rules it out or the job's `limit`
+ * of concurrent commands is full. If the checks must be repeated once the lock is granted, `baton run` does that. */
 #include <stdio.h>
 #include <sys/epoll.h>
 

@@ -1,9 +1,7 @@
 /* Builds what the agent sends to the service about its configuration: a timetable declaration for each job, and the
  * list of jobs in the heartbeat. The sync module does the sending.
  *
- * A *declaration* stores a job's timetable in the service, which can then report missed firings. The *heartbeat* is
- * the agent's periodic report about this host. A *kept* job is one that the host had before, but that an error in
- * its file keeps from loading. The *placeholder* is a fake job that reports such an error to older nodes. */
+ * The *placeholder* here is a fake job that reports an error in a file to older nodes. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

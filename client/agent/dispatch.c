@@ -1,10 +1,6 @@
 /* Carries out the step that each pending firing's state calls for (run/firing/firing.h), without blocking. condition.c
  * runs the checks, the link sends the requests, and a `baton run` process takes over each grant. Their results go back
- * into the state machine as events.
- *
- * A *pending* firing is a due time of a job that this host has not finished with. Its *checks* are the job's
- * `only_if`, `skip_if` and `stage` commands. The *link* (link.h) sends lock requests on background threads, and the
- * *sync thread* (sync/sync.h) declares the jobs' timetables to the service. */
+ * into the state machine as events. */
 #include <string.h>
 #include <sys/param.h>
 

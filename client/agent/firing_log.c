@@ -1,9 +1,5 @@
-/* Logs what happens to a firing (one due time of a job). A refusal is normal on all hosts but one, so it gets a low log
- * level. If a firing is at risk of running on no host at all, that is normally logged as a warning.
- *
- * A *decline* is this host's own decision not to run a firing: a *check* (a command such as `only_if` or `skip_if`) has
- * ruled it out, or the job's `limit` of concurrent commands is full. A *declaration* is the request in which the sync
- * thread, a background thread, sends a job's timetable to the service. */
+/* Logs what happens to a firing. A refusal is normal on all hosts but one, so it gets a low log level. If a firing is
+ * at risk of running on no host at all, that is normally logged as a warning. */
 #include <stdio.h>
 #include <string.h>
 

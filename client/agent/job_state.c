@@ -1,11 +1,5 @@
 /* Decides which firings of a job this host handles. The job's *plan* is its position in the timetable. When a firing
- * comes due, the host either drops it or *takes it up*, which means that it creates a `struct pending` for it.
- *
- * A firing is one due time of a job, and its *window* is how late it may start. A *declaration* sends a job's
- * timetable to the service. A *rolling* job runs on every host: one of its firings is a *round*, and one host's part
- * of a round is a *turn*. A *constraint* is a condition that the service enforces, such as a free slot in a group,
- * or the success of a *parent* job. A `limit` caps how many commands run at once on this host. A *pause* is an
- * operator's order that a job starts on no host, and a *drain* is one that a host starts no new runs. */
+ * comes due, the host either drops it or *takes it up*, which means that it creates a `struct pending` for it. */
 #include "agent/job_state.h"
 
 #include <stdio.h>
@@ -298,8 +292,7 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     return MIN(first_s, latest_s);
 }
 
-/* Whether an agent that has just started must read the ledger (the service's record of firings) before it requests this
- * firing. There are two cases:
+/* Whether an agent that has just started must read the ledger before it requests this firing. There are two cases:
  * - The job's windows overlap, so an older firing may still be open, and has to go first.
  * - The firing is late, and only the ledger can show what became of it before the agent started. A pause may have
  *   skipped it. Or it was waiting for a constraint or a `limit`, and has to keep waiting even if the host is drained.

@@ -3,11 +3,7 @@
  * This module decides which firings this host takes up, that is, creates a `struct pending` for. It starts no process,
  * logs nothing, and gets the time from its caller.
  *
- * A firing is one due time of a job, and its *window* is how late it may start. A *trigger* is an extra firing,
- * opened by `baton trigger`. A *declaration* sends a job's timetable to the service. A *rolling* job runs on every
- * host, and a *turn* is one host's part of one of its firings. A *constraint* is a condition that the service
- * enforces, such as a free slot in a group, or the success of a *parent* job. A `limit` caps how many commands run
- * at once on this host. */
+ * A `limit` caps how many commands run at once on this host. */
 #ifndef BATON_AGENT_JOB_STATE_H
 #define BATON_AGENT_JOB_STATE_H
 
@@ -140,7 +136,7 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
  * After a removal, it describes the firing in `miss` and returns true. Call it until it returns false. */
 bool job_state_declared(struct job_state *job_state, int64_t changed_ms, struct job_state_miss *miss);
 
-/* The progress of a firing that the ledger (the service's record of firings) shows as open or running. */
+/* The progress of a firing that the ledger shows as open or running. */
 enum job_state_progress {
     JOB_STATE_UNASKED,
     JOB_STATE_SERVICE_DOWN,

@@ -1,9 +1,8 @@
 /* Builds the command line, environment and descriptors of a `baton run` process, and starts it by executing the agent's
  * own binary again.
  *
- * The agent hands the process either a lock that was just granted, or a stored turn to resume. A *turn* is one
- * host's part of a firing of a rolling job (a job that runs on every host), including any reboot. It is stored on
- * disk before the reboot. A firing's *checks* are the job's `only_if`, `skip_if` and `stage` commands. */
+ * The agent hands the process either a lock that was just granted, or a stored turn to resume. A turn is stored on disk
+ * before the reboot. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -143,10 +142,9 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     return pid;
 }
 
-/* Sends the grant and its firing to the process. The grant may show that less of the firing's window (the time in which
- * it may start) is left than this host has computed, because the host's clock is behind or it learned of a manual
- * trigger late. The process then gets the shorter window. The window limits the checks after the grant, the job's
- * `retry`, and the wait for a reboot. */
+/* Sends the grant and its firing to the process. The grant may show that less of the firing's window is left than this
+ * host has computed, because the host's clock is behind or it learned of a manual trigger late. The process then gets
+ * the shorter window. The window limits the checks after the grant, the job's `retry`, and the wait for a reboot. */
 static bool send_grant(int channel, const struct agent *agent, const struct pending *pending, struct handover *handover)
 {
     struct firing firing = pending->firing;

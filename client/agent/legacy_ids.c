@@ -1,6 +1,6 @@
-/* Switches crontab lines between their current id and their *legacy id*, which releases up to 0.5.0 derived for some
- * lines (agent/crontab/crontab.h). A line uses its legacy id for exactly as long as the cluster has a timetable with
- * that id, since an older agent may still run the line under it.
+/* Switches crontab lines between their current id and their legacy id (agent/crontab/crontab.h). A line uses its legacy
+ * id for exactly as long as the cluster has a timetable with that id, since an older agent may still run the line under
+ * it.
  *
  * The sync thread looks for those timetables before it declares anything, when one of them changes, and for each firing
  * of such a line. That firing is *held*: it may not request its lock until the result is known. If the result differs

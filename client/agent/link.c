@@ -1,5 +1,5 @@
 /* Sends the agent's acquire requests in the background (link.h). The *batch thread* sends most of them, several in one
- * HTTP request. A *waiter* is a request that may wait in the service's queue, and has a thread of its own. */
+ * HTTP request. A waiter has a thread of its own. */
 #include "agent/link.h"
 
 #include <errno.h>

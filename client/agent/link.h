@@ -1,9 +1,8 @@
 /* link: sends the agent's acquire requests in the background.
  *
- * One thread sends the queued requests in batches, over a persistent connection. A request that may wait in the
- * service's queue (a *waiter*) gets its own thread and connection, so that it keeps its place there. A request that
- * returns an unused grant also gets its own. The threads know nothing of jobs and log nothing. Only the loop's thread
- * may call these functions. */
+ * One thread sends the queued requests in batches, over a persistent connection. A waiter gets its own thread and
+ * connection, so that it keeps its place there. A request that returns an unused grant also gets its own. The threads
+ * know nothing of jobs and log nothing. Only the loop's thread may call these functions. */
 #ifndef BATON_AGENT_LINK_H
 #define BATON_AGENT_LINK_H
 

@@ -1,6 +1,6 @@
 /* Applies the *notices* of the sync thread, which talks to the service in the background (sync/sync.h). Most concern
  * one job: the result of declaring its timetable to the service, a firing that is still open or that the service has
- * closed, or a *trigger*, which is an extra firing that `baton trigger` has opened. */
+ * closed, or a trigger. */
 #include <string.h>
 
 #include "agent/agent.h"
@@ -58,8 +58,8 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
-    /* The reason `frozen` means that either this job or a parent (a job in its `after` key) is paused. Only for a
-     * parent does the service add a message, so without a message the job itself is paused. */
+    /* The reason `frozen` means that either this job or a parent is paused. Only for a parent does the service add a
+     * message, so without a message the job itself is paused. */
     if (strcmp(notice->reason, "frozen") == 0 && !notice->has_message) {
         return JOB_STATE_PAUSED;
     }

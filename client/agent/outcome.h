@@ -1,9 +1,7 @@
 /* outcome: the result of an attempt to run a firing. It comes from the events of a `baton run` process, or from the
  * reply to the agent's own acquire request.
  *
- * A firing is one due time of a job. A *skip* means that this host did not start the firing's command. A *drained*
- * host is one that an operator has ordered to start no new runs. A *check* is a command such as `only_if`, which can
- * rule out a firing. A *parent* is a job in the `after` key, which has to succeed first. */
+ * A *skip* means that this host did not start the firing's command. */
 #ifndef BATON_AGENT_OUTCOME_H
 #define BATON_AGENT_OUTCOME_H
 

@@ -1,11 +1,4 @@
-/* The timing rules of a *pending*: a firing (one due time of a job) that this host has not finished with
- * (pending.h).
- *
- * A firing's *window* is how late it may start. A *trigger* is an extra firing, opened by `baton trigger`. A
- * firing's *checks* are the job's `only_if`, `skip_if` and `stage` commands. A *rolling* job runs on every host: one
- * of its firings is a *round*, and one host's part of a round is a *turn*. A *constraint* is a condition that the
- * service enforces, such as the success of a *parent* job. A *declaration* sends a job's timetable to the service.
- * It includes the constraints. */
+/* The timing rules of a pending firing (pending.h). */
 #include "agent/pending.h"
 
 #include <sys/param.h>

@@ -1,10 +1,5 @@
 /* pending: a firing that this agent has not finished with, together with the check, request or process of its current
- * step. run/firing/firing.h describes the states.
- *
- * A firing is one due time of a job, and its *window* is how late it may start. A *trigger* is an extra firing,
- * opened by `baton trigger`. A firing's *checks* are the job's `only_if`, `skip_if` and `stage` commands. A `limit`
- * caps how many commands run at once on this host. A *declaration* sends a job's timetable to the service. A *turn*
- * is one host's part of a firing of a rolling job (a job that runs on every host), including any reboot. */
+ * step. run/firing/firing.h describes the states. */
 #ifndef BATON_AGENT_PENDING_H
 #define BATON_AGENT_PENDING_H
 

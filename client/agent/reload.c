@@ -1,9 +1,7 @@
 /* Replaces the active configuration with a new one, either completely or not at all. A job that keeps its schedule id
  * keeps its state: running commands, pending firings and counters.
  *
- * A *pending* firing is a due time of a job that this host has not finished with. A job's *plan* is its position in
- * its timetable. The *holder* is this host's name in lock requests. A job's schedule id is JOB, or JOB@HOST if its
- * `hosts` key makes it run on every host. */
+ * A job's schedule id is JOB, or JOB@HOST if its `hosts` key makes it run on every host. */
 #include <errno.h>
 #include <search.h>
 #include <stdio.h>

@@ -1,10 +1,5 @@
 /* Builds the acquire request of a pending firing, with its idempotency key and its TTL, and interprets a refusal. Also
- * checks the jobs' TTLs for `baton agent --check`.
- *
- * A *pending* firing is a due time of a job that this host has not finished with. The *link* (link.h) sends the
- * requests in the background. A *policy* is the service's own settings for a schedule id. To *declare* a job is to
- * send its timetable and constraints to the service. A *constraint* makes the job wait, for example for a slot in a
- * *group*, or for the success of a *parent* job. */
+ * checks the jobs' TTLs for `baton agent --check`. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,6 @@
-/* A *turn* is one host's part of a firing of a rolling job (a job that runs on every host), including any reboot and
- * health check. Before a reboot, `baton run` stores its turn on disk (run/reboot.c). This file resumes such a turn by
- * starting a new `baton run` for it. The new process gets the job's current settings, and fails the turn if the job has
- * lost its `reboot_if`. */
+/* Before a reboot, `baton run` stores its turn on disk (run/reboot.c). This file resumes such a turn by starting a new
+ * `baton run` for it. The new process gets the job's current settings, and fails the turn if the job has lost its
+ * `reboot_if`. */
 #include <string.h>
 
 #include "agent/agent.h"

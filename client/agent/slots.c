@@ -50,8 +50,7 @@ static int compare_claims(const void *left, const void *right)
 }
 
 /* Whether the firing has reserved a slot, normally by sending a lock request. A firing that had to wait for a slot also
- * has a reservation while its checks (commands such as `only_if`) run. Otherwise jobs without checks would always take
- * the slot first. */
+ * has a reservation while its checks run. Otherwise jobs without checks would always take the slot first. */
 static bool has_reservation(const struct pending *pending)
 {
     const struct firing *firing = &pending->firing;

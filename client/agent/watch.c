@@ -1,14 +1,13 @@
-/* Decides when the agent reloads its configuration: after a signal, and when a crontab line must switch to or from the
- * id that older releases gave it (legacy_ids.c). If the files are watched, it also reloads once a file has changed and
- * then stayed the same for QUIET_POLLS polls, or a missing user account has appeared. The files are polled, because
- * that also detects renames, replaced symbolic links, and changes on network file systems.
+/* Decides when the agent reloads its configuration: after a signal, and when a crontab line must switch to or from its
+ * legacy id (legacy_ids.c). If the files are watched, it also reloads once a file has changed and then stayed the same
+ * for QUIET_POLLS polls, or a missing user account has appeared. The files are polled, because that also detects
+ * renames, replaced symbolic links, and changes on network file systems.
  *
  * Polls and loads run as tasks on other threads. Only one runs at a time, so the active configuration does not change
  * during either.
  *
- * A file's *stamp* is a string that changes when the file does. *Adopted* lines and files are those that `baton adopt`
- * has moved from cron to this agent. With *receipts*, the agent confirms to that command which of those files it
- * runs. */
+ * *Adopted* lines and files are those that `baton adopt` has moved from cron to this agent. With *receipts*, the agent
+ * confirms to that command which of those files it runs. */
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>

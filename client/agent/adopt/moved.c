@@ -1,7 +1,6 @@
-/* `baton adopt` moves a line from cron to the agent by commenting it out with ADOPT_MARK, and writing a file for it in
- * ADOPT_DIRECTORY. This module renders and reads those files, and pairs them with the lines of cron's files. A file's
- * first line names its *origin*, the cron file that it came from, and the file's name ends with the hash of the moved
- * line. The operator may edit everything else. */
+/* Renders and reads the files that `baton adopt` writes in ADOPT_DIRECTORY, one for each moved line, and pairs them
+ * with the lines of cron's files. A file's first line names its *origin*, the cron file that it came from, and the
+ * file's name ends with the hash of the moved line. The operator may edit everything else. */
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>

@@ -2,11 +2,8 @@
  * are defined in run/spec/keys.c, and the agent's own keys in keys.c of this folder. A `struct config` owns all memory
  * that it and its jobs point to.
  *
- * A *firing* is a time at which a job is due, and the job's *window* is how late a firing may start. A *rolling job*
- * runs on every host, not just on one.
- *
  * A file may contain secrets. Each error therefore has a full message, which stays on this host, and a redacted one
- * that the agent sends to the service (the baton cluster). */
+ * that the agent sends to the service. */
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H
 

@@ -2,8 +2,7 @@
  * a shell, and by default with a small environment, in its user's home directory.
  *
  * A *setting* is a KEY=VALUE in a `# baton:` or `# baton defaults:` comment. An *agent key*, such as `endpoints`,
- * configures the agent instead of a job. A *user's own crontab* is a file whose jobs a root agent runs with only that
- * user's rights. */
+ * configures the agent instead of a job. */
 #include <jansson.h>
 #include <pwd.h>
 #include <stdio.h>
@@ -382,7 +381,7 @@ static struct value *id_of_next_job(const struct reader *reader)
     return id != NULL ? id : value_get(&reader->settings, "job");
 }
 
-/* If releases up to 0.5.0 derive a different id for the next job, stores that *legacy id* in *legacy_id. If
+/* If releases up to 0.5.0 derive a different id for the next job, stores that legacy id in *legacy_id. If
  * options->legacy_ids lists it, it also becomes the job's id. This applies to an id that a `# baton:` comment sets too,
  * because `baton adopt` writes derived ids into such comments. */
 static bool choose_id(struct reader *reader, const struct crontab_item *item, const char **legacy_id)

@@ -1,8 +1,6 @@
-/* Reads one job: its schedule id (the name of its lock), its timetable and its time zone. Also checks that its
- * durations fit together.
+/* Reads one job: its schedule id, its timetable and its time zone. Also checks that its durations fit together.
  *
- * A *firing* is a time at which the job is due, and the *window* is how late a firing may start. The *margin* is a
- * reserve that is added to the job's estimated run time. "The service" is the baton cluster. */
+ * The *margin* is a reserve that is added to the job's estimated run time. */
 #include <search.h>
 #include <stdio.h>
 #include <string.h>

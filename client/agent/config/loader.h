@@ -4,9 +4,8 @@
  *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with job_keys.c, command.c, …
  *
  * The first error ends the attempt, which config.c may repeat without the faulty text. A function that fails returns
- * false or NULL, and has either called loader_fail or run out of memory. "The service" is the baton cluster, which
- * gets errors only in a redacted form, the *summary*. A *rolling job* runs on every host, and a *window* is how late a
- * job may start. A *user's own crontab* is a file whose jobs a root agent runs with only that user's rights. */
+ * false or NULL, and has either called loader_fail or run out of memory. The service gets errors only in a redacted
+ * form, the *summary*. */
 #ifndef BATON_AGENT_CONFIG_LOADER_H
 #define BATON_AGENT_CONFIG_LOADER_H
 
@@ -158,9 +157,8 @@ bool job_keys_check_values(struct loader *loader, const struct value *mapping);
 
 /* Fails if `defaults` has a key that only rolling jobs take, but no job is rolling. Call it after the last job. */
 bool job_keys_check_defaults(struct loader *loader, const struct value *defaults);
-/* Checks `after` for cycles, and gives each job without a timetable the timetable of a parent (a job in its `after`).
- * Call it once all jobs are read. With `include`, a job whose parents are all missing may be left without a
- * timetable. */
+/* Checks `after` for cycles, and gives each job without a timetable the timetable of a parent. Call it once all jobs
+ * are read. With `include`, a job whose parents are all missing may be left without a timetable. */
 bool parents_resolve(struct loader *loader);
 
 /* ---- identity.c, variables.c, command.c, job.c ---- */

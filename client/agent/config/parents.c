@@ -1,6 +1,5 @@
 /* The steps that need all jobs of the configuration: finds cycles in `after`, lets jobs inherit the timetable of a
- * parent (a job in their `after`), and rejects a job whose id equals JOB@HOST, the lock name of a job with `hosts:
- * each`. */
+ * parent, and rejects a job whose id equals JOB@HOST, the lock name of a job with `hosts: each`. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Recovers the agent's identity and connection settings from an invalid file, so that an agent that can't start can
- * still report the error to the service (the baton cluster). */
+ * still report the error to the service. */
 #include <stdio.h>
 #include <string.h>
 

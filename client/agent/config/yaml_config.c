@@ -5,8 +5,7 @@
  *
  * With `is_tolerant`, two errors omit only the affected job, because a change in another file can cause them:
  * - Another file has taken the job's name.
- * - The job inherits its timetable from a *parent* (a job in its `after`), and that parent is missing. is_edited
- *   describes an exception. */
+ * - The job inherits its timetable from a parent, and that parent is missing. is_edited describes an exception. */
 #include <glob.h>
 #include <jansson.h>
 #include <stdio.h>

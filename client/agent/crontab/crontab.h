@@ -62,13 +62,12 @@ bool crontab_parse_variable(char *line, const char **name, const char **value);
  * CRONTAB_SPLIT_EXTRA_BYTES bytes. */
 char *crontab_split_command(const char *command, char *line);
 
-/* Derives the schedule id (the lock's name) of a job: "cron.PROGRAM-HASH". Among identical lines, the second gets the
- * suffix "-2", the third "-3", and so on. The id depends only on the job's own line, `repeats` and `is_verbatim`. All
- * releases must derive the same id, or a fleet would run the job twice during an upgrade. The one exception is
- * described below. */
+/* Derives the schedule id of a job: "cron.PROGRAM-HASH". Among identical lines, the second gets the suffix "-2", the
+ * third "-3", and so on. The id depends only on the job's own line, `repeats` and `is_verbatim`. All releases must
+ * derive the same id, or a fleet would run the job twice during an upgrade. The one exception is described below. */
 void crontab_schedule_id(const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
 
-/* Releases up to 0.5.0 could take PROGRAM from the value of a variable, as in PW='secret' dump. Such a *legacy id* may
+/* Releases up to 0.5.0 could take PROGRAM from the value of a variable, as in PW='secret' dump. Such a legacy id may
  * reveal a secret, so it must not leave the host unless the cluster already has it.
  *
  * crontab_legacy_id converts `id`, which is "cron.PROGRAM-HASH" with the job's current PROGRAM and any HASH, to the

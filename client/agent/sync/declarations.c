@@ -1,7 +1,5 @@
-/* Declares the timetables of the agent's jobs to the service, and withdraws those of removed jobs. A *timetable* says
- * when a job is due, and each such time is a *firing*. With it, the service keeps a *ledger*, its record of what became
- * of each firing. A *declarer* is a host that has sent the timetable. This code runs on the sync thread (sync.h), and
- * "the loop" is the agent's event loop.
+/* Declares the timetables of the agent's jobs to the service, and withdraws those of removed jobs. This code runs on
+ * the sync thread (sync.h), and "the loop" is the agent's event loop.
  *
  * Each timetable is declared once per configuration, and again after the cluster was restored. The latest declaration
  * normally wins, so two hosts with different files would overwrite each other forever if they kept repeating theirs.
@@ -292,8 +290,8 @@ static void back_off_blocked(struct sync *sync, int cause, const char *text)
     declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
         /* The loop holds some firings back until it gets the job's SYNC_DECLARED, so send that despite the failure. A
-         * crontab line with a legacy id (an id from an older release; see legacy_lookup.c) must keep waiting until the
-         * lookup shows which id it has, unless the service has no ledger and can never show that. */
+         * crontab line with a legacy id (see legacy_lookup.c) must keep waiting until the lookup shows which id it has,
+         * unless the service has no ledger and can never show that. */
         if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
             struct baton_result result;
             int64_t cursor_s;

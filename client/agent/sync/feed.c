@@ -1,5 +1,5 @@
-/* Follows the service's event stream, and fetches the list of triggers. A *trigger* is an extra firing of a job, opened
- * by `baton trigger`. "The feed" means both the stream and these list requests.
+/* Follows the service's event stream, and fetches the list of triggers. "The feed" means both the stream and these list
+ * requests.
  *
  * A `triggered` event may be a replay, so it only causes a request for the list, which is authoritative. A node may
  * refuse the stream and a proxy may buffer it, so the responses to heartbeats carry the triggers too. The list is

@@ -1,6 +1,5 @@
 /* given_up: the firings that this host has given up while their windows are still open. The agent remembers them so
- * that it does not try them again after a restart. A *firing* is a time at which a job is due, and its *window* is how
- * late it may start.
+ * that it does not try them again after a restart.
  *
  * The service's record of firings can't provide this, because such a firing stays open for the other hosts. The set is
  * stored in given-up-NAME.json in the state directory. Only the agent's event loop uses it. */
@@ -19,7 +18,7 @@ struct given_up {
 };
 
 /* Identifies a firing. `planned_s` is part of the key because a cluster that was restored from a backup may use the
- * name of a trigger (an extra firing, from `baton trigger`) again, for another instant. */
+ * name of a trigger again, for another instant. */
 struct given_up_key {
     const char *holder;
     const char *schedule;

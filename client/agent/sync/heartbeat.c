@@ -1,5 +1,5 @@
 /* The thread that sends the agent's heartbeats, which tell the service that the agent is alive and which jobs it has
- * (its *report*). A *feature version* numbers the features that the cluster has enabled.
+ * (its *report*).
  *
  * The first heartbeat of a configuration has the full form, with the list of jobs. Later ones have the short form,
  * which only names the revision that the service returned for that report. If the service has lost that revision, it

@@ -2,8 +2,7 @@
  *
  * Heartbeats have a thread and a connection of their own, and that thread waits only for the service. So neither a long
  * list of timetables to declare nor a busy event loop makes the host look down. The thread publishes what it learns
- * from the responses as a `struct heartbeat_news`, which the sync thread (sync.h) reads when it has time. A *timetable*
- * says when a job is due, and a *trigger* is an extra firing, opened by `baton trigger`. */
+ * from the responses as a `struct heartbeat_news`, which the sync thread (sync.h) reads when it has time. */
 #ifndef BATON_AGENT_SYNC_HEARTBEAT_H
 #define BATON_AGENT_SYNC_HEARTBEAT_H
 

@@ -1,6 +1,5 @@
 /* Reads what happened to a schedule before this agent loaded it: which firings are still open, and since when the
- * cluster has known its id. The main source is the *ledger*, the service's record of the schedule's firings. A *firing*
- * is a time at which a job is due. */
+ * cluster has known its id. The main source is the ledger. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -45,8 +44,7 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
     }
 }
 
-/* Reads the timetable's *cursor*, its first firing that the service has not opened yet. `*cursor_s` is INT64_MAX if
- * there is no such firing, or no timetable. */
+/* Reads the timetable's cursor. `*cursor_s` is INT64_MAX if there is no such firing, or no timetable. */
 static enum baton_status read_cursor(struct sync *sync, const char *schedule, int64_t *cursor_s,
                                      struct baton_result *result)
 {

@@ -1,6 +1,5 @@
-/* Finds out for which *legacy ids* the cluster has a timetable. These are the schedule ids that releases up to 0.5.0
- * derived for some crontab lines (agent/crontab/crontab.h). A legacy id may contain a secret, so no request names it.
- * All timetables under its prefix are listed instead. */
+/* Finds out for which legacy ids the cluster has a timetable (agent/crontab/crontab.h). A legacy id may contain a
+ * secret, so no request names it. All timetables under its prefix are listed instead. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,13 +1,12 @@
 /* Cleans up orphaned locks, which no `baton run` looks after: an earlier agent started the job, or its `baton run` was
- * killed or has given up. Each lock has a *record*, a file in the state directory (run/record/record.h).
+ * killed or has given up. Each lock has a record in the state directory (run/record/record.h).
  *
  * Once the job's processes are provably gone, the lock is released as failed, with the same reason as if it had
  * expired. There are two exceptions. If the record notes a success, that is reported instead, however late. If the
  * record holds a *stored turn*, the agent's event loop ("the loop") resumes that turn.
  *
- * A *turn* is one host's part of a rolling job (a job that runs on every host), including any reboot. It is stored in
- * the record before the reboot. If that record is lost, and the service shows that the turn's command has ended, the
- * lock is released as failed. */
+ * A turn is stored in the record before the reboot. If that record is lost, and the service shows that the turn's
+ * command has ended, the lock is released as failed. */
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>

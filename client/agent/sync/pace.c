@@ -7,9 +7,9 @@ enum {
     HEARTBEAT_DOUBLINGS = 2,
     STREAM_RETRY_FIRST_MS = 500,
     STREAM_DOUBLINGS = 6,
-    /* The long delay between attempts to open the event stream, for an agent that gets its triggers (extra firings,
-     * from `baton trigger`) with the responses to heartbeats. Most agents of a large fleet never get a stream, and each
-     * attempt costs the node a TLS handshake. */
+    /* The long delay between attempts to open the event stream, for an agent that gets its triggers with the responses
+     * to heartbeats. Most agents of a large fleet never get a stream, and each attempt costs the node a TLS
+     * handshake. */
     STREAM_RETRY_RARE_MS = 600000,
     /* While heartbeats work, STREAM_RETRY_RARE_MS applies if a node has no room for the stream, or once every endpoint
      * has failed this many times. In an outage, the heartbeats normally count as failing before this number is reached,

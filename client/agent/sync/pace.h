@@ -1,6 +1,6 @@
 /* pace: computes the delays before the next heartbeat and before the next attempt to open the service's event stream.
- * The agent needs that stream mainly for *triggers*, the extra firings that `baton trigger` opens. The functions are
- * pure: the caller passes any random number as `draw`. */
+ * The agent needs that stream mainly for triggers. The functions are pure: the caller passes any random number as
+ * `draw`. */
 #ifndef BATON_AGENT_SYNC_PACE_H
 #define BATON_AGENT_SYNC_PACE_H
 

@@ -1,6 +1,5 @@
 /* Acts on the responses to heartbeats, on the sync thread (sync.h). It has the jobs' timetables declared to the service
- * again when necessary, and passes changes of state and triggers to the agent's event loop. A *firing* is a time at
- * which a job is due, and a *trigger* is an extra one, opened by `baton trigger`. */
+ * again when necessary, and passes changes of state and triggers to the agent's event loop. */
 #include <fnmatch.h>
 
 #include "agent/sync/sync_private.h"

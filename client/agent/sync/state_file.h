@@ -1,5 +1,5 @@
-/* state_file: chooses and writes the file in the state directory that lists the timetables (when each job is due) which
- * an agent has declared to the service.
+/* state_file: chooses and writes the file in the state directory that lists the timetables which an agent has declared
+ * to the service.
  *
  * Several agents may share the directory, so each has its own timetables-NAME.json. A running agent holds a lock on
  * timetables-NAME.json.lock, which contains the path of its configuration.

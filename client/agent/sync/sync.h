@@ -1,15 +1,12 @@
-/* sync: the agent's background requests to the service. It declares and withdraws timetables, reads each job's *ledger*
- * (the service's record of its firings) when the job is loaded, and follows the event stream for triggers and for
- * missed and failed firings. It also releases the locks of jobs whose processes are gone, and reports successes that a
- * `baton run` could not report itself.
+/* sync: the agent's background requests to the service. It declares and withdraws timetables, reads each job's ledger
+ * when the job is loaded, and follows the event stream for triggers and for missed and failed firings. It also releases
+ * the locks of jobs whose processes are gone, and reports successes that a `baton run` could not report itself.
  *
  * All of this happens on one thread, the sync thread, so a slow service never delays the agent's event loop or a
  * firing. The thread has no access to job states and logs nothing. It sends notices (`struct sync_notice`) to that
  * event loop ("the loop") instead. Heartbeats have a second thread (heartbeat.h).
  *
- * A *timetable* says when a job is due, and each such time is a *firing*. A *trigger* is an extra firing, opened by
- * `baton trigger`. A *turn* is one host's part of a rolling job (a job that runs on every host), including any reboot.
- * Before the reboot, the turn is *stored* in the lock's *record*, a file in the state directory. */
+ * Before a reboot, a turn is *stored* in the lock's record, in the state directory. */
 #ifndef BATON_AGENT_SYNC_SYNC_H
 #define BATON_AGENT_SYNC_SYNC_H
 

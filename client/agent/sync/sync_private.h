@@ -1,10 +1,7 @@
 /* The state and functions that the files of sync share. Between sync_open and sync_close, only the sync thread uses
  * them, unless a comment says otherwise. "The loop" is the agent's event loop.
  *
- * A *timetable* says when a job is due, and each such time is a *firing*. A *declarer* is a host that has sent the
- * timetable to the service, and the *ledger* is the service's record of the firings. A *trigger* is an extra firing,
- * opened by `baton trigger`. A *legacy id* is the schedule id that a release up to 0.5.0 gave to a crontab line. "The
- * feed" is the event stream and the requests for triggers (feed.c). */
+ * "The feed" is the event stream and the requests for triggers (feed.c). */
 #ifndef BATON_AGENT_SYNC_SYNC_PRIVATE_H
 #define BATON_AGENT_SYNC_SYNC_PRIVATE_H
 

@@ -1,5 +1,5 @@
-/* kept_output: deletes the stored job output (`keep_output`) that is not needed any more, in a *task*, a thread of its
- * own (task.h), whose result nothing needs. */
+/* kept_output: deletes the stored job output (`keep_output`) that is not needed any more, in a task (task.h) whose
+ * result is not used. */
 #ifndef BATON_AGENT_TASKS_KEPT_OUTPUT_H
 #define BATON_AGENT_TASKS_KEPT_OUTPUT_H
 

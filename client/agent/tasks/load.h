@@ -1,6 +1,5 @@
 /* load: one reload of the agent's configuration files. A `struct load` owns all the data that this needs, so it can run
- * on a thread of its own (task.h). A *legacy id* is the schedule id that a release up to 0.5.0 gave to a crontab
- * line. */
+ * on a thread of its own (task.h). */
 #ifndef BATON_AGENT_LOAD_H
 #define BATON_AGENT_LOAD_H
 

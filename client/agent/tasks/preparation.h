@@ -1,5 +1,5 @@
-/* preparation: looks up a job's user account and reads its environment file, in a *task*, a thread of its own (task.h).
- * The job's checks (commands such as `only_if`) and its `on_failure` command need both before they can start. */
+/* preparation: looks up a job's user account and reads its environment file, in a task (task.h). The job's checks and
+ * its `on_failure` command need both before they can start. */
 #ifndef BATON_AGENT_PREPARATION_H
 #define BATON_AGENT_PREPARATION_H
 

@@ -1,5 +1,4 @@
-/* Handles errors in crontabs and included files (file_errors.h). A *kept* job is one that the host had before, but
- * that such an error keeps from loading. The *heartbeat* is the agent's periodic report to the service. */
+/* Handles errors in crontabs and included files (file_errors.h). */
 #include "agent/warnings/file_errors.h"
 
 #include <fnmatch.h>

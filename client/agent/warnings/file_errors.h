@@ -3,8 +3,8 @@
  *
  * The heartbeat reports the error as a problem of the host. If the error keeps a job that the host had before from
  * being loaded, that job is *kept*: the heartbeat lists it as unable to start, and its timetable is not withdrawn. So a
- * rolling job (one that runs on every host) waits for this host instead of going on without it. Across a restart, the
- * jobs' ids are kept but never their commands, because jobs can write to the state directory. */
+ * rolling job waits for this host instead of going on without it. Across a restart, the jobs' ids are kept but never
+ * their commands, because jobs can write to the state directory. */
 #ifndef BATON_AGENT_WARNINGS_FILE_ERRORS_H
 #define BATON_AGENT_WARNINGS_FILE_ERRORS_H
 
