@@ -1,5 +1,5 @@
 /* baton adopt: parses the command line, and determines which crontab lines the operator wants to move from cron to the
- * agent, which is baton's replacement for cron. The agent gets one file in ADOPT_DIRECTORY for each moved line. */
+ * agent. The agent gets one file in ADOPT_DIRECTORY for each moved line. */
 #include "cli/adopt/command.h"
 
 #include <fcntl.h>

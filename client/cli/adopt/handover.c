@@ -1,6 +1,6 @@
-/* Moves crontab lines between cron and the agent, which is baton's replacement for cron. A line changes hands in the
- * middle of a minute. By then, whichever of the two has the line has started this minute's jobs, and both have time to
- * reload before the next minute. Updating lines that the agent already has needs no such wait.
+/* Moves crontab lines between cron and the agent. A line changes hands in the middle of a minute. By then, whichever of
+ * the two has the line has started this minute's jobs, and both have time to reload before the next minute. Updating
+ * lines that the agent already has needs no such wait.
  *
  * The agent is started first, without the lines. If it had a line at startup, it would repeat the execution that cron
  * started last, whereas a line that is added by a reload first runs when it is next due. A line is disabled in cron's

@@ -1,5 +1,5 @@
-/* handover: moves the crontab lines that the operator has chosen from cron's files to those of the agent, which is
- * baton's replacement for cron, and back. Functions that return false have printed the reason. */
+/* handover: moves the crontab lines that the operator has chosen from cron's files to those of the agent, and back.
+ * Functions that return false have printed the reason. */
 #ifndef BATON_CLI_ADOPT_HANDOVER_H
 #define BATON_CLI_ADOPT_HANDOVER_H
 

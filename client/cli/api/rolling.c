@@ -1,5 +1,4 @@
-/* Reads the data of a rolling job, which runs on each of its hosts. Each time that the job is due starts a round, and
- * one host's part of a round is its turn. */
+/* Reads a rolling job's participants and rounds (see rolling.h). */
 #include "cli/api/rolling.h"
 
 #include "cli/api/listing.h"

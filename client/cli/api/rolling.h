@@ -1,7 +1,4 @@
-/* rolling: a rolling job runs on each of its hosts, by default one at a time. It has one schedule, JOB@HOST, for each
- * host, and such a schedule is called a participant. Each time that the job is due (a firing) starts a round, and one
- * host's part of a round is its turn. These functions read the participants and the job's rounds, so that commands can
- * show them as one job. */
+/* rolling: reads a rolling job's participants and rounds, so that commands can show them as one job. */
 #ifndef BATON_CLI_API_ROLLING_H
 #define BATON_CLI_API_ROLLING_H
 

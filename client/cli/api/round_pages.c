@@ -1,5 +1,4 @@
-/* Reads the rounds of a rolling job, which runs on each of its hosts. A firing is a time at which a job is due, or an
- * extra execution that an operator has opened (a trigger). A round is one firing across the job's hosts. */
+/* Reads the rounds of a rolling job (see round_pages.h). */
 #include "cli/api/round_pages.h"
 
 #include <stdlib.h>

@@ -1,6 +1,4 @@
-/* round_pages: reads all retained rounds of a rolling job, newest first, one page at a time. A rolling job runs on each
- * of its hosts. A firing is a time at which a job is due, and is named by its occurrence. A round is one firing of a
- * rolling job, across its hosts. */
+/* round_pages: reads all retained rounds of a rolling job, newest first, one page at a time. */
 #ifndef BATON_CLI_API_ROUND_PAGES_H
 #define BATON_CLI_API_ROUND_PAGES_H
 

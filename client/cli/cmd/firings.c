@@ -1,7 +1,4 @@
-/* baton firings: lists a job's firings, which are the times at which it was due, with their results. A rolling job runs
- * on each of its hosts, and gets one row per round: one firing across all these hosts.
- *
- * A firing's name is its occurrence. A rerun is an extra firing that repeats a past one. */
+/* baton firings: lists a job's firings with their results. A rolling job gets one row per round. */
 #include "cli/api/listing.h"
 #include "cli/api/rolling.h"
 #include "cli/api/suggest.h"

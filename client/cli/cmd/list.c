@@ -212,8 +212,8 @@ static void runs_print(struct request *request, const char *id, uint64_t limit, 
     json_t *response = runs_read(request, id, limit);
     json_t *runs = json_object_get(response, "runs");
     json_t *participants = rolling_participants(request, id);
-    /* `id` may be a rolling job that was removed. The runs of such a job belong to one schedule JOB@HOST per host (its
-     * participants), which can then be found only in the job's history. */
+    /* `id` may be a rolling job that was removed. The runs of such a job belong to its participants, which can then be
+     * found only in the job's history. */
     if (json_array_size(participants) == 0 && json_array_size(runs) == 0) {
         rolling_add_former_participants(request, id, participants);
     }

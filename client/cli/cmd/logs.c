@@ -1,9 +1,5 @@
 /* baton logs: prints a run's output from this host's archive (`keep_output`). The service does not store the output. It
- * is queried only to identify the run and the host that ran it.
- *
- * A firing is a time at which a job is due, or an extra execution that `baton trigger` opens. A run is one attempt at a
- * firing. A rolling job runs on each of its hosts: one of its firings is a round, and one host's part of a round is a
- * turn. */
+ * is queried only to identify the run and the host that ran it. */
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -35,7 +31,7 @@ struct search {
     struct logs_time time; /* the value of --firing */
     bool follows;
     /* Whether to ignore the output files of schedules named JOB@NAME. They belong to this job only if it is a rolling
-     * job, which has a schedule JOB@HOST for each host. */
+     * job. */
     bool is_exact;
     char own_directory[PATH_MAX];
     const char *kept_in; /* the state directory with the job's newest output; NULL if there is none */

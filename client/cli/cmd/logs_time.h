@@ -1,6 +1,5 @@
-/* logs_time: selects the run that the value of `baton logs --firing` refers to. A firing is a time at which a job is
- * due, or an extra execution that `baton trigger` opens. A run is one attempt at a firing. A "record" here is the JSON
- * object of a firing, as the service returns it, or of a run that `logs_add_attempts` has added. */
+/* logs_time: selects the run that the value of `baton logs --firing` refers to. A "record" here is the JSON object of a
+ * firing, as the service returns it, or of a run that `logs_add_attempts` has added. */
 #ifndef BATON_CLI_CMD_LOGS_TIME_H
 #define BATON_CLI_CMD_LOGS_TIME_H
 
@@ -19,8 +18,7 @@ enum logs_match {
     MATCH_NONE,
     MATCH_ENDED,
     MATCH_STARTED,
-    /* A rerun, which is a trigger that repeats a past firing, also gets `MATCH_PLANNED` by that firing's planned
-     * time. */
+    /* A rerun also gets `MATCH_PLANNED` by the planned time of the firing that it repeats. */
     MATCH_PLANNED,
     MATCH_COPIED, /* the value is the start time exactly as `baton history` prints it, on a terminal or in a pipe */
     MATCH_NAMED,  /* the value is not a time, but the name of the record's trigger, such as trigger-7 */

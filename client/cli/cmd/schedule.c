@@ -1,5 +1,4 @@
-/* baton schedule: dispatches the subcommands that manage a job's policy (its settings in the service) and its timetable
- * (when it is due). */
+/* baton schedule: dispatches the subcommands that manage a job's policy and its timetable. */
 #include "cli/schedule/schedule.h"
 
 #include "cli/cmd/command.h"

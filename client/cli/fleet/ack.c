@@ -22,7 +22,7 @@ static bool cluster_takes_acks(struct request *request)
 
 /* Sends `method` to the job's ack route. Returns the response, or NULL after reporting an error. If `covered` is not
  * NULL, it receives three fields from the job's status: the problem's cause, the failed hosts, and for a rolling job
- * the text that summarizes its round (one firing on all of its hosts). */
+ * the text that summarizes its round. */
 static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
 {
     json_t *job = cluster_takes_acks(request) ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;

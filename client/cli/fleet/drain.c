@@ -1,4 +1,4 @@
-/* baton drain and undrain. A drain is an admin's order that a host starts no new runs. Its running jobs go on. */
+/* baton drain and undrain. A drain doesn't stop the host's running jobs. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,5 @@
-/* firing_name: parses the value of --firing. A firing is one time at which a job is due. `baton status` and alerts name
- * a planned firing by its planned time, and a trigger (an extra firing that an admin has opened) as trigger-N, so both
- * forms are accepted. */
+/* firing_name: parses the value of --firing. `baton status` and alerts name a planned firing by its planned time, and a
+ * trigger as trigger-N, so both forms are accepted. */
 #ifndef BATON_CLI_FLEET_FIRING_NAME_H
 #define BATON_CLI_FLEET_FIRING_NAME_H
 

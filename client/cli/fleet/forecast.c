@@ -1,9 +1,7 @@
-/* Lists the coming firings (the times at which jobs are due) for `baton next`. A min-heap holds the listed jobs,
- * ordered by their next firing. A round is one firing of a rolling job, which runs on each of its hosts.
+/* Lists the coming firings for `baton next`. A min-heap holds the listed jobs, ordered by their next firing.
  *
- * The slots of a concurrency group limit how many of its jobs may run at once. A firing "meets" other jobs of its group
- * if their runs overlap with it and take all of the group's slots. Meetings are computed from the timetables and not
- * from the heap, so firings that are not listed count too. */
+ * A firing "meets" other jobs of its group if their runs overlap with it and take all of the group's slots. Meetings
+ * are computed from the timetables and not from the heap, so firings that are not listed count too. */
 #include "cli/fleet/forecast.h"
 
 #include <stdlib.h>

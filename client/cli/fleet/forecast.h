@@ -1,6 +1,5 @@
-/* forecast: lists the coming firings (the times at which jobs are due) in chronological order, and finds those that
- * compete for the slots of a concurrency group. A group's slots limit how many of its jobs may run at once. The only
- * I/O is reading time zone files. */
+/* forecast: lists the coming firings in chronological order, and finds those that compete for the slots of a
+ * concurrency group. The only I/O is reading time zone files. */
 #ifndef BATON_CLI_FLEET_FORECAST_H
 #define BATON_CLI_FLEET_FORECAST_H
 
@@ -26,10 +25,10 @@ struct forecast;
 
 struct forecast *forecast_open(const struct forecast_options *options);
 
-/* Adds `job`, an item of GET /status, to the forecast. A job without a timetable is ignored. For a rolling job, which
- * runs on each of its hosts, `least_turns` is the minimum number of batches in which the hosts run. The group's slots
- * impose that minimum, even if the job's `parallel` allows more hosts at once. Returns false, with the reason in `why`,
- * if the job's timetable cannot be evaluated on this host. */
+/* Adds `job`, an item of GET /status, to the forecast. A job without a timetable is ignored. For a rolling job,
+ * `least_turns` is the minimum number of batches in which the hosts run. The group's slots impose that minimum, even if
+ * the job's `parallel` allows more hosts at once. Returns false, with the reason in `why`, if the job's timetable
+ * cannot be evaluated on this host. */
 bool forecast_add(struct forecast *forecast, const json_t *job, int64_t least_turns, char *why, size_t why_size);
 
 /* Returns the next firing as a new object, or NULL if none is left. Add all jobs before the first call. */

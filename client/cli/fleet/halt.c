@@ -1,6 +1,4 @@
-/* Ends the halt of a rolling job, which runs on each of its hosts. Such a job is halted when its other hosts may not
- * start, because one host has failed or is down. A participant is one host of a rolling job, and has its own schedule,
- * JOB@HOST. */
+/* Ends the halt of a rolling job. */
 #include "cli/fleet/halt.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* baton history: a job's firings (the times at which it was due) and the admins' actions on the job, in one table. */
+/* baton history: a job's firings and the admins' actions on the job, in one table. */
 #include "cli/fleet/history.h"
 
 #include <stdlib.h>

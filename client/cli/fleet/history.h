@@ -1,6 +1,5 @@
-/* history: the functions that the files of `baton history` share. A firing is one time at which a job is due. A run is
- * one attempt at a firing, or any other holding of the job's lock. A round is one firing of a rolling job, which runs
- * on each of its hosts.
+/* history: the functions that the files of `baton history` share. A run here is an attempt at a firing, or any other
+ * holding of the job's lock.
  *
  * A row is the service's JSON object for a firing, a run or an admin's action, with these fields added: `kind`
  * ("firing", "run" or "action"), `result`, `note`, and where they are known `at`, `host`, `lateness_ms` and

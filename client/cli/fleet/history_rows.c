@@ -1,6 +1,4 @@
-/* Builds the rows of `baton history` (see history.h). A firing is one time at which a job is due. A run is one attempt
- * at a firing, or any other holding of the job's lock. A round is one firing of a rolling job, which runs on each of
- * its hosts. */
+/* Builds the rows of `baton history` (see history.h). */
 #include "cli/fleet/history.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* baton history --since: prints a summary row for each job, with its successes, problems and durations. These are
- * computed from the rows of the job's history (see history.h). A firing is one time at which a job is due. */
+ * computed from the rows of the job's history (see history.h). */
 #include <stdlib.h>
 
 #include "cli/api/rolling.h"

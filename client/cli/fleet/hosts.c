@@ -1,5 +1,4 @@
-/* baton hosts and host rm. A host is a machine that runs jobs, and an agent is a `baton agent` process that starts them
- * there. One host can have several agents. */
+/* baton hosts and host rm. One host can have several agents. */
 #include <stdlib.h>
 #include <sys/param.h>
 #include <time.h>

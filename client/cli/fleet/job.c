@@ -1,6 +1,4 @@
-/* Prints the status of one job. A firing is one time at which a job is due. A rolling job runs on each of its hosts.
- * One firing of it is a round, and one host's part of a round is a turn. A rolling job is halted when its other hosts
- * may not start, because one host has failed or is down. */
+/* Prints the status of one job. */
 #include "cli/fleet/job.h"
 
 #include <stdlib.h>

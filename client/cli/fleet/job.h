@@ -5,7 +5,7 @@
 #include "cli/api/request.h"
 
 /* Prints the status of the job that the command's argument names. Sets exit code 1 if the job has a problem that no
- * admin has acknowledged, or if `is_strict` is set and the status has a note (a warning that is not a problem). */
+ * admin has acknowledged, or if `is_strict` is set and the status has a note. */
 void fleet_job_show(struct request *request, bool is_strict);
 
 #endif

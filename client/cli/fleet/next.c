@@ -1,5 +1,4 @@
-/* baton next: lists the coming firings (the times at which jobs are due) of all jobs, or of one. A round is one firing
- * of a rolling job, which runs on each of its hosts. */
+/* baton next: lists the coming firings of all jobs, or of one. */
 #include <stdlib.h>
 #include <time.h>
 

@@ -1,6 +1,4 @@
-/* Predicts the next round of a rolling job. A rolling job runs on each of its hosts. One firing of it is a round, and
- * one host's part of a round is a turn. A host's window is how late it may start. An admin's pause holds back a job,
- * and a drain holds back a host.
+/* Predicts the next round of a rolling job.
  *
  * The hosts of a round run in stages, lowest first, and by rank within a stage. The service supplies each host's stage
  * and rank. This file works out how pauses and drains will affect each host, and passes the turns to round_timing.c,

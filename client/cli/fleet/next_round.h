@@ -1,5 +1,4 @@
-/* next_round: predicts the next round of a rolling job, assuming that the state of its hosts doesn't change. A rolling
- * job runs on each of its hosts. One firing of it is a round, and one host's part of a round is a turn. */
+/* next_round: predicts the next round of a rolling job, assuming that the state of its hosts doesn't change. */
 #ifndef BATON_CLI_FLEET_NEXT_ROUND_H
 #define BATON_CLI_FLEET_NEXT_ROUND_H
 

@@ -1,5 +1,5 @@
-/* baton pause, resume and stop. A pause is an admin's order that a job starts on no host. The API calls it a freeze,
- * whose scope is a job, one host of a rolling job (JOB@HOST), or a prefix followed by `*`. */
+/* baton pause, resume and stop. The scope of a pause is a job, one host of a rolling job (JOB@HOST), or a prefix
+ * followed by `*`. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>

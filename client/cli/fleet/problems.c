@@ -1,4 +1,4 @@
-/* Collects and prints the entries of `baton status`: its problems, and its notes, which are only warnings. */
+/* Collects and prints the entries of `baton status`: its problems and its notes. */
 #include "cli/fleet/problems.h"
 
 #include <string.h>

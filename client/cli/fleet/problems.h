@@ -1,7 +1,7 @@
-/* problems: collects and prints the problems and notes of `baton status`. A note is a warning that is not a problem.
- * The service computes almost all entries. This module adds what the client finds with its own health checks: endpoints
- * that fail, and the health of any node that the service's list doesn't cover. For a node of version 0.5.0, which lists
- * no problems, it gets them from legacy_status.h. */
+/* problems: collects and prints the problems and notes of `baton status`. The service computes almost all entries. This
+ * module adds what the client finds with its own health checks: endpoints that fail, and the health of any node that
+ * the service's list doesn't cover. For a node of version 0.5.0, which lists no problems, it gets them from
+ * legacy_status.h. */
 #ifndef BATON_CLI_FLEET_PROBLEMS_H
 #define BATON_CLI_FLEET_PROBLEMS_H
 

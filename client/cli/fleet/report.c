@@ -1,5 +1,4 @@
-/* baton report: each host's last success, result and reboot in rolling jobs. A rolling job runs on each of its hosts,
- * and one host's part of a firing is its turn. */
+/* baton report: each host's last success, result and reboot in rolling jobs. */
 #include <string.h>
 
 #include "base/clock.h"

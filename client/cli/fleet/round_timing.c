@@ -1,5 +1,4 @@
-/* Simulates a round. A rolling job runs on each of its hosts. One firing of it is a round, and one host's part of a
- * round is a turn. The hosts are divided into stages, which run lowest first.
+/* Simulates a round. The hosts are divided into stages, which run lowest first.
  *
  * Time jumps from one change to the next: the end of a turn, of the delay after a turn (`pause_ms`), or of an admin's
  * pause or drain that holds a host back. At each such moment, every host that is allowed to start does so. */

@@ -1,6 +1,5 @@
-/* round_timing: computes when each host of a round will start, assuming that all turns take equally long. A rolling job
- * runs on each of its hosts. One firing of it is a round, and one host's part of a round is a turn. This module does no
- * I/O. All times count from the beginning of the round. */
+/* round_timing: computes when each host of a round will start, assuming that all turns take equally long. This module
+ * does no I/O. All times count from the beginning of the round. */
 #ifndef BATON_CLI_FLEET_ROUND_TIMING_H
 #define BATON_CLI_FLEET_ROUND_TIMING_H
 

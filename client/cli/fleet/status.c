@@ -1,5 +1,4 @@
-/* baton status: prints a summary line, the problems, the notes (warnings that are not problems), and then the jobs
- * without problems. */
+/* baton status: prints a summary line, the problems, the notes, and then the jobs without problems. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,8 +1,4 @@
-/* status_item: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. A
- * note is a warning that is not a problem.
- *
- * A round is one firing of a rolling job, which runs on each of its hosts. A rolling job is halted when its other hosts
- * may not start, because one host has failed or is down. */
+/* status_item: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. */
 #ifndef BATON_CLI_FLEET_STATUS_ITEM_H
 #define BATON_CLI_FLEET_STATUS_ITEM_H
 

@@ -1,8 +1,4 @@
-/* baton trigger: opens an extra firing of a job, and warns about the usual obstacles to its start. A firing is one time
- * at which a job is due. A rerun (--firing) is a trigger that repeats a past firing.
- *
- * A round is one firing of a rolling job, which runs on each of its hosts. A rolling job is halted when its other hosts
- * may not start, because one host has failed or is down. */
+/* baton trigger: opens an extra firing of a job, and warns about the usual obstacles to its start. */
 #include "cli/fleet/trigger.h"
 
 #include <stdlib.h>

@@ -1,5 +1,4 @@
-/* trigger: the steps of `baton trigger` before and after it opens an extra firing, which makes the job due now. The job
- * is the command's argument. */
+/* trigger: the steps of `baton trigger` before and after it opens the trigger. The job is the command's argument. */
 #ifndef BATON_CLI_FLEET_TRIGGER_H
 #define BATON_CLI_FLEET_TRIGGER_H
 

@@ -1,9 +1,7 @@
-/* trigger --firing: finds the past firing to rerun. A firing is one time at which a job is due. Its name is its
- * occurrence.
+/* trigger --firing: finds the past firing to rerun.
  *
- * Two sources are searched, because neither is complete. The ledger, which is the service's record of the job's
- * firings, drops old entries. The present timetable gives any planned time, but not those of the job's earlier
- * timetables. */
+ * Two sources are searched, because neither is complete. The ledger drops old entries. The present timetable gives any
+ * planned time, but not those of the job's earlier timetables. */
 #include <sys/param.h>
 #include <time.h>
 

@@ -1,9 +1,5 @@
-/* trigger --wait: waits for the result of the extra firing that `baton trigger` has opened. It polls the job's recorded
- * firings, because the event stream can have gaps after a failover.
- *
- * A firing's window is how late it may start. A rolling job runs on each of its hosts. One firing of it is a round, and
- * one host's part of a round is a turn. A rolling job is halted when its other hosts may not start, because one host
- * has failed or is down. */
+/* trigger --wait: waits for the result of the trigger that `baton trigger` has opened. It polls the job's recorded
+ * firings, because the event stream can have gaps after a failover. */
 #include <string.h>
 #include <sys/param.h>
 

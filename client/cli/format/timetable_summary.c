@@ -144,7 +144,7 @@ json_t *firing_summary(const struct output *output, json_t *firing)
     text_set(summary, "link", text);
     phrase(output, note, summary, text, sizeof text);
     text_set(summary, "note", text);
-    /* Only a round, which is one firing of a rolling job on all of its hosts, has "text". */
+    /* Only a round has "text". */
     if (!output->is_terminal && json_is_string(json_object_get(firing, "text"))) {
         static const struct part round[] = {
             {"", "text", SHOW_TEXT, ""}, {"", "message", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};

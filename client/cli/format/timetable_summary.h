@@ -1,5 +1,5 @@
-/* timetable_summary: flattens the nested JSON objects of timetables and firings into text fields that show.h can print.
- * A timetable says when a job is due, and each such time is a firing. */
+/* timetable_summary: flattens the nested JSON objects of timetables and firings into text fields that show.h can
+ * print. */
 #ifndef BATON_CLI_FORMAT_TIMETABLE_SUMMARY_H
 #define BATON_CLI_FORMAT_TIMETABLE_SUMMARY_H
 

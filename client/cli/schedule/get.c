@@ -1,5 +1,4 @@
-/* baton schedule get, and the printing of a schedule, which `baton schedule set` also uses. A schedule can have a
- * policy (an admin's settings for its lock) and a timetable (when the job is due). */
+/* baton schedule get, and the printing of a schedule, which `baton schedule set` also uses. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,4 @@
-/* baton schedule list: the policies and the timetables, merged by schedule. A schedule can have a policy (an admin's
- * settings for its lock) and a timetable (when the job is due). */
+/* baton schedule list: the policies and the timetables, merged by schedule. */
 #include <stdio.h>
 #include <string.h>
 

@@ -31,8 +31,8 @@ static bool status_shows_use(const json_t *job)
            rolling_is_job(job);
 }
 
-/* Whether the job `id` has a policy, which is an admin's settings for its lock. The policy of a JOB@HOST counts too,
- * because purging a job that once was a rolling job also purges the schedules of its former hosts. */
+/* Whether the job `id` has a policy. The policy of a JOB@HOST counts too, because purging a job that once was a rolling
+ * job also purges the schedules of its former hosts. */
 static bool has_policy(struct request *request, const char *id)
 {
     struct pages pages = {.request = request, .path = request_path("/schedules?prefix=", id, ""), .key = "schedules"};

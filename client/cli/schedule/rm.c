@@ -1,5 +1,4 @@
-/* baton schedule rm: removes one part of a schedule, or purges all of it. A rolling job runs on each of its hosts. A
- * participant is one host of a rolling job, and has its own schedule, JOB@HOST. */
+/* baton schedule rm: removes one part of a schedule, or purges all of it. */
 #include <stdlib.h>
 #include <string.h>
 

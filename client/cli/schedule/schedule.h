@@ -1,5 +1,5 @@
-/* schedule: the subcommands of `baton schedule`. A schedule can have a policy (an admin's settings for its lock, such
- * as the number of slots), a timetable, both or neither. The service has separate routes for the two. */
+/* schedule: the subcommands of `baton schedule`. A schedule can have a policy, a timetable, both or neither. The
+ * service has separate routes for the two. */
 #ifndef BATON_CLI_SCHEDULE_SCHEDULE_H
 #define BATON_CLI_SCHEDULE_SCHEDULE_H
 

@@ -1,5 +1,4 @@
-/* baton schedule set: replaces a job's policy (an admin's settings for its lock), its timetable (when the job is due),
- * or both. */
+/* baton schedule set: replaces a job's policy, its timetable, or both. */
 #include <string.h>
 #include <time.h>
 
