@@ -1,6 +1,4 @@
-/* Builds and sends the acquire requests of `baton run`, and stores the grant (see ask.h). A *standby* is a host that
- * keeps requesting the lock while another host runs the firing, so that it can make the next attempt. A schedule's
- * *policy* is its settings in the service. */
+/* Builds and sends the acquire requests of `baton run`, and stores the grant (see ask.h). */
 #include "run/ask.h"
 
 #include <inttypes.h>

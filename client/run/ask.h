@@ -1,7 +1,5 @@
 /* ask: sends the acquire requests of `baton run`. It manages their idempotency key and TTL, and stores the resulting
- * grant.
- *
- * A *grant* is the service's award of the lock. It lapses unless the client confirms it in time. */
+ * grant. */
 #ifndef BATON_RUN_ASK_H
 #define BATON_RUN_ASK_H
 

@@ -1,10 +1,7 @@
 /* Runs and supervises the command while its lock is held, including its retries. This file also handles the lock's
  * events, and passes signals from users on to the command.
  *
- * An *attempt* is all that happens under one grant of the lock, and a *retry* is a further start of the command within
- * it (--retry). A *check* is a helper command of the job, such as `only_if` or `verify`. A *turn* is one host's part of
- * a firing of a rolling job, including any reboot and health check. The lock's *record* is a file on this host from
- * which a later agent can continue (record/record.h). A *drain* asks this process to start nothing new (control.h). */
+ * A drain here is a request to this process (control.h). */
 #include "run/attempt.h"
 
 #include <errno.h>
@@ -283,8 +280,8 @@ static void open_record(struct attempt *attempt)
 
 /* Repeats `skip_if`, `only_if` and the stage command once the lock is held, because their result may have changed while
  * the host waited for the lock. Checks that have only just passed are not repeated, unless the job has a stage command.
- * That command prints the host's *stage*, a number that orders the hosts of a rolling job. The lock is given back if
- * the checks don't pass, or if the stage differs from the one that the acquire request reported. */
+ * The lock is given back if the checks don't pass, or if the stage differs from the one that the acquire request
+ * reported. */
 static enum firing_event check_again(struct attempt *attempt)
 {
     struct run *run = attempt->run;

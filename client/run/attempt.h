@@ -3,9 +3,8 @@
  *     command ── succeeded ──▶ reboot_if ── exit 0 ──▶ reboot.c ── boot, new process ──▶ verify.c ──▶ outcome.c
  *                                  └── otherwise ───────────────────────────────────────────▲
  *
- * An *attempt* is all that happens under one grant of the lock. A *check* is a helper command of the job, such as
- * `reboot_if` or `verify`. A *turn* is one host's part of a firing of a rolling job, including any reboot and health
- * check. The turn is stored in the lock's *record*, a file from which the next agent resumes it after the reboot. */
+ * The *checks* here include `reboot_if` and `verify`. A turn is stored in the lock's record, from which the next agent
+ * resumes it after the reboot. */
 #ifndef BATON_RUN_ATTEMPT_H
 #define BATON_RUN_ATTEMPT_H
 

@@ -1,7 +1,5 @@
 /* Captures a command's output through a relay, when the command doesn't write directly to the inherited descriptors.
- * Also prepares the excerpt of the output that is reported with a failure.
- *
- * A *relay* is a helper process that reads the output and passes it on. */
+ * Also prepares the excerpt of the output that is reported with a failure. */
 #include <errno.h>
 #include <libgen.h>
 #include <limits.h>

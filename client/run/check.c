@@ -1,6 +1,4 @@
-/* Runs a job's checks (see check.h). The *checks* are `skip_if`, `only_if` and the stage command, which prints the
- * host's *stage*: a number that orders the hosts of a rolling job. A check that keeps this host from running the
- * firing *declines* it. A *relay* is a helper process that captures a command's output. */
+/* Runs a job's checks (see check.h). */
 #include "run/check.h"
 
 #include <ctype.h>

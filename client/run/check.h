@@ -3,10 +3,7 @@
  *
  * Each command is supervised by run/job/job.h, so nothing that it starts outlives its time limit or the caller. Its
  * input is /dev/null, and the end of its output is kept for the local log. The stage command runs even if an earlier
- * command has declined the firing, unless `skip_if` has found that there is nothing to do.
- *
- * The stage command prints the host's *stage*, a number that orders the hosts of a rolling job. A check that keeps
- * this host from running the firing *declines* it. */
+ * command has declined the firing, unless `skip_if` has found that there is nothing to do. */
 #ifndef BATON_RUN_CHECK_H
 #define BATON_RUN_CHECK_H
 

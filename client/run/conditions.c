@@ -1,7 +1,5 @@
-/* Runs the checks of `baton run`, which are `skip_if`, `only_if` and the stage command (see check.h). They run before
- * the lock is requested, and attempt.c may repeat them once it is held. To *decline* a firing means that this host
- * won't run it for now. A rolling job is *halted* while its other hosts may not start, because one has failed or is
- * down. */
+/* Runs the checks of `baton run` (see check.h). They run before the lock is requested, and attempt.c may repeat them
+ * once it is held. */
 #include <poll.h>
 
 #include "run/check.h"

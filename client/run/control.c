@@ -1,5 +1,4 @@
-/* Detects requests to stop or to drain `baton run` (see control.h). To *drain* means to start nothing new, while a
- * running command may finish. */
+/* Detects requests to stop or to drain `baton run` (see control.h). */
 #include "run/control.h"
 
 #include <errno.h>

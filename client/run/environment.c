@@ -1,6 +1,6 @@
 /* Builds the environment of the command and its checks.
  *
- * The *checks* are the job's helper commands, such as `only_if` and `verify`. */
+ * The checks here include `reboot_if` and `verify`. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -12,9 +12,7 @@
  *
  * With --report-output, the "ended" event of a failure carries the descriptor of a file with the end of the output.
  *
- * The *checks* are the job's helper commands, such as `only_if`. One that keeps this host from running the firing
- * *declines* it. To *drain* means to start nothing new. A *turn* is one host's part of a firing of a rolling job,
- * including any reboot and health check. */
+ * The checks here include `reboot_if` and `verify`. control.h says what it means for `baton run` to drain. */
 #ifndef BATON_RUN_HANDOVER_H
 #define BATON_RUN_HANDOVER_H
 

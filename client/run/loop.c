@@ -1,9 +1,7 @@
 /* The main loop of `baton run`. It performs the step that the firing's state calls for, one blocking step at a time. If
  * the firing does not start on this host, it reports why.
  *
- * The states are those of firing/firing.h. A *grant* is the service's award of the lock, which this process confirms
- * before it starts the command. A firing is one time at which the job is due, and its *window* is how late it may
- * start. A *drain* asks this process to start nothing new (control.h). */
+ * The states are those of firing/firing.h. This process confirms its grant before it starts the command. */
 #include <stdio.h>
 #include <string.h>
 

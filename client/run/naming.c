@@ -1,6 +1,4 @@
-/* Determines which firing a `baton run` is for (see naming.h). A firing is one time at which the job is due, and its
- * *window* is how late it may start. A *trigger* is an extra firing that `baton trigger` opens, and a *rerun* is a
- * trigger that repeats an earlier firing. */
+/* Determines which firing a `baton run` is for (see naming.h). */
 #include "run/naming.h"
 
 #include <stdio.h>

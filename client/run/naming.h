@@ -1,8 +1,5 @@
 /* naming: determines which firing a `baton run` is for, and that firing's window, from the options and this host's wall
- * clock.
- *
- * A firing is one time at which the job is due, and its *window* is how late it may start. A *trigger* is an extra
- * firing that `baton trigger` opens. */
+ * clock. */
 #ifndef BATON_RUN_NAMING_H
 #define BATON_RUN_NAMING_H
 

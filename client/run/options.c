@@ -1,5 +1,5 @@
-/* Checks and completes the options of `baton run` (see options.h). *Job keys* are the settings that a job of the
- * agent has too. The *prefix* (--prefix) is put in front of the schedule id. */
+/* Checks and completes the options of `baton run` (see options.h). The *prefix* (--prefix) is put in front of the
+ * schedule id. */
 #include "run/options.h"
 
 #include <fcntl.h>

@@ -1,8 +1,7 @@
 /* options: the options of `baton run`, and the checks of their combinations. The options that are also job keys are
  * defined in run/spec/keys.c, and the others in cli/cmd/run.c.
  *
- * *Job keys* are the settings that a job of the agent has too. A *standby* is a host that keeps requesting the lock
- * while another host runs the firing, so that it can make the next attempt. */
+ * *Job keys* are the settings that a job of the agent has too. */
 #ifndef BATON_RUN_OPTIONS_H
 #define BATON_RUN_OPTIONS_H
 

@@ -1,8 +1,4 @@
-/* Turns the result of an attempt into an exit code, a message, and a report to the service.
- *
- * An *attempt* is all that happens under one grant of the lock. A *guard* is a process that supervises the command.
- * The *ledger* is the service's record of each firing. A rolling job is *halted* while its other hosts may not
- * start, because one has failed or is down. */
+/* Turns the result of an attempt into an exit code, a message, and a report to the service. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,8 +1,5 @@
 /* Preparations before the first request: computes how much of the window the command needs, and warns of likely
- * mistakes on the command line. Also has the helpers that read from the service.
- *
- * A firing is one time at which the job is due, and its *window* is how late it may start. A schedule's *policy* is
- * its settings in the service. */
+ * mistakes on the command line. Also has the helpers that read from the service. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

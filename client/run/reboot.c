@@ -9,10 +9,7 @@
  *  4. If this process is stopped, it leaves the lock and the record in place, unless the service's response shows that
  *     no reboot can be under way.
  *  5. The next agent starts a new process for the record. If the host has not rebooted yet, that process returns to
- *     step 2 or 3.
- *
- * A *turn* is one host's part of a firing of a rolling job, including any reboot and health check. The lock's
- * *record* is a file on this host from which a later agent can continue (record/record.h). */
+ *     step 2 or 3. */
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>

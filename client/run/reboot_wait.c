@@ -2,8 +2,7 @@
  * rebooting. It knows every reason to wait except the host's shutdown inhibitors, which the requests report. Each
  * request also renews the lock.
  *
- * A *turn* is one host's part of a firing of a rolling job, including any reboot and health check. A *drain* asks
- * this process to start nothing new (control.h). */
+ * A drain here is a request to this process (control.h). */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>

@@ -1,7 +1,6 @@
 /* Concludes a run that ends without a lock: sets its outcome and exit code, and decides whether to print a message.
  *
- * A firing is one time at which the job is due, and its *window* is how late it may start. A *plain lock* is one
- * without a firing. */
+ * A *plain lock* is one without a firing. */
 #include <stdio.h>
 #include <string.h>
 

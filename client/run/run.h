@@ -5,10 +5,7 @@
  * starts begins with a grant (handover.h). Where a standalone process would ask for the lock again, it exits and leaves
  * that to the agent.
  *
- * An *attempt* is all that happens under one grant of the lock. The *checks* are commands such as `only_if`, which
- * *decline* a firing that this host must not run. The *ledger* is the service's record of each firing. A schedule's
- * *policy* is its settings in the service. A rolling job is *halted* while its other hosts may not start, because
- * one has failed or is down. A *drain* asks this process to start nothing new (control.h). */
+ * A drain here is a request to this process (control.h). */
 #ifndef BATON_RUN_RUN_H
 #define BATON_RUN_RUN_H
 

@@ -1,5 +1,4 @@
-/* Chooses the TTL that `baton run` requests. The *estimate* is the job's expected duration, and the *margin* is
- * added to it for safety. A schedule's *policy* is its settings in the service. */
+/* Chooses the TTL that `baton run` requests. The *margin* is added to the estimate for safety. */
 #include "run/ttl.h"
 
 #include <string.h>

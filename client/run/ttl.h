@@ -1,6 +1,6 @@
 /* ttl: the TTL that is requested for a run. Pure.
  *
- * The *estimate* is the job's expected duration. A schedule's *policy* is its settings in the service. */
+ * The *estimate* is the job's expected duration. */
 #ifndef BATON_RUN_TTL_H
 #define BATON_RUN_TTL_H
 

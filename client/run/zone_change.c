@@ -3,9 +3,7 @@
  * run twice.
  *
  * In the ledger, the run under the first name matches no firing of this host's timetable. But neither does a manual
- * run, which must not cause the firing to be skipped. So there also has to be evidence of different rules.
- *
- * The *ledger* is the service's record of each firing. */
+ * run, which must not cause the firing to be skipped. So there also has to be evidence of different rules. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -1,9 +1,5 @@
-/* The state machine of one firing on one host (see firing.h). To *ask* means to request the lock, and a *grant* is
- * the service's award of it. The *checks* are `skip_if`, `only_if` and the stage command, which prints the host's
- * *stage*: a number that orders the hosts of a rolling job. A host *declines* a firing if its checks or the job's
- * `limit` of concurrent runs keep it from running. Its next request then only records that reason. A *slot* is room
- * for one run within the `limit`. A *turn* is one host's part of a firing of a rolling job, which runs on every
- * host. */
+/* The state machine of one firing on one host (see firing.h). After a decline, the host's next request only records the
+ * reason. */
 #include "run/firing/firing.h"
 
 #include <sys/param.h>

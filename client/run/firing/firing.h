@@ -35,17 +35,13 @@
  * job's `limit` is full, or the job was edited after the request. wait_table.h defines how long a host keeps asking
  * after a refusal.
  *
- * The *checks* are `skip_if`, `only_if` and the stage command. A host *declines* the firing if the checks or its
- * `limit` keep it from running. Its next request then only records the reason in the *ledger*, which is the service's
- * record of each firing. A *standby* is a host that keeps asking while another host runs the firing, so that it can
- * make the next attempt. A *participant* is a host of a rolling job.
+ * A host declines the firing if the checks or its `limit` keep it from running. Its next request then only records the
+ * reason in the ledger.
  *
  * A `baton run` that the agent starts has its own `struct firing`, which goes from WAITING straight to STARTING with
  * the event GRANTED. After a failure, that process does the YIELDING, while the agent's firing is in ENDING.
  *
- * To *ask* means to request the lock. A *turn* is a participant's part of a firing, and its *stage* is a number that
- * orders the participants. The job's `limit` caps the concurrent runs on this host. A *constraint* makes a job wait
- * for other hosts or jobs, such as its group or its *parents* (`after`). */
+ * The job's `limit` caps the concurrent runs on this host. */
 #ifndef BATON_RUN_FIRING_FIRING_H
 #define BATON_RUN_FIRING_FIRING_H
 
@@ -61,8 +57,8 @@ enum {
      * name, which would otherwise be cut to a valid one. */
     FIRING_NAME_BYTES = 160,
     FIRING_ON_TIME_MS = 60000, /* a firing is on time for this long, plus its `jitter` and `wait` */
-    /* How long a host stands by during another host's last attempt, in case that host never confirms its grant. An
-     * unconfirmed (provisional) grant lapses within half of this time. */
+    /* How long a host stands by during another host's last attempt, in case that host never confirms its grant. A
+     * provisional grant lapses within half of this time. */
     FIRING_LAST_ATTEMPT_MS = 10000,
     FIRING_RECHECK_MS = 30000,        /* the usual time from a decline until the next check */
     FIRING_WAIT_MOST_MS = 3600000,    /* the longest time for which one request waits in the queue */
@@ -141,8 +137,7 @@ struct firing_rules {
     bool has_checks;      /* the job has `only_if`, `skip_if` or a stage command */
     bool has_stage;       /* the job has a stage number or command; later stages wait until this host runs or skips */
     bool reports_stage;   /* the job has a stage command */
-    /* The job has `overlap: skip` and no stage. Always false for a trigger, which is an extra firing that an operator
-     * opens with `baton trigger`. */
+    /* The job has `overlap: skip` and no stage. Always false for a trigger. */
     bool skips_overlap;
     uint64_t attempts;
     uint64_t retry_delay_ms;
@@ -174,7 +169,7 @@ struct firing {
      * as zero. Times are on CLOCK_BOOTTIME. */
     enum firing_state state;
     uint64_t ask_ms; /* the firing stays WAITING until this time */
-    bool is_rerun;   /* the request accepts a rerun, which is a trigger with `rerun_of` */
+    bool is_rerun;   /* the request accepts a rerun, which has `rerun_of` */
     bool is_blocked; /* an outage, a decline or another obstacle (see `refusal_is_blocked`) has kept it from starting */
     bool is_settled; /* a result has ended the firing, rather than its window or a cancellation */
     bool has_yielded;        /* this host has let other hosts go first after a failure */

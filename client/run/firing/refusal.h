@@ -1,9 +1,4 @@
-/* refusal: what a response other than a grant means for a firing. Pure.
- *
- * A *pause* is an operator's order that a job starts on no host, and a *drain* that a host starts no new runs. A
- * rolling job is *halted* while its other hosts may not start, because one has failed or is down. A *parent* is a
- * job that must succeed first (`after`). A *stage* is a number that orders the hosts of a rolling job, and the *turn
- * pause* is the delay between two hosts' runs. */
+/* refusal: what a response other than a grant means for a firing. Pure. */
 #ifndef BATON_RUN_FIRING_REFUSAL_H
 #define BATON_RUN_FIRING_REFUSAL_H
 

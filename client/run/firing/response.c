@@ -1,10 +1,5 @@
-/* Decides what follows a response other than a grant (see response.h). To *ask* means to request the lock. A
- * *standby* is a host that keeps requesting the lock while another host runs the firing, so that it can make the
- * next attempt. The *checks* are `skip_if`, `only_if` and the stage command, which prints the host's *stage*: a
- * number that orders the hosts of a rolling job. A host *declines* a firing if its checks or the job's `limit` of
- * concurrent runs keep it from running. A *pause* is an operator's order that a job starts on no host, and a *drain*
- * that a host starts no new runs. A *turn* is one host's part of a firing of a rolling job, which runs on every
- * host. A firing also *waits for its turn* if it waits for a group's slot or for another job. */
+/* Decides what follows a response other than a grant (see response.h). A firing *waits for its turn* not only in a
+ * round, but also if it waits for a group's slot or for another job. */
 #include "run/firing/response.h"
 
 #include <string.h>

@@ -1,8 +1,7 @@
 /* response: decides what follows a response other than a grant: whether the firing is settled, and otherwise when and
  * how the host asks again. standby.h determines for how long it keeps asking. Private to run/firing.
  *
- * To *ask* means to request the lock. A firing is *settled* when a result has ended it. A *decline* is the reason,
- * sent with a request, why this host won't run the firing. */
+ * A firing is *settled* when a result has ended it. */
 #ifndef BATON_RUN_FIRING_RESPONSE_H
 #define BATON_RUN_FIRING_RESPONSE_H
 

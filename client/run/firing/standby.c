@@ -1,11 +1,6 @@
-/* Computes until when a host keeps requesting the lock, from the table in wait_table.c (see standby.h). A *standby*
- * is a host that keeps requesting the lock while another host runs the firing, so that it can make the next attempt.
- * A *round* is one firing of a rolling job, which runs on every host, and a *turn* is one host's part of it. A
- * firing also *waits for its turn* if it waits for a group's slot or for a *parent*, a job that must succeed first.
- * A *pause* is an operator's order that a job starts on no host, and a *drain* that a host starts no new runs. A
- * rolling job is *halted* while its other hosts may not start, because one has failed or is down. A host *declines*
- * a firing if its checks or the job's `limit` of concurrent runs keep it from running. The *checks* are commands
- * such as `only_if`. A *plain lock* has neither a timetable nor a standby. */
+/* Computes until when a host keeps requesting the lock, from the table in wait_table.c (see standby.h). A firing *waits
+ * for its turn* not only in a round, but also if it waits for a group's slot or for a parent. A *plain lock* has
+ * neither a timetable nor a standby. */
 #include "run/firing/standby.h"
 
 #include <string.h>

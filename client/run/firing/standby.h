@@ -1,9 +1,6 @@
 /* standby: computes until when a host keeps asking after a response other than a grant. It looks up the response's
  * obstacle in the table of wait_table.h, and converts the limit into a time on CLOCK_BOOTTIME. 0 means that the host
- * gives up. Private to run/firing.
- *
- * To *ask* means to request the lock. A *parent* is a job that must succeed first (`after`). A *decline* is the
- * reason, sent with a request, why this host won't run the firing. */
+ * gives up. Private to run/firing. */
 #ifndef BATON_RUN_FIRING_STANDBY_H
 #define BATON_RUN_FIRING_STANDBY_H
 

@@ -1,9 +1,5 @@
 /* step: the context of one call of `firing_decide`, and the helpers that the files of the state machine share. Private
- * to run/firing. Times are on CLOCK_BOOTTIME.
- *
- * To *ask* means to request the lock. The *checks* are commands such as `only_if` that decide whether this host runs
- * the firing. A *standby* is a host that keeps requesting the lock while another host runs the firing, so that it
- * can make the next attempt. */
+ * to run/firing. Times are on CLOCK_BOOTTIME. */
 #ifndef BATON_RUN_FIRING_STEP_H
 #define BATON_RUN_FIRING_STEP_H
 

@@ -1,14 +1,9 @@
-/* The service relies on some cells of this table to determine when no host will ask for a firing any more
+/* The table of how long a host keeps asking (see wait_table.h).
+ *
+ * The service relies on some cells of this table to determine when no host will ask for a firing any more
  * (core/ledger/last_request.c), and when a pause or drain has ended a host's turn (core/ledger/skips.c). Its
  * predictions must hold for older agents too, so a change here must never make a host give up sooner than a released
- * version does.
- *
- * The table says how long a host keeps *asking*, that is, requesting the lock (see wait_table.h). A *round* is one
- * firing of a rolling job, which runs on every host, and a *turn* is one host's part of it. A *participant* is a
- * host of a rolling job. A *stage* is a number that orders the participants. A job has *constraints* if it is
- * rolling or has `group` or `after`. A *retry* is a further attempt at a firing. A *pause* is an operator's order
- * that a job starts on no host, and a *drain* that a host starts no new runs. A *standby* is a host that keeps
- * requesting the lock while another host runs the firing, so that it can make the next attempt. */
+ * version does. */
 #include "run/firing/wait_table.h"
 
 #include <sys/param.h>

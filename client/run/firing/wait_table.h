@@ -5,13 +5,7 @@
  * - An agent that has just started uses it to decide which unfinished firings to resume.
  * - An agent uses it to tell the service for how long it keeps asking after a refusal (`last_request_within_ms`).
  * - `baton next` uses it to predict whether a host will give up its turn.
- * A test compares the table with its copy in docs/reference/waiting.md.
- *
- * To *ask* means to request the lock. A host *stands by* if it keeps asking while another host runs the firing. A
- * *round* is one firing of a rolling job, which runs on every host, and a *turn* is one host's part of it. A *stage* is
- * a number that orders those hosts. A rolling job is *halted* while its other hosts may not start, because one has
- * failed or is down. A *parent* is a job that must succeed first (`after`). A *pause* is an operator's order that a job
- * starts on no host, and a *drain* that a host starts no new runs. */
+ * A test compares the table with its copy in docs/reference/waiting.md. */
 #ifndef BATON_RUN_FIRING_WAIT_TABLE_H
 #define BATON_RUN_FIRING_WAIT_TABLE_H
 

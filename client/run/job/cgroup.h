@@ -1,8 +1,8 @@
 /* cgroup: a separate control group for one job, if cgroup v2 is mounted and this process may create a group.
  *
  * A job can be ended without a cgroup, but a cgroup can do what signals can't: kill all processes at once, kill other
- * users' processes, and kill those that are left after both of the job's supervisor processes (the *guards*; see job.h)
- * were killed. If there is no cgroup, the functions here do nothing. */
+ * users' processes, and kill those that are left after both of the job's guards (see job.h) were killed. If there is no
+ * cgroup, the functions here do nothing. */
 #ifndef BATON_RUN_JOB_CGROUP_H
 #define BATON_RUN_JOB_CGROUP_H
 

@@ -1,6 +1,5 @@
-/* The two *guards*: supervisor processes that end a command and its descendants (the *job*) by a deadline (see job.h).
- * "The caller" is the process that called `job_start`. A *round* of killing finds the job's processes and sends them
- * SIGKILL.
+/* The two guards, which end a command and its descendants (the *job*) by a deadline (see job.h). "The caller" is the
+ * process that called `job_start`. A *round* of killing finds the job's processes and sends them SIGKILL.
  *
  * The caller forks the outer guard. That forks the inner guard, which forks the command. After forking its child, each
  * guard detaches from the caller: it starts a new session, changes to /, redirects its standard streams to /dev/null,

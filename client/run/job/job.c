@@ -1,5 +1,5 @@
-/* The caller's side of a job, which is a command and its descendants. Two supervisor processes, the *guards*, run
- * between the caller and the command (see job.h). A guard is *frozen* if it is suspended, as by SIGSTOP.
+/* The caller's side of a job, which is a command and its descendants. Two guards run between the caller and the command
+ * (see job.h). A guard is *frozen* if it is suspended, as by SIGSTOP.
  *
  * The caller forks the outer guard, and passes stop requests, signals and new deadlines to both guards. As a last
  * resort, it kills the job itself if neither guard has done so by the deadline. */

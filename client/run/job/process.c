@@ -1,5 +1,5 @@
 /* The steps with which a forked child sets itself up as a job's command or as a helper process. "The caller" is the
- * process that called `job_start`, and a *guard* is a supervisor process between it and the command (see job.h). */
+ * process that called `job_start` (see job.h). */
 #include "run/job/process.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
-/* process: the steps with which a forked child sets itself up as a job's command, as a *guard* (a process that
- * supervises the command; see job.h) or as another helper process. This code makes only async-signal-safe calls. */
+/* process: the steps with which a forked child sets itself up as a job's command, as a guard (see job.h) or as another
+ * helper process. This code makes only async-signal-safe calls. */
 #ifndef BATON_RUN_JOB_PROCESS_H
 #define BATON_RUN_JOB_PROCESS_H
 

@@ -1,6 +1,5 @@
 /* cron_zone: for a process that cron has started, finds the time zone in which cron interprets the crontab line, and
- * adapts the timetable to how cron handles daylight saving time. A *timetable* says when a job is due, and each such
- * time is a *firing*. */
+ * adapts the timetable to how cron handles daylight saving time. */
 #ifndef BATON_RUN_OCCURRENCE_CRON_ZONE_H
 #define BATON_RUN_OCCURRENCE_CRON_ZONE_H
 

@@ -1,5 +1,4 @@
-/* Expands and checks the value of --occurrence. A *firing* is a time at which a job is due, and an *occurrence* is its
- * name. The service normally lets each occurrence run only once. */
+/* Expands and checks the value of --occurrence. */
 #include "run/occurrence/occurrence.h"
 
 #include <stdio.h>

@@ -1,8 +1,7 @@
 /* occurrence: expands the keywords of --occurrence, such as @hour, and detects values that would make a job run less
  * often than its author intended. In all functions, `wanted` is the option's value.
  *
- * A *firing* is a time at which a job is due, and an *occurrence* is its name. The service normally lets each
- * occurrence run only once. */
+ * The service normally lets each occurrence run only once. */
 #ifndef BATON_RUN_OCCURRENCE_OCCURRENCE_H
 #define BATON_RUN_OCCURRENCE_OCCURRENCE_H
 

@@ -1,5 +1,5 @@
-/* Masks the secrets in a job's output, and shortens it to its last lines. The input is a *screen*: the text that the
- * output would leave on a terminal (screen.h). To *mark* bytes is to flag them for masking. */
+/* Masks the secrets in a job's output, and shortens it to its last lines. The input is a screen (screen.h). To *mark*
+ * bytes is to flag them for masking. */
 #include "run/output/excerpt.h"
 
 #include <ctype.h>

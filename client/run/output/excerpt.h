@@ -1,5 +1,5 @@
 /* excerpt: turns the last lines of a job's output into a short text with secrets masked, which may be sent off the
- * host. This module does no I/O. A *screen* is the text that the output would leave on a terminal (screen.h).
+ * host. This module does no I/O. Its input is a screen (screen.h).
  *
  * Secrets are masked in the whole screen before it is shortened, so that the cut doesn't make a secret
  * unrecognizable. */

@@ -1,5 +1,4 @@
-/* The caller's side of a *relay*: a child process that reads a command's output from pipes, passes it on to the log,
- * and keeps its end for error reports (see relay.h). */
+/* The caller's side of a relay (see relay.h). */
 #include "run/output/relay.h"
 
 #include <errno.h>

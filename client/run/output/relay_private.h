@@ -1,6 +1,5 @@
-/* relay_private: the definitions that the two sides of a relay share. A *relay* is a child process that passes a
- * command's output on to the log, and keeps the end of that output (the *tail*) for error reports. relay.c runs in the
- * caller, and relay_process.c in the relay process.
+/* relay_private: the definitions that the two sides of a relay share. relay.c runs in the caller, and relay_process.c
+ * in the relay process.
  *
  * To finish, the caller sets `is_finishing`, and sends RELAY_SIGNAL repeatedly to interrupt a blocked write. The relay
  * process responds with RELAY_HAS_TAIL on the socket `channel` once the tail is complete. When it has written

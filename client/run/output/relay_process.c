@@ -3,7 +3,7 @@
  *
  * Each *round* of its main loop drains both pipes and writes the output to the log. Complete lines also go to:
  * - the *tail*, a ring buffer with the most recent output, for error reports;
- * - the *screen*, the text that a terminal would show (screen.h);
+ * - the screen (screen.h);
  * - the mail, and the *archive* file for `baton logs`, if the job has them. */
 #include <stdio.h>
 #include <string.h>

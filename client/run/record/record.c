@@ -1,6 +1,4 @@
-/* Writes and inspects the files that record the locks of the agent's jobs (see record.h). A *note* is a JSON line
- * that is appended to such a file. A *turn* is one host's part of a firing of a rolling job, including any reboot
- * and health check. The *guards* are the two processes that supervise the command. */
+/* Writes and inspects the files that record the locks of the agent's jobs (see record.h). */
 #include "run/record/record.h"
 
 #include <dirent.h>

@@ -12,9 +12,7 @@
  *     turn             the handover message (run/handover.h) of a turn that has to be resumed after a reboot
  *
  * run/reboot.c stores further keys for its own use. A newer release may read the file after a reboot, so the meaning of
- * a key must never change.
- *
- * A *turn* is one host's part of a firing of a rolling job, including any reboot and health check. */
+ * a key must never change. */
 #ifndef BATON_RUN_RECORD_RECORD_H
 #define BATON_RUN_RECORD_RECORD_H
 

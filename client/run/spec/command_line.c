@@ -1,4 +1,4 @@
-/* Converts between a job's *keys* (its settings, listed in keys.c) and the command-line options of `baton run`. */
+/* Converts between a job's keys (listed in keys.c) and the command-line options of `baton run`. */
 #include "run/spec/command_line.h"
 
 #include <inttypes.h>

@@ -35,7 +35,7 @@ enum key_type {
 
 enum key_flag {
     /* where and how the key may be given */
-    KEY_NEEDS_EACH = 1 << 0,  /* only in a job that runs on every host (`hosts: each`) */
+    KEY_NEEDS_EACH = 1 << 0,  /* only in a rolling job (`hosts: each`) */
     KEY_NO_DEFAULTS = 1 << 1, /* not allowed in a file's `defaults` */
     KEY_NULLABLE = 1 << 2,    /* a job may set it to null or "" to cancel a value from `defaults` */
     KEY_BARE_OPTION = 1 << 3, /* for a KEY_SWITCH: its command-line option takes no value */

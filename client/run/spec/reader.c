@@ -1,5 +1,5 @@
-/* Parses and checks the values of *keys*, which are settings in the agent's file, in a crontab comment or on the
- * command line (keys.h). A *switch* is a key that takes one of two words. */
+/* Parses and checks the values of keys in the agent's file, in a crontab comment or on the command line (keys.h). A
+ * *switch* is a key that takes one of two words. */
 #include "run/spec/reader.h"
 
 #include <stdarg.h>

@@ -29,8 +29,7 @@ struct spec_reader {
  * to a command's `words`, so those must outlive it. */
 bool spec_read(struct spec_reader *reader, const struct key *key, const char *text, char **words, void *record);
 
-/* Returns whether `key` applies to this job. A key with KEY_NEEDS_EACH applies only to a rolling job, which runs on
- * every host. */
+/* Returns whether `key` applies to this job. A key with KEY_NEEDS_EACH applies only to a rolling job. */
 static inline bool spec_takes(const struct spec *spec, const struct key *key)
 {
     return spec->is_rolling || (key->flags & KEY_NEEDS_EACH) == 0;
@@ -41,8 +40,8 @@ char **spec_read_shell_line(struct spec_reader *reader, const char *line);
 bool spec_check_program(struct spec_reader *reader, const char *program);
 
 /* Call this after the last key was read. It sets the defaults that depend on other keys, and returns the id of the
- * schedule that `holder` has to lock: the job's id, or JOB@HOST for a rolling job (one that runs on every host). On an
- * error, it returns NULL, and sets `reader->label` to the key at fault, unless memory ran out. */
+ * schedule that `holder` has to lock: the job's id, or JOB@HOST for a rolling job. On an error, it returns NULL, and
+ * sets `reader->label` to the key at fault, unless memory ran out. */
 const char *spec_complete(struct spec_reader *reader, struct spec *spec, const char *holder);
 
 #endif

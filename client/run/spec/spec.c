@@ -15,9 +15,8 @@ bool spec_has_stage(const struct spec *spec)
     return spec->stage != NULL || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
 }
 
-/* A job with a stage ignores `overlap: skip`. Stages order the hosts of a job that runs on every host. A host that
- * skips its run counts as finished, so hosts of later stages would start while this host's earlier run is still in
- * progress. */
+/* A job with a stage ignores `overlap: skip`. A host that skips its run counts as finished, so hosts of later stages
+ * would start while this host's earlier run is still in progress. */
 bool spec_skips_overlap(const struct spec *spec)
 {
     return spec->overlap == OVERLAP_SKIP && !spec_has_stage(spec);

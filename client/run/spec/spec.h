@@ -1,8 +1,7 @@
 /* spec: the settings of one job, whether they come from the agent's file or from the options of `baton run`. The table
  * in keys.c has a row for each setting. A spec does not own the strings and lists that it points to.
  *
- * A *key* is the name of a setting. A *rolling* job runs on every host, and hosts with a lower *stage* go first. A
- * host's stage is a fixed number, or is printed by a command. */
+ * A *key* is the name of a setting. A host's stage is a fixed number, or is printed by a command. */
 #ifndef BATON_RUN_SPEC_SPEC_H
 #define BATON_RUN_SPEC_SPEC_H
 
