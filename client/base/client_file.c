@@ -1,5 +1,5 @@
 /* A client file (client.env) tells the `baton` program its cluster's endpoints, the CA and API token for them, and this
- * client's name (the holder).
+ * client's holder name.
  *
  * Only one client file is used, which `client_file_find` chooses. It is read completely, and applied if it is valid and
  * lists every endpoint that the caller gave. Its syntax is the subset that a shell and systemd's EnvironmentFile= read

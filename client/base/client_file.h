@@ -1,8 +1,8 @@
 /* client_file: the file that tells the `baton` program where its cluster is (docs/reference/client-file.md).
  *
- * The file's token, CA and holder (this client's name) apply only to the endpoints that it lists. Its values are
- * therefore never exported as environment variables, which a job would inherit and use for any endpoint. The exception
- * is BATON_HOLDER, which `baton run` sets for its job: see `holder_is_inherited` in client_file.c. */
+ * The file's token, CA and holder apply only to the endpoints that it lists. Its values are therefore never exported as
+ * environment variables, which a job would inherit and use for any endpoint. The exception is BATON_HOLDER, which
+ * `baton run` sets for its job: see `holder_is_inherited` in client_file.c. */
 #ifndef BATON_BASE_CLIENT_FILE_H
 #define BATON_BASE_CLIENT_FILE_H
 

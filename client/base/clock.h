@@ -19,8 +19,7 @@ struct moment clock_now(void);
 
 void clock_format(uint64_t wall_ms, char text[CLOCK_TEXT_BYTES]);
 
-/* Like clock_format, but takes Unix seconds and writes no fraction. A firing, which is a time at which a job is due, is
- * named in this form. */
+/* Like clock_format, but takes Unix seconds and writes no fraction. A firing is named in this form. */
 void clock_format_s(int64_t at_s, char text[CLOCK_TEXT_BYTES]);
 
 #endif

@@ -2,8 +2,8 @@
 #ifndef BATON_BASE_RUN_DEFAULTS_H
 #define BATON_BASE_RUN_DEFAULTS_H
 
-/* The API's default safety margin, by which a lock's TTL must exceed the job's estimated duration. A job's policy (its
- * settings in the service) can set another margin. */
+/* The API's default safety margin, by which a lock's TTL must exceed the job's estimated duration. A job's policy can
+ * set another margin. */
 enum { RUN_MARGIN_MS = 30000 };
 enum { RUN_KILL_AFTER_MS = 10000 };
 

@@ -1,6 +1,5 @@
 /* status_entries: adds entries to the `problems` or `notes` of a response to GET /status, for facts that the responding
- * node could not know, such as another node's health. A note is an entry that only informs, and does not count as a
- * problem. */
+ * node could not know, such as another node's health. */
 #ifndef BATON_BASE_STATUS_ENTRIES_H
 #define BATON_BASE_STATUS_ENTRIES_H
 

@@ -1,9 +1,8 @@
 /* Acquiring a lock: sends the request, adapts it to older nodes, and confirms the grant. The four results (granted,
  * held by another holder, refused, no response) are always kept apart.
  *
- * A grant is the service's award of the lock. Except with 0.3.0, it is provisional until the client confirms it with a
- * renewal, and lapses otherwise. Its deadline is the time until which the job may rely on the lock. A firing is one of
- * the times at which a job is due. */
+ * Except with 0.3.0, a grant is provisional until the client confirms it with a renewal. Its deadline is the time until
+ * which the job may rely on the lock. */
 #include "lib/acquire.h"
 
 #include <stdio.h>

@@ -1,7 +1,4 @@
-/* Validates a `struct baton_request`, and builds the JSON body of its acquire.
- *
- * A firing is a time at which a job is due, and an occurrence is its name, usually that time (an instant). A feature
- * version is the level of behaviour that all nodes of the cluster support. */
+/* Validates a `struct baton_request`, and builds the JSON body of its acquire. */
 #include "lib/acquire_body.h"
 
 #include <string.h>

@@ -1,7 +1,4 @@
-/* acquire_body: builds the JSON for an acquire, its constraints and its timetable. Not installed.
- *
- * A timetable says when a job is due, and each such time is a firing. Constraints are conditions for a start that
- * depend on other hosts or jobs. A feature version is the level of behaviour that all nodes of the cluster support. */
+/* acquire_body: builds the JSON for an acquire, its constraints and its timetable. Not installed. */
 #ifndef BATON_LIB_ACQUIRE_BODY_H
 #define BATON_LIB_ACQUIRE_BODY_H
 

@@ -1,7 +1,4 @@
-/* Reads the details of an acquire's response into `baton_result.facts`, and derives warnings from them.
- *
- * A timetable says when a job is due. Each such time is a firing, and an occurrence is the name of a firing. An acquire
- * can declare the timetable, so that the service stores it. */
+/* Reads the details of an acquire's response into `baton_result.facts`, and derives warnings from them. */
 #include <stdarg.h>
 #include <stdio.h>
 

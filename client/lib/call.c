@@ -1,7 +1,6 @@
 /* Runs a call's attempts, and turns their outcome into the caller's `struct baton_result`.
  *
- * A call is one request to the service with all its retries, and an attempt is one HTTP request of that call. A
- * response decides the call if it is a success or a definite refusal. */
+ * A response decides the call if it is a success or a definite refusal. */
 #include "lib/call.h"
 
 #include <stdio.h>

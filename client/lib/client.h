@@ -1,7 +1,6 @@
 /* client: the contents of `struct baton`, its endpoints, and the polling of its transfers. Private to libbaton.
  *
- * An endpoint is a URL of the service. A call is one request to the service with all its retries, and an attempt is one
- * HTTP request of that call, also called an exchange. */
+ * call.h defines endpoints, calls and attempts. An attempt is also called an exchange. */
 #ifndef BATON_LIB_CLIENT_H
 #define BATON_LIB_CLIENT_H
 

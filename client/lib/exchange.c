@@ -1,9 +1,5 @@
 /* One HTTP request to one endpoint, with libcurl. The server is not trusted: everything that is stored from its
- * response has a size limit.
- *
- * An endpoint is a URL of the service. Its *suspects* are the IP addresses that were tried and have not sent a response
- * below status 500 since. Its *known addresses* are remembered from an earlier response or lookup, for use when DNS
- * fails (known_addresses.h). */
+ * response has a size limit. */
 #include "lib/exchange.h"
 
 #include <netdb.h>

@@ -2,9 +2,9 @@
  *
  * An exchange makes progress only while client_turn is called. Redirects are never followed.
  *
- * An endpoint is a URL of the service. Its *suspects* are the IP addresses that were tried and have not sent a response
- * below status 500 since. Its *known addresses* are remembered from an earlier response or lookup, for use when DNS
- * fails (known_addresses.h). */
+ * An endpoint's *suspects* are the IP addresses that were tried and have not sent a response below status 500 since.
+ * Its *known addresses* are remembered from an earlier response or lookup, for use when DNS fails
+ * (known_addresses.h). */
 #ifndef BATON_LIB_EXCHANGE_H
 #define BATON_LIB_EXCHANGE_H
 

@@ -1,8 +1,6 @@
 /* legacy_text: facts that older nodes state only in a message for people. Where newer nodes have a field for the fact,
  * a function uses that field if it is present, and otherwise matches the wording of the older releases. No other file
- * of the client takes a fact from the service's messages. Not installed.
- *
- * A feature version is the level of behaviour that all nodes of the cluster support. */
+ * of the client takes a fact from the service's messages. Not installed. */
 #ifndef BATON_LIB_LEGACY_TEXT_H
 #define BATON_LIB_LEGACY_TEXT_H
 
@@ -26,8 +24,8 @@ bool legacy_awaits_upgrade(const json_t *problem);
  * count. */
 bool legacy_lacks_percentages(const char *detail);
 
-/* Whether `round` has a host that waits because an operator has paused the job. A round is one scheduled execution of a
- * job that runs on every host, here in the API's JSON. 0.6.0 lacks the field `paused`. */
+/* Whether `round` has a host that waits because an operator has paused the job. `round` is in the API's JSON. 0.6.0
+ * lacks the field `paused`. */
 bool legacy_round_is_paused(const json_t *round);
 
 #endif

@@ -57,8 +57,8 @@ void result_make_utf8(char *text);
 bool name_is_printable(const char *name, size_t most);
 bool name_is_schedule(const char *name);
 
-/* Writes JOB@HOLDER, the schedule id of one host of a rolling job (a job that runs on every host). Returns false if
- * that is not a valid id; `result` then says why. */
+/* Writes JOB@HOLDER, the schedule id of one host of a rolling job. Returns false if that is not a valid id; `result`
+ * then says why. */
 bool name_participant(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result);
 
 /* Whether `name` has an ASCII control character. In a path, that is more likely a stray line end or escape sequence

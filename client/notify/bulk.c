@@ -1,7 +1,5 @@
 /* Replaces many similar lock ids by one *summary* in the notifier's messages (bulk.h). Ids are grouped by *pattern*,
- * such as order-* for order-17, or else by *kind*, which bulk_keeps_job builds. The *observation* is the state that is
- * being read from the service, with one *subject* for each job or summary. The *record* holds the problems that the
- * notifier is already tracking. */
+ * such as order-* for order-17, or else by *kind*, which bulk_keeps_job builds. */
 #include "notify/bulk.h"
 
 #include <stdio.h>

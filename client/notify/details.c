@@ -1,7 +1,6 @@
-/* Turns the jobs of GET /status and the hosts of GET /hosts into *subjects*, the things that the notifier's messages
- * are about (observation.h). These items supply what the service's list of problems lacks: the facts that a message
- * quotes, the time of the last problem, and whether a success has ended that problem. A *rolling job* runs on every
- * host, by default on one at a time. */
+/* Turns the jobs of GET /status and the hosts of GET /hosts into subjects (observation.h). These items supply what the
+ * service's list of problems lacks: the facts that a message quotes, the time of the last problem, and whether a
+ * success has ended that problem. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,4 @@
-/* An *episode* tracks one *subject*, such as a job or a host, from its first problem until the *receivers* (the webhook
- * and the command) know that it is over. An *observation* is one reading of the service's state. episode.h explains the
- * states NEWS_*. A rolling job runs on every host; its *culprit* is the host that its problem is about, and a *halt*
- * keeps its other hosts from starting. */
+/* Updates episodes, and what each receiver has been told of them. episode.h explains the states NEWS_*. */
 #include "notify/episode.h"
 
 #include <string.h>

@@ -1,6 +1,5 @@
-/* Collects the deletions of jobs and hosts from GET /events, for the notifier to report (lapses.h). A rolling job runs
- * on every host, and has one *participant*, the schedule JOB@HOST, for each. A host is *retired* when it is taken out
- * of its rolling jobs. An *observation* is one reading of the service's state by the notifier. */
+/* Collects the deletions of jobs and hosts from GET /events, for the notifier to report (lapses.h). A host is *retired*
+ * when it is taken out of its rolling jobs. */
 #include "notify/lapses.h"
 
 #include <stdlib.h>

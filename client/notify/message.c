@@ -1,6 +1,5 @@
 /* Builds the text and the JSON of the notifier's messages. A message is either a *notice* about the notifier itself, or
- * a *digest*: a list of *changes*, each about one *subject* such as a job, a host, or a fault of a host or of the
- * cluster. The *observation*, the latest reading of the service's state, has the subjects' details. */
+ * a *digest*: a list of *changes*, each about one subject. The latest observation has the subjects' details. */
 #include "notify/message.h"
 
 #include <ctype.h>

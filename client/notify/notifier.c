@@ -1,7 +1,6 @@
-/* The main loop of `baton notify`. The *active* notifier holds a lock, and the others stand by. It repeatedly reads the
- * service's state (an *observation*), and sends each *receiver* (the webhook and the command) a *digest* of what has
- * changed. It stores two things in the service: the *record* of what the receivers have been told (record.h), and a
- * *report* that shows that it works (report.h). */
+/* The main loop of `baton notify`. The *active* notifier holds a lock, and the others stand by. It repeatedly reads an
+ * observation, and sends each receiver a *digest* of what has changed. It stores two things in the service: the record
+ * (record.h), and a *report* that shows that it works (report.h). */
 #include "notify/notifier.h"
 
 #include <errno.h>

@@ -1,5 +1,4 @@
-/* An *observation* is the notifier's reading of the service's state at one moment. It lists *subjects*: the jobs,
- * hosts, agents and faults that a message can be about (observation.h). */
+/* Adds, sorts and finds the subjects of an observation (observation.h). */
 #include "notify/observation.h"
 
 #include <stdio.h>

@@ -1,5 +1,6 @@
 /* observation: the state of each subject at one moment. A *subject* is anything that a message can be about: a job, a
- * host, an agent, or one fault of a host or of the cluster. Pure.
+ * host, an agent, or one fault of a host or of the cluster. The *culprit* of a rolling job is the host that the job's
+ * problem is about. Pure.
  *
  * The service's list of problems decides which subjects are broken (problems.c). The service's lists of jobs and hosts
  * add the details for a message, and show what has happened since the last observation (details.c).

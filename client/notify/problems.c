@@ -1,7 +1,5 @@
 /* Applies the list of problems in GET /status to an observation, by marking the listed subjects as broken unless an
- * operator has acknowledged the problem. A *subject* is a job, a host, an agent, or one fault of a host or of the
- * cluster, and an *observation* is the state of the subjects at one moment (observation.h). A problem is reported even
- * if this file doesn't know its code. */
+ * operator has acknowledged the problem. A problem is reported even if this file doesn't know its code. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

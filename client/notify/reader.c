@@ -1,7 +1,4 @@
-/* Reads an *observation* from the service: the state of the *subjects* (jobs, hosts, agents and faults) that the
- * notifier may have to report. The notifier's *record* has an *episode* for each subject whose problem it is tracking,
- * and *watermarks*: the times up to which problems have been processed. The *culprit* of a rolling job, which runs on
- * every host, is the host that the job's problem is about. */
+/* Reads an observation from the service, with the subjects that the notifier may have to report. */
 #include "notify/reader.h"
 
 #include <stdlib.h>

@@ -1,5 +1,4 @@
-/* reader: reads an *observation* from the service: the present state of the jobs, hosts and faults that messages may be
- * about (observation.h). While all is well, that normally takes one request. */
+/* reader: reads an observation from the service (observation.h). While all is well, that normally takes one request. */
 #ifndef BATON_NOTIFY_READER_H
 #define BATON_NOTIFY_READER_H
 

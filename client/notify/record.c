@@ -1,7 +1,5 @@
-/* The notifier's *record* has an *episode* for each *subject*, such as a job or a host, whose problem is being tracked.
- * An episode says what each *receiver* (the webhook and the command) has been told. Each *observation*, a reading of
- * the service's state, updates the record. The service stores a copy of limited size, from which the next active
- * notifier continues. */
+/* Keeps the notifier's record, which has an episode for each subject whose problem is being tracked. Each observation
+ * updates the record. The service stores a copy of limited size, from which the next active notifier continues. */
 #include "notify/record.h"
 
 #include <stdio.h>

@@ -1,8 +1,6 @@
 /* Encodes and decodes the record as the service stores it.
  *
- * The notifier's *record* (record.h) has an *episode* for each job, host or fault whose problem it is tracking, and
- * *watermarks*: the times up to which problems have been processed. A *receiver* is the webhook or the command. A
- * *culprit* is the host that a rolling job's problem is about.
+ * The record (record.h) has episodes, and *watermarks*: the times up to which problems have been processed.
  *
  * The text is one line of words separated by blanks, with numbers in hexadecimal:
  *

@@ -1,5 +1,5 @@
-/* Reports jobs that were removed from all hosts. GET /status lists them in *notes*, entries that are not faults, with
- * the code `job_removed`. Each such job becomes a *subject* for the notifier's messages (observation.h). */
+/* Reports jobs that were removed from all hosts. GET /status lists them in notes with the code `job_removed`. Each such
+ * job becomes a subject for the notifier's messages (observation.h). */
 #include "notify/removals.h"
 
 #include "lib/result.h"

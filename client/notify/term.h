@@ -1,6 +1,6 @@
 /* term: the period during which one notifier is the active one. This module takes and releases the lock that elects
- * that notifier. It also reads and writes the text that the service stores for the lock's holder: the *record* of what
- * has been reported (record.h), and the *report*, a line that shows that the notifier works (report.h). */
+ * that notifier. It also reads and writes the text that the service stores for the lock's holder: the record
+ * (record.h), and the report (report.h). */
 #ifndef BATON_NOTIFY_TERM_H
 #define BATON_NOTIFY_TERM_H
 

@@ -97,8 +97,7 @@ bool show_is_skipped(const json_t *firing)
 
 bool show_was_left_to_expire(const json_t *run)
 {
-    /* A late outcome is a result that the holder reported after its lock had expired. So an `ended` run that has one
-     * did expire, and was not released as `ended`. */
+    /* An `ended` run with a late outcome did expire, and was not released as `ended`. */
     bool has_ended = text_is_same(json_string_value(json_object_get(run, "outcome")), "ended");
     return json_is_true(json_object_get(run, "unreported")) ||
            (has_ended && json_is_string(json_object_get(run, "late_outcome")));

@@ -1,8 +1,6 @@
 /* show: renders fields of the service's JSON responses as table cells. A field that is missing, null or of an
  * unexpected type has no value, which a table shows as "-". That is not an error, because the server may have another
- * version, or not be baton at all.
- *
- * A firing is a time at which a job is due, and a run is one attempt at it. */
+ * version, or not be baton at all. */
 #ifndef BATON_BASE_FORMAT_SHOW_H
 #define BATON_BASE_FORMAT_SHOW_H
 

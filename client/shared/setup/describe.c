@@ -1,8 +1,5 @@
 /* Reads back what setup has installed on a node. If the directory in which `baton init` keeps the CA and the bundles is
- * lost, `baton bundle replace-ca --from` rebuilds it from the result.
- *
- * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. The record is the JSON object
- * that setup keeps between runs, in the file setup.state. */
+ * lost, `baton bundle replace-ca --from` rebuilds it from the result. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,9 +1,7 @@
 /* Writes the planned files without overwriting the operator's edits. It detects an edit by comparing the installed file
  * with the digest that an earlier setup has recorded.
  *
- * The files come from a bundle, which gives a machine the cluster's addresses, CA and secrets. The record is the
- * JSON object that setup keeps between runs, in the file setup.state. The tokens file lists the API tokens that a
- * node accepts. */
+ * The tokens file lists the API tokens that a node accepts. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -1,9 +1,6 @@
 /* Plans in memory which files a bundle installs, and their text. A host can have several bundles, such as a node's and
  * a job host's. The files that they share are generated from the record (see `struct setup`), so the order in which the
- * bundles are set up does not matter.
- *
- * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. A job host is a machine that
- * runs jobs. The record is the JSON object that setup keeps between runs, in the file setup.state. */
+ * bundles are set up does not matter. */
 #include <string.h>
 #include <unistd.h>
 

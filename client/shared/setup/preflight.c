@@ -1,9 +1,5 @@
 /* The checks that refuse to install a valid bundle on this host. Each `_fault` function returns an error message, or
- * NULL if its check passes.
- *
- * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. The record is the JSON object
- * that setup keeps between runs, in the file setup.state. A holder is the name under which a host takes locks. An
- * API token may be bound to one holder. */
+ * NULL if its check passes. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>

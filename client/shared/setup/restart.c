@@ -1,7 +1,6 @@
 /* Restarts the units whose programs were replaced. It follows the same rules as the scripts of the Debian packages.
  *
- * The agent is the service that starts a host's jobs, and `baton adopt` creates a unit that runs an agent for
- * crontabs. */
+ * `baton adopt` creates a unit that runs an agent for crontabs. */
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>

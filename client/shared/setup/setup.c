@@ -1,8 +1,4 @@
-/* The entry point of setup, which runs the steps in order.
- *
- * Setup installs a bundle, the file that gives a machine the cluster's addresses, CA and secrets. The agent is the
- * service that starts a host's jobs. A holder is the name under which a host takes locks. An API token may be bound
- * to one holder. */
+/* The entry point of setup, which runs the steps in order. */
 #include <errno.h>
 #include <limits.h>
 #include <signal.h>

@@ -2,9 +2,8 @@
  * (install.c), and start and check the services (verify.c). The first two steps change nothing on the host. A function
  * that reports a failure, as false or as an exit code, has already printed the reason.
  *
- * A bundle is the file that gives a machine the cluster's addresses, CA and secrets. A job host is a machine that
- * runs jobs, which its agent starts. A holder is the name under which a host takes locks. An API token may be bound
- * to one holder. The archive is baton's release tarball, which setup installs in /usr/local. */
+ * The record is the JSON object that setup keeps between runs, in the file setup.state. The archive is baton's release
+ * tarball, which setup installs in /usr/local. */
 #ifndef BATON_SHARED_SETUP_SETUP_PRIVATE_H
 #define BATON_SHARED_SETUP_SETUP_PRIVATE_H
 

@@ -1,5 +1,5 @@
 /* Runs the three services, either through systemd or in the foreground with the settings that their units would have.
- * They are the node (batond), the agent, which starts a host's jobs, and the notifier, which reports their problems. */
+ * They are the node (batond), the agent and the notifier. */
 #include <errno.h>
 #include <grp.h>
 #include <limits.h>

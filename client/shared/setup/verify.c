@@ -1,6 +1,6 @@
 /* The last step of a setup: starts the services, and polls the nodes until the setup is seen to work or the wait times
- * out. The services are the node (batond), the agent, which starts a host's jobs, and the notifier, which reports their
- * problems. They are configured from a bundle, the file with the cluster's addresses, CA and secrets. */
+ * out. The services are the node (batond), the agent and the notifier. They are configured from a bundle, the file with
+ * the cluster's addresses, CA and secrets. */
 #include <string.h>
 #include <time.h>
 #include <unistd.h>

@@ -1,6 +1,5 @@
-/* Computes the firings of a cron expression, which are the instants at which it is due. An instant is a Unix time, and
- * a local time is the reading of the zone's wall clock, also in seconds. A span is the time between two clock changes.
- * cron.h has the rules for times that such a change skips or repeats. */
+/* Computes the firings of a cron expression. Instants are Unix times, and local times (zone.h) are in seconds too. A
+ * span is the time between two clock changes. cron.h has the rules for times that such a change skips or repeats. */
 #include "shared/time/cron.h"
 
 #include <sys/param.h>

@@ -1,4 +1,4 @@
-/* A timetable says when a job is due, and each such time is a firing. */
+/* Parses a timetable, and computes its firings (see timetable.h). */
 #include "shared/time/timetable.h"
 
 #include <stdio.h>
