@@ -1,9 +1,6 @@
 /* dispatch: implements the callbacks of the peer module. on_frame receives every frame that a member sends after the
  * handshake, and routes it by kind: Raft messages to raft_io.c, forwarded operations and their outcomes to
- * requests/forward.c, and so on. The other callbacks tell the replica's modules that a stream has opened or closed.
- *
- * A "stream" is a connection between two members, and a "frame" is one message on it. The founders are the cluster's
- * initial members (cluster/bootstrap.h). */
+ * requests/forward.c, and so on. The other callbacks tell the replica's modules that a stream has opened or closed. */
 #include "replica/dispatch.h"
 
 #include <stdio.h>

@@ -10,8 +10,8 @@
  * workarounds for libraft's defects.
  *
  * These functions never call back into libraft while libraft is calling them: completed sends and snapshot requests
- * wait in `callbacks` until the next "turn", the replica's work at the end of a loop iteration.
- * docs/internals/libraft.md ("The raft_io contract") specifies each function. */
+ * wait in `callbacks` until the next turn. docs/internals/libraft.md ("The raft_io contract") specifies each
+ * function. */
 #include "replica/raft_io.h"
 
 #include <stdlib.h>

@@ -12,14 +12,11 @@
  *   raft_io.c              writes the entry to storage and sends it to the followers, as libraft directs
  *   requests/apply.c       on every node, applies the entry once a majority of the voters has it on disk
  *
- * All functions and callbacks run on the event loop's thread. A "turn" is the work that the replica does at the end
- * of a loop iteration. A callback may call replica_submit and replica_read, which only queue work for a turn. "The
- * pool" is the loop's thread pool, and SPEC is the list of members that the node was started with.
+ * All functions and callbacks run on the event loop's thread. A callback may call replica_submit and replica_read,
+ * which only queue work for a turn. "The pool" is the loop's thread pool, and SPEC is the list of members that the node
+ * was started with.
  *
- * A "schedule" is a named lock, its "timetable" says when its job is due, and each such time is a "firing". An agent
- * is a process that runs a host's jobs. A feature version is a version of the replicated behaviour; the cluster uses
- * one that its members support. A node has its "disk reserve" while its disk has room for the next WAL segment, a
- * snapshot and a margin. */
+ * A node has its "disk reserve" while its disk has room for the next WAL segment, a snapshot and a margin. */
 #ifndef BATON_REPLICA_REPLICA_H
 #define BATON_REPLICA_REPLICA_H
 
@@ -122,10 +119,10 @@ void replica_crash(struct replica *replica);
 
 /* ---- joining ---- */
 
-/* batond calls these two before replica_open, to turn an empty data directory into a new member of a running
- * cluster. replica_join_begin stores the node's name and incarnation (the random id of its data directory) before
- * batond asks the cluster to add the node; `self` is the node's own entry in SPEC. replica_join_end stores the ids
- * from the cluster's response. The log starts empty, and the leader fills it. */
+/* batond calls these two before replica_open, to turn an empty data directory into a new member of a running cluster.
+ * replica_join_begin stores the node's name and incarnation before batond asks the cluster to add the node; `self` is
+ * the node's own entry in SPEC. replica_join_end stores the ids from the cluster's response. The log starts empty, and
+ * the leader fills it. */
 enum error replica_join_begin(struct storage *storage, const struct loop *loop, const struct replica_member *self,
                               struct error_text *text) MUST_CHECK;
 enum error replica_join_end(struct storage *storage, const uint8_t cluster_id[16], uint64_t node_id,

@@ -4,8 +4,7 @@
  * with its peers on the initial members, the "founders" (cluster/bootstrap.h), and writes the first log entry. Every
  * node then loads its newest snapshot on the thread pool, and on_loaded starts libraft.
  *
- * The "identity" is the file with the node's name, its ids and its incarnation (the random id of its data
- * directory). */
+ * The "identity" is the file with the node's name, its ids and its incarnation. */
 #include "replica/startup.h"
 
 #include <stdlib.h>

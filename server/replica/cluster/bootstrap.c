@@ -13,8 +13,7 @@
  *
  * Rules 1 to 5 ignore a response with a different SPEC, but founding_waiting reports it.
  *
- * SPEC is the list of members that the node was started with (`--cluster`). The founders are the cluster's initial
- * members, each with its incarnation (the random id of its data directory). A "seat" records one member's response. */
+ * A "seat" records one member's response. */
 #include "replica/cluster/bootstrap.h"
 
 #include <stdlib.h>

@@ -2,8 +2,8 @@
  * startup.c asks the other members of SPEC (the list of members that the node was started with), and each response is
  * passed to founding_take.
  *
- * The founders are the cluster's initial members, each with its incarnation (the random id of its data directory).
- * Among members with the same SPEC, the responses decide as follows:
+ * The founders are the cluster's initial members, each with its incarnation. Among members with the same SPEC, the
+ * responses decide as follows:
  *
  * - A member lists this node's incarnation as a founder: this node adopts that list.
  * - All members are empty too: they are the founders.

@@ -14,9 +14,7 @@
  * - A member that grants a pre-vote gives up its own election round, because a split vote would cost a round of writes.
  * - A new leader doesn't step down for lack of a quorum while an expected vote is still being written.
  * - A candidate that times out asks for pre-votes again. libraft would raise the term at once, and two slow candidates
- *   would then split the vote in every term.
- *
- * A standby is a member that receives the log but doesn't vote. */
+ *   would then split the vote in every term. */
 #include "replica/cluster/campaign.h"
 
 /* How long a candidate waits for the expected votes. That allows for two writes, each with two syncs of one second, and

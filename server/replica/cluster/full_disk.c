@@ -1,6 +1,6 @@
-/* full_disk: moves leadership away from a "full" node, which is one without its disk reserve: room for the next WAL
- * segment, a snapshot and a margin. Each follower reports its "fitness" to lead: unfit while it is full or stopping,
- * recovering just after the reserve is back, and otherwise fit. A "handover" is a leadership transfer. */
+/* full_disk: moves leadership away from a "full" node, which is one without its disk reserve (replica.h). Each follower
+ * reports its "fitness" to lead: unfit while it is full or stopping, recovering just after the reserve is back, and
+ * otherwise fit. A "handover" is a leadership transfer. */
 #include "replica/cluster/full_disk.h"
 
 #include "replica/cluster/failover.h"

@@ -4,10 +4,7 @@
  * only its own entry, and it learns of the other members from the cluster. Its incarnation is stored before the join
  * request is sent, so that a node that is stopped in between repeats the request under the same identity. Until the
  * response arrives, the identity has JOINING_MARK in place of the founders, which keeps the node from founding a
- * cluster of its own.
- *
- * SPEC is the list of members that the node was started with (`--cluster`). The founders are the cluster's initial
- * members, each with its incarnation (the random id of its data directory). */
+ * cluster of its own. */
 #include <stdio.h>
 #include <string.h>
 

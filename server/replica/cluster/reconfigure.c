@@ -10,9 +10,7 @@
  * that the change is committed. The leader proposes the end of the change only when every reachable, responding
  * voter has stored it, because until then some voter might still count a removed member.
  *
- * A standby receives the log but doesn't vote, and a spare does neither. An "objection" is the leader's reason to
- * refuse a request. A feature version is a version of the replicated behaviour; the cluster uses one that its
- * members support. */
+ * A spare neither receives the log nor votes. An "objection" is the leader's reason to refuse a request. */
 #include "replica/cluster/reconfigure.h"
 
 #include <string.h>

@@ -1,5 +1,4 @@
-/* deferred_free: collects the memory that libraft frees in one call, and frees a little of it in each "turn", at the
- * end of an iteration of the event loop.
+/* deferred_free: collects the memory that libraft frees in one call, and frees a little of it in each turn.
  *
  * libraft frees the compacted part of its log when a snapshot is published, and the whole log when one is received.
  * That can be more than ten thousand blocks, which would block the event loop, and with it lock renewals, for 3 ms or

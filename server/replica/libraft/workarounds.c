@@ -3,8 +3,7 @@
  * unchanged. Debian builds libraft with NDEBUG, which removes its assertions, so this file also validates the fields
  * of incoming messages that libraft only asserts.
  *
- * The "trail" is libraft's record of the terms in its log. A standby is a member that receives the log but doesn't
- * vote. */
+ * The "trail" is libraft's record of the terms in its log. */
 #include "replica/libraft/workarounds.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* seen: keeps the time of each agent's last heartbeat in memory, as a "sighting" (seen.h). An agent is a `baton
- * agent` process, which runs the jobs of a host and sends heartbeats. Its key is a hash of its host and its name. */
+/* seen: keeps the time of each agent's last heartbeat in memory, as a "sighting" (seen.h). An agent's key is a hash of
+ * its host and its name. */
 #include "replica/presence/seen.h"
 
 #include <stdlib.h>

@@ -1,7 +1,6 @@
-/* seen: records when each agent (a `baton agent` process, which runs a host's jobs) last sent a heartbeat, so that a
- * routine heartbeat needs no log entry. The times are kept in memory only. The leader records them, and tells the
- * other members once a second, so that every node can show them. timeouts.h uses them to find agents that have gone
- * silent. */
+/* seen: records when each agent last sent a heartbeat, so that a routine heartbeat needs no log entry. The times are
+ * kept in memory only. The leader records them, and tells the other members once a second, so that every node can show
+ * them. timeouts.h uses them to find agents that have gone silent. */
 #ifndef BATON_REPLICA_PRESENCE_SEEN_H
 #define BATON_REPLICA_PRESENCE_SEEN_H
 

@@ -1,8 +1,8 @@
-/* timeouts: marks agents as down when their heartbeats stop, and forgets those that stay away. An agent is a `baton
- * agent` process, which runs a host's jobs. The leader checks all agents in a "pass", which it splits into bounded
- * steps. Each pass works out the earliest time at which an agent may have to be marked as down or forgotten, and the
- * next pass starts then. But passes start at most once a second, and, while the leader can handle requests, at least
- * every PASS_LATEST_NS. Only one entry with time-outs is in flight, so the table always reflects the earlier ones. */
+/* timeouts: marks agents as down when their heartbeats stop, and forgets those that stay away. The leader checks all
+ * agents in a "pass", which it splits into bounded steps. Each pass works out the earliest time at which an agent may
+ * have to be marked as down or forgotten, and the next pass starts then. But passes start at most once a second, and,
+ * while the leader can handle requests, at least every PASS_LATEST_NS. Only one entry with time-outs is in flight, so
+ * the table always reflects the earlier ones. */
 #include "replica/presence/timeouts.h"
 
 #include <string.h>

@@ -1,7 +1,6 @@
 /* timeouts: produces the leader's commands that mark silent agents as down, and that forget agents that stay away.
  *
- * An agent is a `baton agent` process, which runs the jobs of a host and sends heartbeats. The leader checks all
- * agents in a "pass", which may take several calls. */
+ * The leader checks all agents in a "pass", which may take several calls. */
 #ifndef BATON_REPLICA_PRESENCE_TIMEOUTS_H
 #define BATON_REPLICA_PRESENCE_TIMEOUTS_H
 

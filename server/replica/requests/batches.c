@@ -1,20 +1,16 @@
 /* batches: turns operations into log entries, and routes the outcomes back.
  *
  * In each turn of the event loop, `propose` packs the leader's own operations, the forwarded ones and the selected
- * waiters (acquires that wait for a lock) into one entry, stamped with cluster time. batch_propose hands the entry
- * to libraft's raft_apply, which despite its name only appends and replicates it. At most LIMIT_ENTRIES_IN_FLIGHT
- * entries are outstanding; later operations wait and share the next entry. A new leader proposes nothing else until
- * its first entry is applied (state/cluster_time.c). A command that would change nothing may be answered without an
- * entry (refusals.h, timetables/unchanged.h).
+ * waiters into one entry, stamped with cluster time. batch_propose hands the entry to libraft's raft_apply, which
+ * despite its name only appends and replicates it. At most LIMIT_ENTRIES_IN_FLIGHT entries are outstanding; later
+ * operations wait and share the next entry. A new leader proposes nothing else until its first entry is applied
+ * (state/cluster_time.c). A command that would change nothing may be answered without an entry (refusals.h,
+ * timetables/unchanged.h).
  *
- * An entry carries the run id (a random id of this process) and a batch number. Apply finds the batch by these, not
- * through libraft's callbacks, so operations get their outcomes even if a later leader commits the entry. An
- * operation ends as OPERATION_UNKNOWN if another entry takes its entry's place in the log, or if its commit timeout
- * passes, unless `operation_answer` retries it.
- *
- * An operation is a submitted command with its callback, and a batch is this process's record of one entry that it
- * proposed. Cluster time is the clock by which locks expire; the state time is its value in the last applied entry.
- * The wall clock is "agreed" if the voters' clocks confirm it (state/wall_clock.c). */
+ * An entry carries the run id and a batch number. Apply finds the batch by these, not through libraft's callbacks, so
+ * operations get their outcomes even if a later leader commits the entry. An operation ends as OPERATION_UNKNOWN if
+ * another entry takes its entry's place in the log, or if its commit timeout passes, unless `operation_answer` retries
+ * it. */
 #include "replica/requests/batches.h"
 
 #include <stdlib.h>
@@ -366,8 +362,8 @@ static bool needs_entry(struct replica *replica, struct stamp stamp)
            (stamp.wall.is_agreed && (!replica->clock.told_agreed || wall_needs_entry(replica, stamp.wall.ms)));
 }
 
-/* Proposes at most one entry. Returns false if there was nothing to do. Timetable ticks (commands that open and close
- * firings) and agent time-outs are few, and go first so that they always fit. */
+/* Proposes at most one entry. Returns false if there was nothing to do. Timetable ticks and agent time-outs are few,
+ * and go first so that they always fit. */
 static bool propose(struct replica *replica)
 {
     struct packing packing = {.stamp = stamp_now(replica)};

@@ -1,8 +1,6 @@
 /* batches: on the leader, packs queued operations into log entries and proposes them to libraft. A batch is this
  * process's record of one such entry, and says who is waiting for each command's outcome. operations.c calls
- * `batches_turn` in every turn of the event loop, and apply.c reports the outcomes. An operation is a submitted
- * command with its callback, and a waiter is an acquire that waits for a lock. The run id is a random id of this
- * process. */
+ * `batches_turn` in every turn of the event loop, and apply.c reports the outcomes. */
 #ifndef BATON_REPLICA_REQUESTS_BATCHES_H
 #define BATON_REPLICA_REQUESTS_BATCHES_H
 

@@ -1,10 +1,10 @@
-/* forward: carries operations (submitted commands) from a follower to the leader, and their outcomes back.
+/* forward: carries operations from a follower to the leader, and their outcomes back.
  *
- * The follower numbers its queued operations and sends them in a FRAME_OPERATIONS. The leader checks their permits (the
- * rights of each client's API token), and queues them for batches.c, which packs them into log entries. An acquire with
- * a wait becomes a waiter in the wait queue instead. The leader accepts each frame once, and never forwards an
- * operation further. When an operation is decided, forward_answer returns its outcome under the same number. The
- * follower passes that outcome to `done` at once, without waiting to apply the entry itself.
+ * The follower numbers its queued operations and sends them in a FRAME_OPERATIONS. The leader checks their permits, and
+ * queues them for batches.c, which packs them into log entries. An acquire with a wait becomes a waiter in the wait
+ * queue instead. The leader accepts each frame once, and never forwards an operation further. When an operation is
+ * decided, forward_answer returns its outcome under the same number. The follower passes that outcome to `done` at
+ * once, without waiting to apply the entry itself.
  *
  * If the receiver responds that it isn't the leader, it has proposed nothing, and the follower queues the operation
  * again. If the stream breaks, the operation may have been proposed, so its outcome is OPERATION_UNKNOWN. The same

@@ -1,6 +1,6 @@
-/* forward: lets a client use any node. A follower sends its operations (submitted commands) to the leader over the
- * peer stream, and the leader sends the outcomes back. Both sides are here. operations.c calls forward_send in every
- * turn of the event loop, and dispatch.c calls forward_take_* when a frame arrives. */
+/* forward: lets a client use any node. A follower sends its operations to the leader over the peer stream, and the
+ * leader sends the outcomes back. Both sides are here. operations.c calls forward_send in every turn of the event loop,
+ * and dispatch.c calls forward_take_* when a frame arrives. */
 #ifndef BATON_REPLICA_REQUESTS_FORWARD_H
 #define BATON_REPLICA_REQUESTS_FORWARD_H
 

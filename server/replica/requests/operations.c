@@ -1,7 +1,7 @@
-/* operations: the entry point of every write. `replica_submit` only queues the operation, and asks for a "turn" at the
- * end of the event loop's iteration. In that turn, `operations_turn` has a leader pack the queue into log entries
- * (batches.c), and a follower forward it to the leader (forward.c). An acquire with a wait goes through the leader's
- * wait queue first (wait_ops.c). Every path ends in `operation_answer`, which calls the operation's `done`.
+/* operations: the entry point of every write. `replica_submit` only queues the operation, and asks for a turn. In that
+ * turn, `operations_turn` has a leader pack the queue into log entries (batches.c), and a follower forward it to the
+ * leader (forward.c). An acquire with a wait goes through the leader's wait queue first (wait_ops.c). Every path ends
+ * in `operation_answer`, which calls the operation's `done`.
  *
  * A command that needs a newer feature version than the cluster's is refused here, before it is proposed or forwarded.
  * The leader checks forwarded commands again. */
@@ -144,8 +144,7 @@ static bool leader_checks_version(struct replica *replica, const struct operatio
     return leader == NULL || !member_reachable(leader) || leader->rules_newest >= rules_version_newest();
 }
 
-/* Refuses the queued operations whose command, wait or permit (the rights of the client's API token) needs a newer
- * feature version than the cluster's. */
+/* Refuses the queued operations whose command, wait or permit needs a newer feature version than the cluster's. */
 static void refuse_newer(struct replica *replica)
 {
     struct operations *operations = replica->operations;

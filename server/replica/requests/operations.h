@@ -1,11 +1,11 @@
 /* operations: tracks each command from replica_submit until its `done` callback. It owns the lists of queued, forwarded
- * and refused operations; the callers own the operations themselves. replica.c calls operations_turn in every "turn",
- * at the end of an iteration of the event loop, and operations_tick for timeouts.
+ * and refused operations; the callers own the operations themselves. replica.c calls operations_turn in every turn, and
+ * operations_tick for timeouts.
  *
  * The other files of this folder are the steps of a request: forward, batches and apply for a write, refusals for an
  * acquire that needs no entry, wait_* for an acquire with a wait, and read_index for a read. In their names, "own"
  * means submitted on this node, and "passed" and "foreign" mean forwarded by a follower. A batch is this process's
- * record of a log entry that it proposed, and a waiter is the record of an acquire that may wait for its lock. */
+ * record of a log entry that it proposed. */
 #ifndef BATON_REPLICA_REQUESTS_OPERATIONS_H
 #define BATON_REPLICA_REQUESTS_OPERATIONS_H
 

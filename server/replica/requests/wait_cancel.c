@@ -10,8 +10,8 @@
  * If a stream closes, the follower ends the waiters that it forwarded as OPERATION_UNKNOWN, and the leader drops its
  * copies.
  *
- * A waiter is the record of such an acquire. It is NEW until the leader's scheduler examines it, PARKED while it
- * waits, CALLED once it is selected for a log entry, and then PROPOSED (wait/queue.h). */
+ * A waiter is NEW until the leader's scheduler examines it, PARKED while it waits, CALLED once it is selected for a log
+ * entry, and then PROPOSED (wait/queue.h). */
 #include "replica/requests/wait_cancel.h"
 
 #include <string.h>

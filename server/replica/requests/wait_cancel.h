@@ -1,5 +1,4 @@
-/* wait_cancel: ends a waiting acquire (a "waiter", wait/queue.h) when its client, the follower that forwarded it, or
- * the leader has gone. */
+/* wait_cancel: ends a waiter (wait/queue.h) when its client, the follower that forwarded it, or the leader has gone. */
 #ifndef BATON_REPLICA_REQUESTS_WAIT_CANCEL_H
 #define BATON_REPLICA_REQUESTS_WAIT_CANCEL_H
 

@@ -6,7 +6,7 @@
  * wait ends. If the outcome is a temporary refusal and time remains, wait_ops_outcome parks the waiter again. Any other
  * outcome is the response, and so is a temporary refusal on the waiter's last try. A waiter that is cancelled isn't
  * parked again either, nor is any waiter while this node is closing or has lost leadership: its wait ends without an
- * outcome. A proposed waiter is in a batch, this process's record of a log entry.
+ * outcome.
  *
  * A follower forwards the acquire like any other operation, but finds it again through a hash table, because thousands
  * may be outstanding. wait_cancel.c handles a client, stream or leader that goes away. */

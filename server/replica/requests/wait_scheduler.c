@@ -1,5 +1,5 @@
-/* wait_scheduler: selects the waiters (acquires that wait for a lock, wait/queue.h) that the leader proposes next.
- * The others stay "parked" in the queue of their job.
+/* wait_scheduler: selects the waiters (wait/queue.h) that the leader proposes next. The others stay "parked" in the
+ * queue of their job.
  *
  * Apply only marks the queues, groups and duplicates (sets of one schedule's waiters) that a change may affect
  * (wait_wakeup.c). In the event loop's next turn, the scheduler "looks at" their waiters: lock_table_probe predicts
@@ -11,14 +11,10 @@
  * those already called. So a release probes about one waiter even if ten thousand wait. A turn makes at most
  * LIMIT_WAITER_LOOKS probes, and leaves the rest to the next turn.
  *
- * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor (the instant up to which it
- * refuses forgotten occurrences), the window of a running firing ends, a host goes down, another job's reboot or pause
- * ends, one of a job's several groups gets a free slot, or constraints change in a schedule without a timetable. So a
- * periodic timer also probes a few waiters in rotation: participants of rolling jobs, waiters with an occurrence, and
- * those that have met such an obstacle.
- *
- * A rolling job runs on each of its hosts, the "participants". A round is one of its firings, in which the hosts go
- * in ordered stages, and a turn pause is a delay between two hosts. A group is a set of jobs that share slots. */
+ * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor, the window of a running firing
+ * ends, a host goes down, another job's reboot or pause ends, one of a job's several groups gets a free slot, or
+ * constraints change in a schedule without a timetable. So a periodic timer also probes a few waiters in rotation:
+ * participants of rolling jobs, waiters with an occurrence, and those that have met such an obstacle. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>
@@ -175,8 +171,8 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
 }
 
 /* Returns how many of the schedule's locks expire in the next entry. If none does, the queue is marked again at the
- * first deadline, if there is one. The lapse of a provisional grant (one that its holder has yet to confirm) is noted
- * here, ahead of its event, because the next waiter goes into the same entry that causes the lapse. */
+ * first deadline, if there is one. The lapse of a provisional grant is noted here, ahead of its event, because the next
+ * waiter goes into the same entry that causes the lapse. */
 static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, struct slice id)
 {
     struct schedule_view view;
@@ -400,8 +396,8 @@ static void look_at_swept(struct replica *replica, unsigned *left)
     }
 }
 
-/* After a freeze (a block on new grants) was set, finds the queues of frozen jobs. Each gets a sweep, which probes all
- * of its parked waiters. */
+/* After a freeze was set, finds the queues of frozen jobs. Each gets a sweep, which probes all of its parked
+ * waiters. */
 static void look_for_frozen(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;

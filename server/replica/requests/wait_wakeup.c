@@ -2,10 +2,7 @@
  * during apply, so it only marks the queues, groups and duplicates (sets of one schedule's waiters) that may be
  * affected. wait_scheduler.c probes their waiters in the event loop's next turn.
  *
- * A waiter is an acquire that waits for a lock. To probe it is to predict its outcome, which is "final" if waiting
- * can't change it. A marked queue is probed in order until a waiter blocks the rest, and a swept queue is probed in
- * full. A group is a set of jobs that share slots. A rolling job runs on each of its hosts, the "participants",
- * possibly with a delay between two hosts, the "turn pause". */
+ * A probed waiter's outcome is "final" if waiting can't change it. */
 #include "replica/requests/wait_wakeup.h"
 
 #include "replica/state/state.h"

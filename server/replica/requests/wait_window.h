@@ -1,7 +1,6 @@
-/* wait_window: ends the wait of a participant (a host of a rolling job) when the window of its firing closes. The
- * window is the period in which the firing may start. If the client names the firing (an "occurrence"), the lock table
- * may grant it even after that, so a host could otherwise start its nightly work at noon. wait_ops.c shortens the wait
- * on arrival, and batches.c checks again before it packs the waiter. */
+/* wait_window: ends the wait of a participant when the window of its firing closes. If the client names the occurrence,
+ * the lock table may grant it even after that, so a host could otherwise start its nightly work at noon. wait_ops.c
+ * shortens the wait on arrival, and batches.c checks again before it packs the waiter. */
 #ifndef BATON_REPLICA_REQUESTS_WAIT_WINDOW_H
 #define BATON_REPLICA_REQUESTS_WAIT_WINDOW_H
 

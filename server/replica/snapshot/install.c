@@ -9,8 +9,7 @@
  *
  * A leader runs one transfer per member at a time, and a node receives only one snapshot at a time.
  *
- * "The pool" is the event loop's thread pool. A "guard" is a numbered workaround for a defect of libraft
- * (libraft/workarounds.h). */
+ * A guard here is a workaround for libraft (libraft/workarounds.h). */
 #include "replica/snapshot/install.h"
 
 #include <stdlib.h>

@@ -9,8 +9,7 @@
  * on the loop. libraft sees a snapshot only as a handle of 16 bytes. The data stays in storage, and the decoded table
  * of a received snapshot stays in install.c until snapshots_fsm_restore swaps it in.
  *
- * A "put" is libraft's request to store a snapshot. A node has its "disk reserve" while its disk has room for the
- * next WAL segment, a snapshot and a margin. A "guard" is a numbered workaround for a defect of libraft
+ * A "put" is libraft's request to store a snapshot. A guard here is a workaround for libraft
  * (libraft/workarounds.h). */
 #include "replica/snapshot/snapshot.h"
 

@@ -5,11 +5,11 @@
  * request, if at all. The lock expires only in the apply of an entry whose time has reached the deadline. No wall clock
  * and no follower's clock is involved.
  *
- * A new leader first commits an entry that repeats the state time, which is the cluster time of the last applied
- * entry. When that entry is applied, all entries of earlier leaders have been applied too, and clock_applied samples
- * the state time and the monotonic clock. From then on, cluster time is that state time plus the monotonic time
- * since the sample. The time between the old leader's last entry and the sample is never counted, so a failover
- * makes locks last longer, unless it took less than the 1 ms that clock_applied adds (first_ms). */
+ * A new leader first commits an entry that repeats the state time. When that entry is applied, all entries of earlier
+ * leaders have been applied too, and clock_applied samples the state time and the monotonic clock. From then on,
+ * cluster time is that state time plus the monotonic time since the sample. The time between the old leader's last
+ * entry and the sample is never counted, so a failover makes locks last longer, unless it took less than the 1 ms that
+ * clock_applied adds (first_ms). */
 #include "replica/state/cluster_time.h"
 
 #include "core/model/feature_version.h"

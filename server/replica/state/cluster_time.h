@@ -1,6 +1,6 @@
 /* cluster_time: the clock by which locks expire. It runs only on the leader, which writes its reading into every log
  * entry (requests/batches.c). Every node takes the time from the entries that it applies, so all nodes expire a lock at
- * the same entry. "State time" is the table's time, as set by the last applied entry. */
+ * the same entry. */
 #ifndef BATON_REPLICA_STATE_CLUSTER_TIME_H
 #define BATON_REPLICA_STATE_CLUSTER_TIME_H
 

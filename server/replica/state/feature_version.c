@@ -1,5 +1,4 @@
-/* feature_version: decides when the leader raises the cluster's feature version, the version of the replicated
- * behaviour. Names in the code also call it "rules".
+/* feature_version: decides when the leader raises the cluster's feature version.
  *
  * Each member announces the newest version that its build supports in its hello, the first frame of a stream. A node
  * exits on an entry that it can't apply, so the leader proposes only a version that all members support, including

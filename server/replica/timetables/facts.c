@@ -1,7 +1,6 @@
-/* facts: finds the timetable that applies to a command, and computes the instants that apply will need: the firing
- * that an acquire belongs to, the firings before and after it, and those of its parent jobs. batches.c calls it for
- * each command that it packs. An instant is the planned time of a firing, and these results are the command's
- * "facts". A declaration is a timetable that a client sends with the command. */
+/* facts: finds the timetable that applies to a command, and computes the instants that apply will need: the firing that
+ * an acquire belongs to, the firings before and after it, and those of its parent jobs. batches.c calls it for each
+ * command that it packs. */
 #include "replica/timetables/facts.h"
 
 #include "core/model/feature_version.h"

@@ -1,6 +1,5 @@
-/* facts: the instants (planned times of firings) that the leader computes from a timetable and writes into an acquire
- * or a timetable declaration before proposing it (struct firing_facts), so that every node applies the command with the
- * same values. */
+/* facts: the instants that the leader computes from a timetable and writes into an acquire or a timetable declaration
+ * before proposing it (struct firing_facts), so that every node applies the command with the same values. */
 #ifndef BATON_REPLICA_TIMETABLES_FACTS_H
 #define BATON_REPLICA_TIMETABLES_FACTS_H
 

@@ -1,6 +1,4 @@
-/* tick_instants: computes the contents of a tick, the leader's command that opens the due firings of one timetable.
- * An instant is a firing's planned time, and its window is how late it may start. A gap summarizes a run of missed
- * instants. The cursor is the first instant that no tick has opened. */
+/* tick_instants: computes the contents of a tick for one timetable (see tick_instants.h). */
 #include "replica/timetables/tick_instants.h"
 
 #include "replica/timetables/timetables.h"

@@ -1,6 +1,5 @@
-/* tick_instants: computes the contents of a tick, the leader's command that opens the due firings of one timetable. A
- * tick lists their planned times ("instants"), and may summarize a long run of missed ones as a "gap". It also moves
- * the timetable's "cursor", the first instant that no tick has opened. These functions are pure. */
+/* tick_instants: computes the contents of a tick for one timetable. A tick lists the instants that are due, and may
+ * summarize a long run of missed ones as a "gap". It also moves the timetable's cursor. These functions are pure. */
 #ifndef BATON_REPLICA_TIMETABLES_TICK_INSTANTS_H
 #define BATON_REPLICA_TIMETABLES_TICK_INSTANTS_H
 

@@ -1,6 +1,4 @@
-/* ticks: finds the timetables that need a tick, and builds those commands for the leader. A tick opens the firings
- * whose planned times ("instants") have come, and closes overdue ones, by the wall-clock time that the voters agree
- * on (the "agreed time"). It may summarize a run of missed instants as a "gap".
+/* ticks: finds the timetables that need a tick, and builds those commands for the leader. Ticks go by the agreed time.
  *
  * Once a second, the leader makes a *pass* over the timetables that are due, in the order of the table's index. A
  * pass is split into *steps*, each of which examines a bounded number of timetables and fills at most one entry.
@@ -8,10 +6,9 @@
  * and client requests share an entry with only a few ticks. A timetable that stays due, for example because its time
  * zone is missing, is examined once a second.
  *
- * A timetable's cursor is the first instant that no tick has opened. If the cursor lies too far ahead, the timetable
- * doesn't become due when it should. So a *sweep* checks every cursor whenever that may have happened: after an
- * election, after the agreed time went back, and after the rules of a time zone changed. The sweep uses the steps in
- * which the pass produces no ticks. */
+ * If a timetable's cursor lies too far ahead, the timetable doesn't become due when it should. So a *sweep* checks
+ * every cursor whenever that may have happened: after an election, after the agreed time went back, and after the rules
+ * of a time zone changed. The sweep uses the steps in which the pass produces no ticks. */
 #include "replica/timetables/ticks.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* ticks: on the leader, builds the tick commands. A tick opens the firings of one timetable whose planned time has
- * come, and closes those whose window (the time in which they may start) and grace period have ended. */
+ * come, and closes those whose window and grace period have ended. */
 #ifndef BATON_REPLICA_TIMETABLES_TICKS_H
 #define BATON_REPLICA_TIMETABLES_TICKS_H
 

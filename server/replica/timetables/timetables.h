@@ -1,7 +1,7 @@
-/* timetables: evaluates cron expressions and time zones on the leader. Apply must be deterministic, and nodes may
- * have different zone data, so the lock table never evaluates them. Instead, batches.c has the leader write the
- * resulting instants (planned times of firings) into each entry: as facts inside a command (facts.h), and as tick
- * commands that open and close firings (ticks.h). This header has the cache and the helpers that both use. */
+/* timetables: evaluates cron expressions and time zones on the leader. Apply must be deterministic, and nodes may have
+ * different zone data, so the lock table never evaluates them. Instead, batches.c has the leader write the resulting
+ * instants into each entry: as facts inside a command (facts.h), and as tick commands (ticks.h). This header has the
+ * cache and the helpers that both use. */
 #ifndef BATON_REPLICA_TIMETABLES_TIMETABLES_H
 #define BATON_REPLICA_TIMETABLES_TIMETABLES_H
 

@@ -1,6 +1,5 @@
 /* unchanged: lets the leader respond without a log entry to a timetable declaration or an agent's heartbeat that
- * changes nothing. A heartbeat may name the agent's stored report by its "revision" instead of repeating it. A tick
- * is the leader's command that opens and closes firings. */
+ * changes nothing. A heartbeat may name the agent's stored report by its "revision" instead of repeating it. */
 #include "replica/timetables/unchanged.h"
 
 #include "base/checksum.h"

@@ -1,6 +1,5 @@
-/* duplicates: indexes the sets of waiters (acquires that wait for a lock) that one outcome may affect together: all
- * waiters of one schedule, and those among them with the same occurrence (the name of a firing) or the same
- * idempotency key. Names in this file also call such a set "kin". */
+/* duplicates: indexes the sets of waiters that one outcome may affect together: all waiters of one schedule, and those
+ * among them with the same occurrence or the same idempotency key. Names in this file also call such a set "kin". */
 #include <stdlib.h>
 
 #include "base/check.h"

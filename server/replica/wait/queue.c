@@ -1,10 +1,5 @@
 /* queue: creates and frees waiters, queues and groups, and maintains their indexes. ready_list.c tracks which of them
- * the scheduler must examine.
- *
- * A waiter is an acquire that waits for a lock, in the queue of its job. A group links the queues of jobs that share
- * slots. To probe a waiter is to predict its outcome, and a "hope" is a waiter that was selected for a log entry and
- * is expected to take a slot. A rolling job runs on each of its hosts, the "participants". A round is one of its
- * firings, and a rank is a host's place in that round. */
+ * the scheduler must examine. */
 #include "replica/wait/queue.h"
 
 #include <stdlib.h>

@@ -13,10 +13,10 @@
  *                                            others are already waiting
  *
  * NEW, CALLED, PROPOSED and PARKED waiters are in the queue of their job, which is one schedule or a rolling job with
- * all its participants (hosts). The queue is FIFO, except that a planned firing precedes later ones, and the
- * participants of one round are ordered by rank. All waiters leave their queues when leadership ends. The queues of one
- * group are linked, and so are "duplicates": the waiters of one schedule, and those among them with the same occurrence
- * or idempotency key.
+ * all its participants. The queue is FIFO, except that a planned firing precedes later ones, and the participants of
+ * one round are ordered by rank. All waiters leave their queues when leadership ends. The queues of one group are
+ * linked, and so are "duplicates": the waiters of one schedule, and those among them with the same occurrence or
+ * idempotency key.
  *
  * To "probe" a waiter is to predict the outcome of its acquire, without changing the lock table. To "mark" a queue is
  * to ask the scheduler to probe its waiters in order, until one blocks the rest. A "sweep" probes them all. To "call" a

@@ -1,8 +1,6 @@
-/* ready_list: tracks which queues and groups the scheduler must examine, and parks and calls waiters. A waiter is an
- * acquire that waits for a lock (queue.h). To "park" it is to leave it waiting, to "call" it is to select it for a
- * log entry, and to "probe" it is to predict its outcome. A "hope" is a called or proposed waiter that is expected
- * to take a free slot. A "mark" tells the scheduler to probe a queue or a group of queues. Marks are set during
- * apply, so marking only updates lists and heaps, and never probes the lock table. */
+/* ready_list: tracks which queues and groups the scheduler must examine, and parks and calls waiters. queue.h explains
+ * parked and called waiters, probes, hopes and marks. Marks are set during apply, so marking only updates lists and
+ * heaps, and never probes the lock table. */
 #include "base/check.h"
 #include "replica/wait/queue.h"
 

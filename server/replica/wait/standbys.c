@@ -1,6 +1,5 @@
-/* standbys: limits the number of standbys, the waiting acquires by which hosts offer to take over one firing (an
- * "occurrence"). To "dismiss" a waiter is to end its wait with a response that makes a live client repeat its
- * request. A provisional grant lapses unless its holder confirms it. */
+/* standbys: limits the number of standbys for one firing. To "dismiss" a waiter is to end its wait with a response that
+ * makes a live client repeat its request. */
 #include "replica/wait/standbys.h"
 
 #include "base/limits.h"

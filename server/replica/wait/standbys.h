@@ -1,11 +1,10 @@
-/* standbys: limits the number of standbys for one firing, and dismisses those whose hosts may be unreachable. A standby
- * is a waiting acquire with `is_standby`, by which a host offers to run a firing if the current holder doesn't finish
- * it.
+/* standbys: limits the number of standbys for one firing, and dismisses those whose hosts may be unreachable. A
+ * standby's waiter has `is_standby`.
  *
- * A hung or disconnected host doesn't close its connection, so the leader can't tell its standby from a live one.
- * The leader finds out by dismissing the standby, with a response that makes a live client send its request again.
- * This is done only to waiters that are parked in their queue, that ask for a provisional grant (one that lapses
- * unless its holder confirms it), and that are standbys or hosts of a rolling job. */
+ * A hung or disconnected host doesn't close its connection, so the leader can't tell its standby from a live one. The
+ * leader finds out by dismissing the standby, with a response that makes a live client send its request again. This is
+ * done only to waiters that are parked in their queue, that ask for a provisional grant, and that are standbys or hosts
+ * of a rolling job. */
 #ifndef BATON_REPLICA_WAIT_STANDBYS_H
 #define BATON_REPLICA_WAIT_STANDBYS_H
 
