@@ -1,6 +1,5 @@
 /* acquire_batch: runs the acquires, called *items*, of one POST /acquisitions, and collects their results into one
- * response. Items start in *portions*: groups of limited cost, each of which starts when the previous one has ended.
- * An item's *outcome* is the lock table's decision about it. */
+ * response. Items start in portions, each of which starts when the previous one has ended. */
 #include "service/acquire_batch.h"
 
 #include <stdlib.h>

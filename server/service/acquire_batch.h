@@ -5,8 +5,7 @@
  * their response bodies are collected here, and are sent together when the last item has ended. Items start in the
  * client's order, in portions (portion.h).
  *
- * An item that could not be parsed only gets its error as its result. A *portion* is a group of items that are
- * submitted together, and an *outcome* is the lock table's decision about an item. */
+ * An item that could not be parsed only gets its error as its result. */
 #ifndef BATON_SERVICE_ACQUIRE_BATCH_H
 #define BATON_SERVICE_ACQUIRE_BATCH_H
 

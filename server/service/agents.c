@@ -1,5 +1,4 @@
-/* agents: renders the response to the heartbeat of an agent, and logs the state changes of agents. An *agent* is the
- * `baton agent` process that starts the jobs of a host. */
+/* agents: renders the response to the heartbeat of an agent, and logs the state changes of agents. */
 #include "service/agents.h"
 
 #include "api/hosts.h"

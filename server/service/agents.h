@@ -1,7 +1,4 @@
-/* agents: renders the response to an agent's heartbeat, and logs the state changes of agents on the leader.
- *
- * An *agent* is the `baton agent` process that starts the jobs of a host. A *trigger* is an extra firing of a job,
- * outside its timetable. */
+/* agents: renders the response to an agent's heartbeat, and logs the state changes of agents on the leader. */
 #ifndef BATON_SERVICE_AGENTS_H
 #define BATON_SERVICE_AGENTS_H
 

@@ -3,10 +3,8 @@
  * command, and the state machine enforces them. This file also names the holder of an acquire that has none, and
  * filters outcomes before they are rendered.
  *
- * Open routes need no token, and no route does if API tokens are disabled. A *permit* holds an API token's rights,
- * and *covers* the schedule ids (the names of locks and jobs) that begin with one of its prefixes. A token that is
- * *bound* to a holder may take locks only under that name. An *outcome* is the lock table's decision about a
- * command. FleetLock is a protocol for coordinating reboots. */
+ * Open routes need no token, and no route does if API tokens are disabled. FleetLock is a protocol for coordinating
+ * reboots. */
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
@@ -314,8 +312,7 @@ bool request_authorize(struct request *request)
     }
     if (api_route_access(request->parsed.route) == API_ACCESS_OPEN) {
         /* FleetLock clients are unauthenticated and their locks never expire, so they could fill the lock table with
-         * new names. With API tokens enabled, they may therefore lock only schedules that have a policy (settings
-         * stored by an admin). */
+         * new names. With API tokens enabled, they may therefore lock only schedules that have a policy. */
         if (request->parsed.route == API_FLEETLOCK_LOCK) {
             request->parsed.command.acquire.needs_policy = true;
         }
@@ -364,8 +361,8 @@ static void holders_narrow(struct request *request, struct outcome *outcome)
     outcome->n_holders = n;
 }
 
-/* Hides the details of a halt that the API token doesn't cover, such as that of another team's job in the same group. A
- * *halt* keeps the other hosts of a job or group from starting, because one has failed or is down. */
+/* Hides the details of a halt that the API token doesn't cover, such as that of another team's job in the same
+ * group. */
 static void halt_narrow(const struct request *request, struct outcome *outcome)
 {
     if (outcome_is_halt(outcome->code) && !permit_covers(token_permit(request->token), outcome->blocker.job)) {
@@ -375,8 +372,8 @@ static void halt_narrow(const struct request *request, struct outcome *outcome)
     }
 }
 
-/* Reverses batch_narrow for one portion (a part of the batch that was submitted as one command): inserts a refusal for
- * each renewal that was removed, in the client's order. The caller frees the returned array. */
+/* Reverses batch_narrow for one portion: inserts a refusal for each renewal that was removed, in the client's order.
+ * The caller frees the returned array. */
 static struct outcome *results_widen(struct request *request, struct outcome *outcome)
 {
     struct renew_batch_command *asked = &request->asked_renewals;

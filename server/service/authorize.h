@@ -1,7 +1,6 @@
 /* authorize: checks the API token of a request, and removes from the response what that token may not see.
  *
- * An API token *covers* the jobs whose ids begin with one of its prefixes, and may be *bound* to one holder name. An
- * *outcome* is the lock table's decision about a command. */
+ * An API token that is *bound* to a holder may take locks only under that name. */
 #ifndef BATON_SERVICE_AUTHORIZE_H
 #define BATON_SERVICE_AUTHORIZE_H
 

@@ -8,9 +8,7 @@
  *   request ─(barrier)─> waiting ─(snapshot)─> encoding <─> sending ─(end)─> snapshot returned ─(`closed`)─> freed
  *
  * The stream is aborted if the client disconnects, its API token becomes invalid, the node stops, or the backup has
- * blocked a Raft snapshot for too long. The file then lacks its end, and a restore reports that.
- *
- * A *read barrier* waits until this node has applied everything that was committed before the request. */
+ * blocked a Raft snapshot for too long. The file then lacks its end, and a restore reports that. */
 #include <stdlib.h>
 #include <string.h>
 

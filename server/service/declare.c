@@ -2,11 +2,7 @@
  *
  * During a rolling upgrade, some nodes can't apply the newest fields. Some fields are then dropped, so that jobs keep
  * running. Others are rejected as unknown, as an older node would, so that the client can retry without them. A command
- * that still needs a newer version, for example because of its constraints, is refused.
- *
- * The *feature version* is the set of commands and fields that the cluster has enabled; it rises as the members are
- * upgraded. A *timetable* says when a job is due. *Constraints* are a job's conditions for starting, such as its
- * group or the jobs that must run before it. An *agent* is the `baton agent` process that starts the jobs of a host. */
+ * that still needs a newer version, for example because of its constraints, is refused. */
 #include "service/declare.h"
 
 #include <stdio.h>

@@ -1,8 +1,5 @@
 /* declare: prepares a command before it is submitted: validates its timetable, and adapts it to the cluster's feature
- * version.
- *
- * A *timetable* says when a job is due. The *feature version* is the set of commands and fields that the cluster has
- * enabled; it rises as the members are upgraded. */
+ * version. */
 #ifndef BATON_SERVICE_DECLARE_H
 #define BATON_SERVICE_DECLARE_H
 

@@ -4,10 +4,7 @@
  *
  * A client that reconnects may name an event that it got from another node and that this node has not applied yet. The
  * handler then waits for a read barrier, after which this node has applied every event that any node has sent. An id
- * that is still unknown then is invalid, and the client gets a `reset` event.
- *
- * The *subscribers* are the clients that read the event stream. A *read barrier* waits until this node has applied
- * everything that was committed before the request. */
+ * that is still unknown then is invalid, and the client gets a `reset` event. */
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* firing_log: logs warnings about jobs, such as a missed or failed firing, up to a limit for each minute and each
- * prefix of schedule ids. A *firing* is one time at which a job is due. */
+ * prefix of schedule ids. */
 #include "service/firing_log.h"
 
 #include <string.h>

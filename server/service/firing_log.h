@@ -4,8 +4,7 @@
  * counts the suppressed ones. The limit applies separately to each prefix of schedule ids, so that a flood from one
  * team's jobs does not hide the warnings of another team.
  *
- * A *firing* is one time at which a job is due. A *halt* keeps the other hosts of a job from starting, because one
- * has failed or is down. A missed firing that was skipped or excused is not logged (firing_log_wants). */
+ * A missed firing that was skipped or excused is not logged (firing_log_wants). */
 #ifndef BATON_SERVICE_FIRING_LOG_H
 #define BATON_SERVICE_FIRING_LOG_H
 

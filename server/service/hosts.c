@@ -3,8 +3,7 @@
  * resumes after the name of the last host that it visited. A host that changes during the pass is counted once, in
  * either its old or its new state.
  *
- * An *agent* is the `baton agent` process that starts the jobs of a host. A request's *job scope* is the set of job
- * id prefixes that its API token and its query allow. A *drain* is an admin's order that a host starts no new runs. */
+ * A request's *job scope* is the set of job id prefixes that its API token and its query allow. */
 #include "service/hosts.h"
 
 #include <stdlib.h>

@@ -1,8 +1,7 @@
 /* orphan_release: decides whether an acquire is orphaned, responds to it, and passes it to orphans/give_back.c. The
  * request object stays in use until that module has released the grant or has given up.
  *
- * An acquire is *orphaned* if no client can claim its grant, for example because the client has disconnected and
- * sent no idempotency key (*key* below) to retry with. With release=no, a client announces that it will let its lock
+ * A *key* below is the client's idempotency key. With release=no, a client announces that it will let its lock
  * expire. */
 #include "service/orphan_release.h"
 

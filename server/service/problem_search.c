@@ -1,7 +1,5 @@
-/* problem_search: collects the problems and notes that don't come from the scan of the jobs, a limited number of
- * hosts in each step. A *problem* is a fault, such as a failed job or a host that is down. A *note* is information
- * that is not a fault. The search's *scope* is the set of job id prefixes that the request may see. An *agent* is
- * the `baton agent` process that starts the jobs of a host. A *notifier* is a `baton notify` process. */
+/* problem_search: collects the problems and notes that don't come from the scan of the jobs, a limited number of hosts
+ * in each step. The search's *scope* is the set of job id prefixes that the request may see. */
 #include "service/problem_search.h"
 
 #include <sys/param.h>

@@ -1,9 +1,6 @@
 /* problem_search: collects the problems and notes that don't come from the scan of the jobs, for GET /status and
  * GET /metrics. It visits the hosts, nodes, notifiers and pauses that the client may see, and calls server/problems to
- * check each.
- *
- * A *problem* is a fault, such as a failed job or a host that is down. A *note* is information that is not a fault.
- * A *notifier* is a `baton notify` process, and a *pause* is an admin's order that a job starts on no host. */
+ * check each. */
 #ifndef BATON_SERVICE_PROBLEM_SEARCH_H
 #define BATON_SERVICE_PROBLEM_SEARCH_H
 

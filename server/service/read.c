@@ -1,9 +1,6 @@
 /* read: handles the requests that read the lock table. A read first waits for a read barrier (replica_read), which
  * makes it linearizable, unless the client asks for `consistency=stale`. Views point into the table, so they are filled
- * and rendered in one call, before anything can change the table.
- *
- * A *read barrier* waits until this node has applied everything that was committed before the request. A *view* is a
- * struct that describes an item of the table, and a *policy* holds the stored settings of a schedule. */
+ * and rendered in one call, before anything can change the table. */
 #include <string.h>
 
 #include "api/status/actions.h"

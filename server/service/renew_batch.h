@@ -1,5 +1,5 @@
-/* renew_batch: splits the renewals of POST /renew into *portions*, groups of limited cost (portion.h). Each portion
- * is submitted as one command, and `request->parsed.command` always holds the current portion. */
+/* renew_batch: splits the renewals of POST /renew into portions (portion.h). Each portion is submitted as one command,
+ * and `request->parsed.command` always holds the current portion. */
 #ifndef BATON_SERVICE_RENEW_BATCH_H
 #define BATON_SERVICE_RENEW_BATCH_H
 

@@ -4,8 +4,7 @@
  * response. It contains the parsed command, an arena for its strings, and the operation that is submitted to the
  * replica. An object that releases an orphaned grant (orphan_release.c) stays in use after its response.
  *
- * A costly batch of renewals, or the removal of a host, is submitted as several commands in a row, called
- * *portions*. A grant is *orphaned* if no client can claim it. */
+ * A costly batch of renewals, or the removal of a host, is submitted as several portions in a row. */
 #ifndef BATON_SERVICE_REQUEST_H
 #define BATON_SERVICE_REQUEST_H
 

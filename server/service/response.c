@@ -1,9 +1,5 @@
 /* response: adds the common headers to a rendered response, counts it, and passes it to the HTTP server.
- * request_refuse_status chooses the error response for an operation that ended without an outcome.
- *
- * An *operation* is a command that was submitted to the replica, and its *outcome* is the lock table's decision. A
- * *firing* is one time at which a job is due. The *feature version* is the set of commands and fields that the
- * cluster has enabled; it rises as the members are upgraded. */
+ * request_refuse_status chooses the error response for an operation that ended without an outcome. */
 #include <stdio.h>
 #include <string.h>
 
@@ -194,9 +190,9 @@ void request_send_given_back(struct request *request, struct slice new_key)
     api_answer_close(&answer);
 }
 
-/* Whether the request got OPERATION_NOT_READY because the leader has dismissed it. That happens to a *standby*: an
- * acquire that waits to take over a firing from another host. The leader dismisses standbys to learn which of them are
- * still reachable, since only those retry (docs/internals/waiting.md). */
+/* Whether the request got OPERATION_NOT_READY because the leader has dismissed it. That happens to a standby's acquire.
+ * The leader dismisses standbys to learn which of them are still reachable, since only those retry
+ * (docs/internals/waiting.md). */
 static bool is_dismissed_standby(const struct request *request)
 {
     const struct api_request *parsed = &request->parsed;

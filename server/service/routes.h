@@ -1,7 +1,8 @@
 /* routes: the handlers that request_dispatch calls, and the life cycle functions of those that keep state. A handler
  * takes over the request: it responds, at once or later, and returns the request object to the pool.
  *
- * A *scrape* is a request for GET /metrics. */
+ * A *scrape* is a request for GET /metrics. A *read barrier* (replica_read) waits until this node has applied
+ * everything that was committed before the request. */
 #ifndef BATON_SERVICE_ROUTES_H
 #define BATON_SERVICE_ROUTES_H
 

@@ -1,6 +1,6 @@
-/* scrape: handles GET /metrics; one such request is a *scrape*. This node's own counters are rendered in one call.
- * The series of the individual schedules (named locks) are gathered before that, in portions (schedule_metrics.h),
- * so that a scrape of thousands of schedules blocks the event loop only briefly at a time.
+/* scrape: handles GET /metrics. This node's own counters are rendered in one call. The series of the individual
+ * schedules are gathered before that, in portions (schedule_metrics.h), so that a scrape of thousands of schedules
+ * blocks the event loop only briefly at a time.
  *
  * The series about schedules, jobs and hosts come from the replicated state, which is the same on every node, so
  * only the leader exports them. Each series then normally exists once, sums over all nodes are correct, and a node

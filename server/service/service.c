@@ -2,10 +2,7 @@
  *
  * service_request takes a request object from the pool, parses the request into it, rejects cross-site browser
  * requests, and checks the API token. request_dispatch then calls the route's handler (routes.h); for an acquire, that
- * is request_propose in write.c. If a step fails, the error response is sent before service_request returns.
- *
- * The *feature version* is the set of commands and fields that the cluster has enabled; it rises as the members are
- * upgraded. */
+ * is request_propose in write.c. If a step fails, the error response is sent before service_request returns. */
 #include "service/service.h"
 
 #include <ctype.h>

@@ -73,7 +73,7 @@ struct service {
     struct process process;
     struct cron_cache *cron_cache;
     /* Every node applies every entry, and does so again after a restart. To avoid duplicates, only a leader that has
-     * caught up counts and logs the results of firings (the times at which jobs are due). */
+     * caught up counts and logs the results of firings. */
     bool reports_firings;
     struct firing_log firing_log;
     struct agent_log agent_log;

@@ -5,10 +5,7 @@
  * scan of its participants. So the requests wait in a queue, and each iteration of the event loop works on the queue
  * for about STATUS_PORTION_NS.
  *
- * A *rolling job* runs on each of its hosts, called its *participants*, and a *round* is one firing of such a job. A
- * job's *summary* is the data that is gathered, in steps, to compute its state. A *problem* is a fault, such as a
- * failed job or a host that is down. A *note* is information that is not a fault. With an *acknowledgement*, an
- * admin marks a job's problem as known. */
+ * A job's *summary* is the data that is gathered, in steps, to compute its state. */
 #include "api/status/jobs.h"
 
 #include <stdlib.h>

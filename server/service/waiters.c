@@ -1,7 +1,5 @@
 /* waiters: tracks this node's waiters, counts them for each API token, and cancels those whose API token no longer
- * allows them.
- *
- * A *waiter* is an acquire that waits for its lock to become free. */
+ * allows them. */
 #include "service/waiters.h"
 
 #include <inttypes.h>

@@ -11,11 +11,7 @@
  *
  * A client that sends no key, such as curl in a crontab line, usually doesn't retry. So if the outcome of its
  * acquire is unknown, the replica normally retries on its behalf (request_is_repeated_for_client decides). If that
- * acquire is a form, it also waits longer for a leader (request_waits_for_leader).
- *
- * An *outcome* is the lock table's decision about a command. A *portion* is one of several commands into which a
- * costly request is split. A *firing* is one time at which a job is due. A *halt* keeps the other hosts of a job
- * from starting, because one has failed or is down. */
+ * acquire is a form, it also waits longer for a leader (request_waits_for_leader). */
 #include <string.h>
 
 #include "base/check.h"
@@ -393,10 +389,9 @@ static void request_make_key(struct request *request, struct slice *key)
     *key = slice_of(request->made_key);
 }
 
-/* Replaces the occurrence (the firing's name) @minute, @hour or @day by the current minute, hour or day. If the client
- * sent its own key, the command also carries the period, so that the state machine recognizes a retry that arrives in a
- * later period. While a member is too old to decode the period, it is left out, and such a retry gets
- * idempotency_conflict. */
+/* Replaces the occurrence @minute, @hour or @day by the current minute, hour or day. If the client sent its own key,
+ * the command also carries the period, so that the state machine recognizes a retry that arrives in a later period.
+ * While a member is too old to decode the period, it is left out, and such a retry gets idempotency_conflict. */
 static void request_expand_occurrence(struct request *request)
 {
     struct service *service = request->service;

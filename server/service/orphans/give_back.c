@@ -1,8 +1,7 @@
 /* give_back: each give-back has one operation, which holds either the repeated acquire or the release. An attempt that
  * ends without an outcome is made again after a delay, for which all give-backs share one timer.
  *
- * A *give-back* releases a grant that no client can claim. If the *outcome* of the acquire (the lock table's
- * decision) is unknown, the give-back first repeats the acquire to learn it. */
+ * If the outcome of the acquire is unknown, the give-back first repeats the acquire to learn it. */
 #include "service/orphans/give_back.h"
 
 #include <string.h>

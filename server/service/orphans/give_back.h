@@ -1,9 +1,9 @@
 /* give_back: releases the grant of an acquire as abandoned, and keeps trying through failures of the cluster, up to
  * a time limit. One such release is a *give-back*.
  *
- * If the acquire's outcome (the lock table's decision) is unknown, this module first repeats the acquire with the
- * same idempotency key. That returns the original grant, a new one or a refusal. Any grant is then released, even
- * one that has expired meanwhile, unless the node is stopping.
+ * If the acquire's outcome is unknown, this module first repeats the acquire with the same idempotency key. That
+ * returns the original grant, a new one or a refusal. Any grant is then released, even one that has expired meanwhile,
+ * unless the node is stopping.
  *
  * The caller decides which grants to give back (orphan_release.h). This module knows nothing of HTTP or of the rest of
  * the service, so that the cluster simulator can run it. */
