@@ -1,6 +1,5 @@
-/* access: the role that each route requires of an API token, and the routes that need a newer feature version (the
- * level of behaviour that all nodes support). The first switch has no default case, so the compiler reports a route
- * that is missing from it. */
+/* access: the role that each route requires of an API token, and the routes that need a newer feature version. The
+ * first switch has no default case, so the compiler reports a route that is missing from it. */
 #include "api/api.h"
 
 enum api_access api_route_access(enum api_route route)

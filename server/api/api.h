@@ -7,12 +7,8 @@
  * The module keeps no state between calls and does no I/O: the caller owns the input, the arena and the response. It
  * defines the tables of routes, body fields and error codes, which a test compares with the OpenAPI file.
  *
- * In this header, a "problem" is an error response in the format of RFC 9457. A slice is "absent" if its base is NULL.
- *
- * A command is a request in the form that the lock table takes, and an outcome is the table's decision about it. A
- * schedule is a named lock, and its policy holds its settings. A timetable says when a job is due, and each such time
- * is a firing. A freeze blocks new grants for the schedule ids in its scope. A feature version is the level of
- * behaviour that all nodes of the cluster support. */
+ * In this header, a "problem" is an error response in the format of RFC 9457. A slice is "absent" if its base is
+ * NULL. */
 #ifndef BATON_API_API_H
 #define BATON_API_API_H
 

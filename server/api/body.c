@@ -77,8 +77,8 @@ bool take_object_fields(const struct field_list *fields, json_t *object, struct 
     return fill_gaps(fields, object, &given);
 }
 
-/* Rejects a policy (a schedule's settings) under which no TTL could be granted, because the job's estimated duration
- * plus the safety margin exceeds max_ttl_ms. Each field has already been checked against its own bounds. */
+/* Rejects a policy under which no TTL could be granted, because the job's estimated duration plus the safety margin
+ * exceeds max_ttl_ms. Each field has already been checked against its own bounds. */
 static bool check_policy(const struct policy *policy, struct api_answer *answer)
 {
     uint64_t least_ms = policy->estimate_ms + policy->margin_ms;
@@ -110,7 +110,7 @@ bool api_set_holder(struct api_request *request, struct slice holder, struct api
 
 /* With release=no, a client announces that it will let its lock expire. Rejects that together with options that need
  * the holder to release the lock. The state machine checks the cases that depend on stored state: whether the job's
- * policy or timetable allows several attempts, and whether the job is rolling (runs on every host). */
+ * policy or timetable allows several attempts, and whether the job is rolling. */
 static bool check_planned_expiry(const struct api_request *request, struct api_answer *answer)
 {
     const struct acquire_command *acquire = &request->command.acquire;

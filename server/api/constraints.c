@@ -1,5 +1,5 @@
-/* constraints: parses, validates and renders the `constraints` object, which holds the settings of a rolling job (one
- * that runs on every host), a job's group, and the jobs that must succeed before this job runs. */
+/* constraints: parses, validates and renders the `constraints` object, which holds the settings of a rolling job, a
+ * job's group, and its parents. */
 #include <stdio.h>
 
 #include "api/field.h"

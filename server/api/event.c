@@ -118,8 +118,8 @@ static void put_halt_event(struct json_writer *json, const struct event *event)
     json_put_text_or_null(json, "group", halt->image.group);
     json_put_word(json, "reason", firing_reason_name(halt->image.reason));
     json_put_flag(json, "ended", event->is_gone);
-    /* A rolling job runs on every host, normally under the schedule ids JOB@HOST. If the run that halted the job used
-     * the plain id JOB instead, `event->job` is absent, and the schedule id is the job's name. */
+    /* A rolling job normally runs under the schedule ids JOB@HOST. If the run that halted the job used the plain id JOB
+     * instead, `event->job` is absent, and the schedule id is the job's name. */
     if (!slice_is_present(event->job)) {
         json_put_text(json, "job", halt->schedule_id);
     }

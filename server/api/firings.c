@@ -1,6 +1,4 @@
-/* firings: writes timetables and firings as JSON, including the fields about a firing in the response to an acquire.
- *
- * A timetable says when a job is due, and each such time is a firing. */
+/* firings: writes timetables and firings as JSON, including the fields about a firing in the response to an acquire. */
 #include "api/fleetlock.h"
 #include "api/render.h"
 

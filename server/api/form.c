@@ -3,10 +3,7 @@
  *
  * A form field is another spelling of a JSON field: ttl=1h means "ttl_ms": 3600000. Each value is converted to JSON and
  * then validated by that JSON field's row in fields.c, so both formats have the same limits. A form has only some of
- * the fields, and a few rules of its own (take_occurrence_word, take_cron, complete_timetable).
- *
- * An acquire can carry a timetable, which says when the job is due. Each such time is a firing, and an occurrence is
- * the name of a firing. */
+ * the fields, and a few rules of its own (take_occurrence_word, take_cron, complete_timetable). */
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>

@@ -1,6 +1,6 @@
-/* heartbeat: parses the body of POST /heartbeats, and renders its response. With a heartbeat, an agent (the process
- * that runs a host's jobs) shows that it is alive, and can send a report that lists its jobs. Each array in the body is
- * stored in struct agent_report as text, with one line for each item; duplicate job ids are dropped. */
+/* heartbeat: parses the body of POST /heartbeats, and renders its response. With a heartbeat, an agent shows that it is
+ * alive, and can send a report that lists its jobs. Each array in the body is stored in struct agent_report as text,
+ * with one line for each item; duplicate job ids are dropped. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,8 +1,6 @@
 /* hosts: requests and responses about agents, hosts, drains and notifiers.
  *
- * An agent is the process that runs a host's jobs. Its heartbeats carry a report that lists them. A drained host starts
- * no new runs, by an admin's order. A notifier is a `baton notify` process. A trigger is an extra firing of a job that
- * an admin has ordered. */
+ * An agent's heartbeats carry a report that lists the host's jobs. */
 #ifndef BATON_API_HOSTS_H
 #define BATON_API_HOSTS_H
 

@@ -1,7 +1,6 @@
 /* objects: writes locks, runs, policies, groups, freezes and drains as JSON. Many responses contain these objects.
  *
- * A run is the record of one grant of a lock, and a policy holds a schedule's settings. A freeze blocks new grants for
- * some schedules, and a drain for one host. */
+ * A run here is the record of one grant of a lock. */
 #include "api/render.h"
 
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms)

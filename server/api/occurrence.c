@@ -1,6 +1,6 @@
-/* occurrence: parses the `occurrence` of an acquire, which names the firing (the due time of the job) that the lock is
- * for. It removes the spaces from a timestamp. It also expands @minute, @hour and @day to a timestamp, so that the log
- * entry holds a fixed value. */
+/* occurrence: parses the `occurrence` of an acquire, which names the firing that the lock is for. It removes the spaces
+ * from a timestamp. It also expands @minute, @hour and @day to a timestamp, so that the log entry holds a fixed
+ * value. */
 #include "api/occurrence.h"
 
 #include <string.h>

@@ -337,8 +337,8 @@ static bool refuse_after(struct api_answer *answer)
 }
 
 /* Parses the paging cursor `after`. For most lists, the cursor is the last name of the previous page, and for GET
- * /actions it is a number. Several locks can share a schedule id, and several planned pauses (freezes with a future
- * start) can share a scope, so their cursors can have the form NAME!NUMBER. */
+ * /actions it is a number. Several locks can share a schedule id, and several planned pauses can share a scope, so
+ * their cursors can have the form NAME!NUMBER. */
 static bool parse_after(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     struct list_query *list = &request->list;

@@ -1,9 +1,8 @@
 /* refusal: turns a refusal by the state machine, such as lock_held, into an error response with advice for the client,
  * and into a short reason for the log.
  *
- * A firing is one of the times at which a job's timetable says that it is due. An obstacle is the cause that the API
- * reports in `blocked_by`, such as another host's failed run. An agent is the process that runs a host's jobs.
- * FleetLock is a third-party protocol for coordinating reboots. */
+ * An obstacle is the cause that the API reports in `blocked_by`, such as another host's failed run. FleetLock is a
+ * third-party protocol for coordinating reboots. */
 #include <string.h>
 
 #include "api/render.h"

@@ -1,9 +1,8 @@
 /* render: builds the responses for command outcomes, reads of the lock table, and health checks.
  *
- * An outcome is the lock table's decision about a command. api_render_outcome handles most writes; heartbeats, joins
- * and batches of acquires have their own functions. A granted acquire becomes 201 with the lock as JSON (objects.c) or,
- * for a form, with the fencing token as plain text (plain_text.c). The FleetLock reboot protocol gets 200 instead.
- * Refusals go to refusal.c. */
+ * api_render_outcome handles most writes; heartbeats, joins and batches of acquires have their own functions. A granted
+ * acquire becomes 201 with the lock as JSON (objects.c) or, for a form, with the fencing token as plain text
+ * (plain_text.c). The FleetLock reboot protocol gets 200 instead. Refusals go to refusal.c. */
 #include "api/render.h"
 
 #include <stdio.h>

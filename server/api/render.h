@@ -1,8 +1,5 @@
 /* render: the functions that write the JSON objects that several responses share, such as a lock or a run. They write
- * fields in the order of the OpenAPI file.
- *
- * A timetable says when a job is due, and each such time is a firing. An outcome is the lock table's decision about a
- * command. */
+ * fields in the order of the OpenAPI file. */
 #ifndef BATON_API_RENDER_H
 #define BATON_API_RENDER_H
 

@@ -1,5 +1,4 @@
-/* Filters and merges the sorted job lists that agents report. A *scope* is a set of prefixes, and *covers* the job ids
- * that begin with one of them. */
+/* Filters and merges the sorted job lists that agents report. */
 #include "auth/scoped_jobs.h"
 
 #include "auth/scoped_list.h"

@@ -1,7 +1,6 @@
 /* scoped_jobs: filters the job lists that agents report down to the jobs that a request may see. The service uses it
- * for responses about hosts. A *permit* holds an API token's rights, including its allowed prefixes. A job is *covered*
- * if its id begins with one of these. The lists are sorted, so each prefix is one range of a list, and hidden jobs are
- * skipped by binary search. */
+ * for responses about hosts. The lists are sorted, so each prefix is one range of a list, and hidden jobs are skipped
+ * by binary search. */
 #ifndef BATON_AUTH_SCOPED_JOBS_H
 #define BATON_AUTH_SCOPED_JOBS_H
 

@@ -1,5 +1,4 @@
-/* Lists the lock table's contents under the prefixes that an API token's permit allows. A *freeze* is an admin's pause
- * of one schedule id, or of all ids with a prefix. */
+/* Lists the lock table's contents under the prefixes that an API token's permit allows. */
 #include "auth/scoped_list.h"
 
 #include "base/limits.h"

@@ -1,8 +1,6 @@
 /* scoped_list: lists the lock table's contents for a client whose API token covers only some prefixes. The service
  * calls these functions for list requests and metrics. Each prefix is a range of a sorted index, so a page is read from
- * those ranges only. Freezes are the exception: there are few, so all are read and then filtered.
- *
- * A *permit* holds an API token's rights, including its prefixes. A *freeze* is an admin's pause of jobs. */
+ * those ranges only. Freezes are the exception: there are few, so all are read and then filtered. */
 #ifndef BATON_AUTH_SCOPED_LIST_H
 #define BATON_AUTH_SCOPED_LIST_H
 

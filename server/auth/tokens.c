@@ -1,7 +1,6 @@
 /* tokens: parses the tokens file line by line, and finds a client's API token by the SHA-256 hash of its secret.
  *
- * A token's *permit* holds its rights: its role, its prefixes of schedule ids and, optionally, the only lock holder
- * that may use it. */
+ * A token's permit has its role, its prefixes of schedule ids and, optionally, the only lock holder that may use it. */
 #include "auth/tokens.h"
 
 #include <stdlib.h>

@@ -3,20 +3,7 @@
  *
  * Each comment says what is bounded and, after "Past it:", what happens beyond the bound. There, "400 `invalid_field`"
  * is the HTTP status and error code of the response, and "exit 64" is batond's exit code. tests/checks/limits.py checks
- * these comments, and that tests/limits.txt names a test that reaches each bound.
- *
- * A *schedule* is the state kept for one job or lock id. Its *policy* is an admin's settings for it, and its *slots*
- * are the number of grants that it allows at once. Its *timetable* says when the job is due. Each such time is a
- * *firing*, which may start late within its *window*. An *occurrence* is a firing's name, usually its planned time
- * (an *instant*). The *ledger* records what became of each firing. A *standby* is an acquire that waits to take
- * over a firing from another host.
- *
- * An *agent* runs a host's jobs, and lists them in its *heartbeats*. A *rolling job* runs on every host. Each host
- * is a *participant*, and its part of a firing is its *turn*. In a *halt*, the other hosts may not start, because
- * one has failed or is down. A *notifier* is a `baton notify` process, which sends alerts.
- *
- * A *frame* is a message between nodes. An *operation* is a client's command on its way into the Raft log, and its
- * *outcome* is the result. */
+ * these comments, and that tests/limits.txt names a test that reaches each bound. */
 #ifndef BATON_BASE_LIMITS_H
 #define BATON_BASE_LIMITS_H
 
@@ -203,10 +190,10 @@
 /* Prefixes of schedule ids whose warnings are counted separately against LIMIT_FIRING_WARNINGS in one minute. Past it:
  * the warnings of all further prefixes are counted together. */
 #define LIMIT_WARNING_PREFIXES 100u
-/* Declarers that a timetable lists by name. A declarer is a host that has sent the timetable. Past it: a new declarer
- * replaces the declarer that was seen longest ago, provided that this was at least a day ago or the newcomer has
- * changed the timetable's definition. Otherwise the newcomer is not listed. The last listed declarer that agrees with
- * the stored definition is never replaced by a newcomer that disagrees. */
+/* Declarers that a timetable lists by name. Past it: a new declarer replaces the declarer that was seen longest ago,
+ * provided that this was at least a day ago or the newcomer has changed the timetable's definition. Otherwise the
+ * newcomer is not listed. The last listed declarer that agrees with the stored definition is never replaced by a
+ * newcomer that disagrees. */
 #define LIMIT_DECLARERS        16u
 /* Declarers that don't fit into a timetable's list (LIMIT_DECLARERS) and are not agents. The timetable keeps a hash of
  * each declarer's name, so that the timetable is not deleted while they use it. Past it: further declarers share one
@@ -229,11 +216,10 @@
 /* Consecutive firings that were missed for the same reason and have a record each. Past it: they become one record with
  * a count. */
 #define LIMIT_SINGLE_MISSES    16u
-/* Triggers of a schedule that are open or running. A trigger is an extra firing that an admin opens. Past it: 507
- * `capacity`. */
+/* Triggers of a schedule that are open or running. Past it: 507 `capacity`. */
 #define LIMIT_TRIGGERS         8u
-/* Firings that one tick opens. A tick is the leader's command that opens and closes firings. Past it: the rest goes
- * into the next tick, or is recorded as one gap of missed firings. */
+/* Firings that one tick opens. Past it: the rest goes into the next tick, or is recorded as one gap of missed
+ * firings. */
 #define LIMIT_TICK_INSTANTS    16u
 /* Acquires that wait as standbys for one firing. Past it: if a standby has waited long, standbys are dismissed to make
  * room (`standby_admit`). If there is still no room, the new acquire is tried once without waiting, and its refusal has

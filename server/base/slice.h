@@ -12,7 +12,7 @@
 #include "base/check.h"
 
 /* A range of bytes that are owned elsewhere, and need not end with a NUL byte. A NULL `base` means that the value is
- * *absent*. An empty value is different: it has `len` 0 and a `base` that is not NULL. */
+ * absent. An empty value is different: it has `len` 0 and a `base` that is not NULL. */
 struct slice {
     const uint8_t *base;
     size_t len;

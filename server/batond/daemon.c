@@ -8,9 +8,7 @@
  * is safe: no request has been acknowledged yet, and the data on disk survives a crash.
  *
  * A fatal error, such as a failed disk write or an entry that can't be decoded, ends the process immediately, so that
- * nothing is acknowledged after it.
- *
- * The replica is the module that runs Raft, and the service is the one that handles the API's requests. */
+ * nothing is acknowledged after it. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>

@@ -3,9 +3,7 @@
  *
  * The requests block, which is safe because the event loop has nothing to do yet, and a signal ends the process at once
  * (main.c). The node's name and incarnation are stored on disk before the first request. After a crash, it therefore
- * repeats the request as the same node, and gets the same response.
- *
- * The incarnation is a random id of the node's data directory. */
+ * repeats the request as the same node, and gets the same response. */
 #include <curl/curl.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -4,7 +4,7 @@
  * replica, and connects their callbacks (startup.c). It then runs the event loop until the node is asked to stop, and
  * shuts the modules down (daemon.c).
  *
- * The replica is the module that runs Raft, and the service is the one that handles the API's requests. */
+ * The replica is the module that runs Raft. */
 #ifndef BATON_BATOND_NODE_H
 #define BATON_BATOND_NODE_H
 

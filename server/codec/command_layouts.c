@@ -1,9 +1,5 @@
-/* Converts commands to and from their protobuf messages, for log entries and for forwarding to the leader. A command is
- * a request in the form that the lock table takes. Each kind except COMMAND_NOOP has a layout table (layout.h), and
- * some have a function that validates combinations of fields.
- *
- * A timetable says when a job is due, and each such time is a firing. Facts are values that the leader works out, for
- * example from a cron expression, and adds to a command. */
+/* Converts commands to and from their protobuf messages, for log entries and for forwarding to the leader. Each kind
+ * except COMMAND_NOOP has a layout table (layout.h), and some have a function that validates combinations of fields. */
 #include "codec/layouts.h"
 #include "core/model/feature_version.h"
 

@@ -1,5 +1,4 @@
-/* copy: deep-copies commands (requests to the lock table) and outcomes (its decisions). It finds their strings and
- * lists through their layouts, the tables that map a struct to its protobuf message (layout.h). */
+/* copy: deep-copies commands and outcomes. It finds their strings and lists through their layouts (layout.h). */
 #include "codec/copy.h"
 
 #include "codec/layouts.h"

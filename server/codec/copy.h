@@ -1,6 +1,6 @@
-/* copy: makes deep copies of commands (requests to the lock table) and outcomes (its decisions). These structs don't
- * own their strings, which point into a frame (a message from another node) or into the lock table, for example. A
- * command or outcome must therefore be copied if it is to outlive the frame or the table's next change.
+/* copy: makes deep copies of commands and outcomes. These structs don't own their strings, which point into a frame or
+ * into the lock table, for example. A command or outcome must therefore be copied if it is to outlive the frame or the
+ * table's next change.
  *
  * In general, only the parts that would be encoded are deep-copied. For example, an outcome's `grant` is skipped unless
  * `has_grant` is set. */

@@ -8,9 +8,7 @@
  *
  * The format and the feature version come first, so that an older build can report which version it would need. The
  * bytes have passed a checksum before they are decoded. A malformed entry therefore means a bug or a foreign file, and
- * the caller stops the node.
- *
- * A feature version is the level of behaviour that all nodes of the cluster support. */
+ * the caller stops the node. */
 #include "codec/entry.h"
 
 #include <string.h>

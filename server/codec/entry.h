@@ -1,5 +1,4 @@
-/* entry: encodes and decodes one Raft log entry, which holds a batch of commands (requests to the lock table) and the
- * leader's time. A feature version is the level of behaviour that all nodes of the cluster support.
+/* entry: encodes and decodes one Raft log entry, which holds a batch of commands and the leader's time.
  *
  * server/codec converts between the plain structs of core and bytes, using protobuf-c: log entries (this file),
  * messages between members (frame.h), snapshots (snapshot.h) and backups (backup.h). It validates what it decodes and,

@@ -12,8 +12,7 @@ static bool is_json_object(struct slice text)
     return text.base[0] == '{' && text.base[text.len - 1] == '}' && text_is_utf8(text);
 }
 
-/* A freeze blocks new locks for the ids in its scope. A scope is "*", a schedule id, or a prefix of a schedule id
- * followed by '*'. */
+/* A freeze's scope is "*", a schedule id, or a prefix of a schedule id followed by '*'. */
 static bool is_scope(struct slice scope)
 {
     if (scope.base[scope.len - 1] == '*') {

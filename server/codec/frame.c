@@ -395,8 +395,8 @@ size_t frame_limit(unsigned kind)
     return frame_kind_is_valid(kind) ? frame_rules[kind].limit : 0;
 }
 
-/* A frame of outcomes (the leader's decisions about forwarded commands) needs a higher factor. An almost empty outcome,
- * such as the result of one renewal in a batch, takes more than a hundred times its encoded size once it is decoded. */
+/* A frame of outcomes needs a higher factor. An almost empty outcome, such as the result of one renewal in a batch,
+ * takes more than a hundred times its encoded size once it is decoded. */
 size_t frame_memory_factor(enum frame_kind kind)
 {
     return kind == FRAME_OUTCOMES ? 256 : 64;

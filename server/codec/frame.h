@@ -7,11 +7,8 @@
  * only the body, and server/peer the rest. The Raft structs mirror libraft's messages, so that only server/replica
  * depends on libraft. Input is untrusted: each decoder is bounded by its kind's size limit and by its arena.
  *
- * A *run id* identifies one process of a node, and an *incarnation* identifies its data directory. The *founders* are
- * the initial members of a cluster. In names, `rules` means the feature version, the level of behaviour that all nodes
- * support. A command is a request in the form that the lock table takes, and an outcome is the table's decision about
- * it. An *operation* is a command that a follower forwards to the leader. An *agent* is the process that runs a host's
- * jobs. */
+ * The *founders* are the initial members of a cluster. An operation here is one that a follower forwards to the
+ * leader. */
 #ifndef BATON_CODEC_FRAME_H
 #define BATON_CODEC_FRAME_H
 

@@ -2,9 +2,7 @@
  * of waits, and read indexes. A frame of operations or outcomes carries a batch, whose items are packed one by one
  * directly into its bytes.
  *
- * A frame is a message between members. An operation is a command that a follower forwards, and its outcome is the lock
- * table's decision. A refused acquire's outcome lists the lock's holders. A permit is what the client's API token
- * allows, and a run id identifies one process of a node. */
+ * A refused acquire's outcome lists the lock's holders. */
 #include "codec/frame_wire.h"
 #include "codec/layouts.h"
 

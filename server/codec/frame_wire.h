@@ -1,6 +1,6 @@
-/* frame_wire: the encoder and decoder of the kinds of frame (message between members) that frame.c dispatches to other
- * files. An encoder appends the body. A decoder fills the frame's union, whose `kind` is already set, and returns false
- * unless the bytes are exactly one well-formed body. Private to codec. */
+/* frame_wire: the encoder and decoder of the kinds of frame that frame.c dispatches to other files. An encoder appends
+ * the body. A decoder fills the frame's union, whose `kind` is already set, and returns false unless the bytes are
+ * exactly one well-formed body. Private to codec. */
 #ifndef BATON_CODEC_FRAME_WIRE_H
 #define BATON_CODEC_FRAME_WIRE_H
 

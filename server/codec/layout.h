@@ -74,8 +74,8 @@ struct layout {
 
 /* ---- encoding ---- */
 
-/* Holds the memory of the messages that `layout_encode` builds. The messages of most commands and outcomes (the lock
- * table's requests and decisions) fit into `space`, and so need no allocation. */
+/* Holds the memory of the messages that `layout_encode` builds. The messages of most commands and outcomes fit into
+ * `space`, and so need no allocation. */
 struct wire_writer {
     bool validates; /* if true, an invalid value fails a CHECK */
     size_t used;

@@ -1,8 +1,5 @@
 /* layouts: declares the layouts and value rules (layout.h) that several files of codec use, and the functions that
- * convert commands and outcomes to and from protobuf-c messages. Private to codec.
- *
- * A layout is a table that maps a struct to its protobuf message. A command is a request in the form that the lock
- * table takes, and an outcome is the table's decision about it. A frame is a message between members. */
+ * convert commands and outcomes to and from protobuf-c messages. Private to codec. */
 #ifndef BATON_CODEC_LAYOUTS_H
 #define BATON_CODEC_LAYOUTS_H
 
@@ -44,9 +41,9 @@ bool quota_is_valid(struct slice prefixes, uint64_t most);
 extern const struct layout policy_layout, constraints_layout, report_layout, definition_layout, job_info_layout,
     declaration_layout, firing_layout, reboot_obstacle_layout;
 
-/* Validates a timetable (when a job is due) that the lock table has already accepted, as it appears in an outcome or a
- * snapshot. The definition's numbers must be in range. `unplanned_occurrence` and `unplanned_holder` must be both
- * present or both absent. */
+/* Validates a timetable that the lock table has already accepted, as it appears in an outcome or a snapshot. The
+ * definition's numbers must be in range. `unplanned_occurrence` and `unplanned_holder` must be both present or both
+ * absent. */
 bool stored_timetable_is_valid(const struct timetable_definition *definition, struct slice unplanned_occurrence,
                                struct slice unplanned_holder);
 

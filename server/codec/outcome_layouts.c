@@ -1,6 +1,6 @@
 /* Converts outcomes to and from their protobuf messages, which the leader sends to a follower that forwarded a command.
- * An outcome is the lock table's decision about a command, and is never stored. Different releases exchange outcomes
- * during an upgrade, so the codes have fixed numbers on the wire. */
+ * An outcome is never stored. Different releases exchange outcomes during an upgrade, so the codes have fixed numbers
+ * on the wire. */
 #include "codec/layouts.h"
 #include "core/model/released_outcome.h"
 

@@ -1,6 +1,5 @@
-/* Checks that an outcome (the lock table's decision about a command) has the parts that its code requires, so that a
- * response can be rendered from it. When an outcome is encoded, a failed check means a bug, and aborts the process.
- * When it is decoded, the frame is rejected. */
+/* Checks that an outcome has the parts that its code requires, so that a response can be rendered from it. When an
+ * outcome is encoded, a failed check means a bug, and aborts the process. When it is decoded, the frame is rejected. */
 #include "codec/layouts.h"
 #include "core/model/released_outcome.h"
 
@@ -46,8 +45,8 @@ static bool runs_are_valid(const struct outcome *outcome)
     return outcome->n_runs == 0 || (outcome->code == OUTCOME_DONE && outcome->n_holders == 0);
 }
 
-/* Checks that a refusal includes its cause, if that is a freeze (a block on new grants), a group, or a `blocker` (the
- * job and host that keep this run from starting). */
+/* Checks that a refusal includes its cause, if that is a freeze, a group, or a `blocker` (the job and host that keep
+ * this run from starting). */
 static bool terms_are_valid(const struct outcome *outcome)
 {
     if (outcome_has_blocker(outcome->code)) {

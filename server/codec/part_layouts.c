@@ -1,8 +1,6 @@
-/* The layouts of the parts that commands, outcomes and snapshots share.
+/* The layouts (layout.h) of the parts that commands, outcomes and snapshots share.
  *
- * A layout (layout.h) is a table that maps a struct to its protobuf message. A command is a request in the form that
- * the lock table takes, and an outcome is the table's decision about it. A timetable says when a job is due, and each
- * such time is a firing. A timetable's settings are its definition, and a command carries them in a declaration. */
+ * A timetable's settings are its definition, and a command carries them in a declaration. */
 #include "codec/layouts.h"
 
 SAME_NUMBER(RUN_RUNNING, WIRE__RUN_OUTCOME__RUN_RUNNING);

@@ -2,10 +2,9 @@
  * server/replica calls it on a worker thread when it saves, loads or installs a snapshot. The caller does all I/O.
  *
  * Chunk 0 holds the table-wide values, such as its time and counters, and announces how many items follow. The other
- * chunks hold groups, then freezes (blocks on new grants), fleet items (records of hosts, nodes and admin actions,
- * among others) and schedules (the locks with their history), with one kind per chunk. A chunk takes as many whole
- * items as fit into LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, or a single larger item. Even the largest schedule fits into
- * LIMIT_SNAPSHOT_CHUNK_BYTES. */
+ * chunks hold groups, then freezes, fleet items (records of hosts, nodes and admin actions, among others) and
+ * schedules, with one kind per chunk. A chunk takes as many whole items as fit into LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES,
+ * or a single larger item. Even the largest schedule fits into LIMIT_SNAPSHOT_CHUNK_BYTES. */
 #ifndef BATON_CODEC_SNAPSHOT_H
 #define BATON_CODEC_SNAPSHOT_H
 
@@ -13,8 +12,8 @@
 #include "base/slice.h"
 #include "core/lock_table.h"
 
-/* The range of snapshot formats that this build reads. While the cluster runs at feature version 1 (the oldest level of
- * behaviour), the encoder writes format 1, because a member that cannot read format 2 may have to load the snapshot. */
+/* The range of snapshot formats that this build reads. While the cluster runs at feature version 1, the encoder writes
+ * format 1, because a member that cannot read format 2 may have to load the snapshot. */
 #define SNAPSHOT_FORMAT_OLDEST 1u
 #define SNAPSHOT_FORMAT_NEWEST 2u
 

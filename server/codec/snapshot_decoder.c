@@ -52,8 +52,8 @@ static enum error refuse_newer(struct error_text *text)
     return error_set(text, ERROR_VERSION, "the snapshot has content unknown to this build: install the newer batond");
 }
 
-/* Checks that the format fits the feature version, the level of behaviour that all nodes support. A table under feature
- * version 1 must be in format 1, and has neither groups nor freezes. Later feature versions need a later format. */
+/* Checks that the format fits the feature version. A table under feature version 1 must be in format 1, and has neither
+ * groups nor freezes. Later feature versions need a later format. */
 static bool format_is_sound(const Wire__TableImage *wire)
 {
     bool has_groups = wire->has_groups || wire->has_freezes;

@@ -1,7 +1,7 @@
 /* Encodes a snapshot of the lock table as chunks, each of which is one `Snapshot` message of snapshot.proto. The first
- * has the table-wide values, and announces how many groups, freezes (blocks on new grants), fleet items (records of
- * hosts, nodes and admin actions, among others) and schedules (the locks with their history) follow. Each other chunk
- * has whole items of one kind. server/storage takes care of checksums, the number of chunks and their order on disk. */
+ * has the table-wide values, and announces how many groups, freezes, fleet items (records of hosts, nodes and admin
+ * actions, among others) and schedules follow. Each other chunk has whole items of one kind. server/storage takes care
+ * of checksums, the number of chunks and their order on disk. */
 #include "codec/snapshot.h"
 
 #include <stdlib.h>

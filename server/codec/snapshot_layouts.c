@@ -1,9 +1,8 @@
-/* The layouts of the records in a snapshot. A layout (layout.h) is a table that maps a struct to its protobuf message.
- * Its rules validate the values that later appear in responses. server/core checks whether the records are consistent
- * with each other.
+/* The layouts (layout.h) of the records in a snapshot. Their rules validate the values that later appear in responses.
+ * server/core checks whether the records are consistent with each other.
  *
- * An agent is the process that runs a host's jobs. The jobs' ids and the digests of their definitions are stored apart
- * from the agent, in a job list that several agents can share. */
+ * The ids of an agent's jobs and the digests of their definitions are stored apart from the agent, in a job list that
+ * several agents can share. */
 #include "codec/layouts.h"
 #include "codec/snapshot.pb-c.h"
 

@@ -1,6 +1,5 @@
 /* definition: validates, normalizes and evaluates the definition of a timetable (a cron expression or a period, and a
- * time zone). A timetable says when a job is due, and each such time is a firing. A firing's window is how late it may
- * start. This is the entry header of server/cron.
+ * time zone). This is the entry header of server/cron.
  *
  * The service normalizes a client's definition before it becomes a command in the Raft log. The leader loads a stored
  * definition to compute its firings (replica/timetables), and puts the results into commands. Code that applies a

@@ -1,5 +1,4 @@
-/* zone_rules: compares time zone rules and firings between nodes whose tzdata may differ. A timetable says when a
- * job is due, and each such time is a firing. */
+/* zone_rules: compares time zone rules and firings between nodes whose tzdata may differ. */
 #include "cron/zone_rules.h"
 
 #include <string.h>

@@ -1,7 +1,5 @@
 /* zone_rules: pure functions that let nodes with different tzdata versions work together. replica/timetables uses them
- * to detect that members disagree about a zone, and to recognize the same firing under both sets of rules.
- *
- * A timetable says when a job is due, and each such time is a firing. */
+ * to detect that members disagree about a zone, and to recognize the same firing under both sets of rules. */
 #ifndef BATON_CRON_ZONE_RULES_H
 #define BATON_CRON_ZONE_RULES_H
 

@@ -1,6 +1,5 @@
 /* Filters events for a subscriber, and holds their rendered text (batch.h). An event's *topic* is the properties that
- * filters test. A *permit* holds the rights of the subscriber's API token, including its prefixes of schedule ids. A
- * *freeze* pauses the jobs in a scope, which is an id or a prefix followed by '*'. */
+ * filters test. */
 #include "events/batch.h"
 
 #include <string.h>

@@ -1,9 +1,7 @@
 /* batch: a batch holds the text of several events, rendered once for all subscribers. A filter selects the events that
  * one subscriber gets.
  *
- * The *ring* is the buffer of recent events from the log, and an event's *place* is its sequence number there. A
- * *local* event, such as a refused acquire, is not from the log. A *permit* holds an API token's rights, including its
- * prefixes. A *participant* is one host's schedule, JOB@HOST, of a job that runs on every host. */
+ * ring.h defines the ring and an event's place in it, and subscribers.h defines local events. */
 #ifndef BATON_EVENTS_BATCH_H
 #define BATON_EVENTS_BATCH_H
 

@@ -4,8 +4,7 @@
  * each subscriber. The others catch up individually from the ring. During a burst, a live subscriber with more than
  * half of LIMIT_STREAM_BYTES unsent switches to catching up, so that the burst doesn't overflow its stream.
  *
- * A subscriber is *live* while it is up to date. The *ring* is the buffer of recent events (ring.h). A *burst* is more
- * new events than one round takes. A `reset` event tells a client that it has missed events. */
+ * A *burst* is more new events than one round takes. A `reset` event tells a client that it has missed events. */
 #include "base/check.h"
 #include "events/subscribers_private.h"
 

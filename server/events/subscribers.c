@@ -1,10 +1,6 @@
 /* subscribers: adds and removes subscribers, and accepts new events. An event from the log is copied into the ring, and
  * rendered later. A local event is rendered at once, into a batch of its own. A posted callback in fanout.c writes both
- * kinds to the subscribers that want them.
- *
- * The *ring* is the buffer of recent events, and a *place* is a position in it. A *local* event is a refused acquire,
- * an admin request or a change of leader. Subscribers that are up to date are *live*, and get new events in batches,
- * one per *round*. A `reset` event tells a client that it has missed events. */
+ * kinds to the subscribers that want them. */
 #include "events/subscribers.h"
 
 #include <stdlib.h>

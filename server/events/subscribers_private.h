@@ -14,10 +14,7 @@
  *     ring.first ≤ place of a subscriber that catches up < told ≤ place of a live subscriber ≤ ring.next
  *
  * The exception is a live subscriber that the current round has not served yet. Its place is still the one that it had
- * when the round began, and its next events are in the round's batch.
- *
- * A subscriber is *live* while it is up to date; the others catch up from the *ring*, the buffer of recent events.
- * *Local* events, such as a refused acquire, don't come from the log and are not in the ring. */
+ * when the round began, and its next events are in the round's batch. */
 #ifndef BATON_EVENTS_SUBSCRIBERS_PRIVATE_H
 #define BATON_EVENTS_SUBSCRIBERS_PRIVATE_H
 

@@ -2,8 +2,7 @@
  * libmicrohttpd (MHD). MHD doesn't accept them itself, because it spins on the listening socket when file descriptors
  * run out.
  *
- * To *evict* is to close a stalled connection, to make room for a new client (reserve.c). A *run* is one call of
- * MHD_run. In *compatibility mode*, the server relies only on MHD's documented behaviour. */
+ * To *evict* is to close a stalled connection, to make room for a new client (reserve.c). */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>

@@ -4,9 +4,7 @@
  * These events arise inside libmicrohttpd, inside a function that the owner has called, or in the middle of a batch of
  * epoll events (hangup_uv.c), so they are only queued there. server_turn delivers them at its end, where the owner may
  * call any function, including http_close. A callback that has become obsolete, because the owner has responded
- * meanwhile, is dropped.
- *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). */
+ * meanwhile, is dropped. */
 #include "http/server.h"
 
 void exchange_tell_later(struct exchange *exchange, enum exchange_call call)

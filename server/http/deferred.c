@@ -9,10 +9,7 @@
  * Suspending would lose requests: MHD reads first after a resume, and closes the connection if the client has
  * half-closed it.
  *
- * New and deferred requests each have their own quota in an iteration, so neither kind starves the other.
- *
- * The *owner* is the code that handles requests (http.h), and the *handler* is the callback that MHD calls for a
- * request, exchange_handle. In *compatibility mode*, the server relies only on MHD's documented behaviour. */
+ * New and deferred requests each have their own quota in an iteration, so neither kind starves the other. */
 #include "base/limits.h"
 #include "http/server.h"
 

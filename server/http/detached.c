@@ -15,8 +15,7 @@
  * Detaching and returning cost several system calls, so an iteration of the event loop normally does at most
  * LIMIT_HTTP_MOVES of each.
  *
- * A connection is `patient` from exchange_expect_wait until it is due to be detached; connection.h lists the states.
- * In *compatibility mode*, the server relies only on MHD's documented behaviour. */
+ * A connection is `patient` from exchange_expect_wait until it is due to be detached; connection.h lists the states. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>

@@ -16,9 +16,7 @@
  *   at its end, because MHD can't respond in the middle of one. Beyond LIMIT_BODY_DISCARD_BYTES, the connection is
  *   closed without a response.
  * - A request whose length is ambiguous is closed without a response.
- * - A request whose headers leave too little memory for the response's headers gets 431.
- *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). */
+ * - A request whose headers leave too little memory for the response's headers gets 431. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

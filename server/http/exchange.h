@@ -1,9 +1,8 @@
 /* exchange: the state of one request and its response, and the functions that work on it. The server allocates and
- * frees every exchange; exchange.c describes its life cycle. MHD is libmicrohttpd, and the *owner* is the code that
- * handles the request (http.h).
+ * frees every exchange; exchange.c describes its life cycle. MHD is libmicrohttpd.
  *
  * A *held* exchange awaits its response without being suspended in MHD (inline_wait.c). A *detached* connection has
- * been taken away from MHD, to save its buffers there (detached.c). A *run* is one call of MHD_run. */
+ * been taken away from MHD, to save its buffers there (detached.c). */
 #ifndef BATON_HTTP_EXCHANGE_H
 #define BATON_HTTP_EXCHANGE_H
 

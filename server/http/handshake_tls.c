@@ -10,9 +10,7 @@
  *     suspended
  *
  * MHD's manual doesn't allow suspending a connection during its handshake. So in compatibility mode the handshake stays
- * active, and the server delays MHD's next run instead (handshakes_retry_ms).
- *
- * A *run* is one call of MHD_run. In *compatibility mode*, the server relies only on MHD's documented behaviour. */
+ * active, and the server delays MHD's next run instead (handshakes_retry_ms). */
 #include <gnutls/gnutls.h>
 
 #include "http/server.h"

@@ -12,10 +12,7 @@
  *
  * epoll identifies a socket by its open file description, which a duplicate descriptor (drain_uv.c) can keep alive. So
  * a socket must be removed from the set before its exchange ends or its descriptor changes. Each event points to its
- * connection, which stays valid because no owner callback runs while a batch of events is processed.
- *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). A
- * *detached* connection has been taken away from MHD, to save its buffers there (detached.c). */
+ * connection, which stays valid because no owner callback runs while a batch of events is processed. */
 #include <errno.h>
 #include <string.h>
 #include <sys/epoll.h>

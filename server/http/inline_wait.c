@@ -14,10 +14,7 @@
  *
  *      asked ──> held ──(response)──> answered
  *                 ├──(takes long)──> parked
- *                 └──(reset)──> orphaned ──(response)──> freed
- *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). The
- * *handler* is the callback that MHD calls for a request, exchange_handle. A *run* is one call of MHD_run. */
+ *                 └──(reset)──> orphaned ──(response)──> freed */
 #include "base/limits.h"
 #include "http/server.h"
 

@@ -1,10 +1,8 @@
 /* server: the state of an HTTP server, and the functions that this module's files share. MHD is libmicrohttpd, and a
  * *run* is one call of MHD_run. connection.h explains the states (places) of a connection.
  *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). A
- * *held* exchange awaits its response without being suspended in MHD (inline_wait.c). A *detached* connection has
- * been taken away from MHD, to save its buffers there (detached.c). In *compatibility mode*, the server relies only
- * on MHD's documented behaviour. */
+ * The *handler* is the callback that MHD calls for a request, exchange_handle. In *compatibility mode*, the server
+ * relies only on MHD's documented behaviour. */
 #ifndef BATON_HTTP_SERVER_H
 #define BATON_HTTP_SERVER_H
 

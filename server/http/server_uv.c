@@ -5,9 +5,7 @@
  * http_close, MHD runs nowhere else, so its callbacks, including `request`, never nest. The owner's other callbacks are
  * called after MHD has returned (callbacks.c).
  *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). A
- * *held* exchange awaits its response without being suspended in MHD (inline_wait.c). A *deferred* request is
- * complete, but postponed during a burst (deferred.c). */
+ * A *deferred* request is complete, but postponed during a burst (deferred.c). */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -25,9 +25,7 @@
  *   that waits for `room` would keep a client that never reads.
  *
  * The response to a HEAD request has only headers, so its stream ends as soon as it begins. Chunked encoding is turned
- * off for that response, because MHD would send a final chunk after the headers. The connection therefore closes.
- *
- * An *exchange* is one request and its response, and its *owner* is the code that handles the request (http.h). */
+ * off for that response, because MHD would send a final chunk after the headers. The connection therefore closes. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

@@ -1,5 +1,4 @@
-/* fleet_metrics: the metrics about jobs, hosts and agents, gathered in steps. An agent is the client that starts a
- * host's jobs. An acknowledgement records that an operator knows of a job's problem. */
+/* fleet_metrics: the metrics about jobs, hosts and agents, gathered in steps. */
 #include "metrics/fleet_metrics.h"
 
 #include "auth/scoped_jobs.h"

@@ -2,10 +2,7 @@
  * which the lock table may change.
  *
  * A job with a policy or a timetable also gets its own series, for up to LIMIT_METRIC_SCHEDULES jobs with a problem and
- * as many without. The same limit applies to the series of agents that are down.
- *
- * A policy is the rules that an admin has set for a job, and a timetable says when the job is due. An agent is the
- * client that starts a host's jobs. An acknowledgement records that an operator knows of a job's problem. */
+ * as many without. The same limit applies to the series of agents that are down. */
 #ifndef BATON_METRICS_FLEET_METRICS_H
 #define BATON_METRICS_FLEET_METRICS_H
 

@@ -52,7 +52,7 @@ void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns);
 struct metrics_facts {
     const struct replica_status *status;    /* NULL: the replica isn't open */
     const struct lock_table_counts *counts; /* NULL: the table isn't loaded */
-    const struct freeze_view *freezes;      /* the freezes (blocks on new locks) that the client may see */
+    const struct freeze_view *freezes;      /* the freezes that the client may see */
     size_t n_freezes;
     const struct storage_figures *storage;
     const struct process_figures *process;

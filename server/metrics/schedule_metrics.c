@@ -1,6 +1,4 @@
-/* schedule_metrics: the per-schedule series of GET /metrics. A schedule is a job's lock with its history, and its
- * policy is the rules that an admin has set for it. A timetable says when a job is due, and each such time is a
- * firing. A firing's window is how late it may start, and each attempt at it is a run. */
+/* schedule_metrics: the per-schedule series of GET /metrics. */
 #include "metrics/schedule_metrics.h"
 
 #include <string.h>

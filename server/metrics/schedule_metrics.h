@@ -3,10 +3,7 @@
  * There may be thousands, so service/scrape.c gathers them in portions over several iterations of the event loop. A
  * portion resumes after the last id, because the lock table may change or be replaced in between. The first
  * LIMIT_METRIC_SCHEDULES policies, and as many timetables, get their own series. The rest, and those that the client's
- * API token doesn't cover, are only counted.
- *
- * A schedule is a job's lock with its history, and its policy is the rules that an admin has set for it. Its
- * timetable says when the job is due. */
+ * API token doesn't cover, are only counted. */
 #ifndef BATON_METRICS_SCHEDULE_METRICS_H
 #define BATON_METRICS_SCHEDULE_METRICS_H
 

@@ -6,11 +6,7 @@
  *
  * The delay before a redial is uniformly random, so that members that have lost each other don't dial in step. It lies
  * between 50 ms and an upper bound that doubles each time, from 100 ms to 2 s. The bound returns to 100 ms only after a
- * connection that stayed up for a second. A connection from the peer ends the delay early.
- *
- * A *peer* is another member of the cluster, and a *stream* is one connection to or from it. *Bootstrap* is a new
- * cluster's first phase, in which nodes only ask each other who founded it (*founding* questions and answers). An
- * *incarnation* is the random id of a node's data directory. */
+ * connection that stayed up for a second. A connection from the peer ends the delay early. */
 #include "peer/peer.h"
 
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 /* peer: the connections between the members of a cluster. They carry frames (codec/frame.h): Raft messages, forwarded
  * operations and snapshots. The module owns the listener, the connections and their send queues, and reconnects by
- * itself. It knows members by name and incarnation (the random id of a data directory), and knows nothing of terms,
- * logs or locks.
+ * itself. It knows members by name and incarnation, and knows nothing of terms, logs or locks.
  *
  * The replica opens one peer_set, adds a peer for each other member, and sends with peer_send. It receives frames and
  * stream events through peer_handlers. Everything runs on the event loop's thread.

@@ -4,9 +4,7 @@
  *
  * Proofs and derived keys depend on the transcript: both hello frames exactly as they were sent, with their names,
  * nonces and ids. So a handshake with an altered or replayed hello fails. They also depend on the sender's side (dialer
- * or acceptor), so nothing that one side sends is valid when it is reflected back.
- *
- * A *frame* is one message between members, and the *hello* is the first one that each side sends. */
+ * or acceptor), so nothing that one side sends is valid when it is reflected back. */
 #ifndef BATON_PEER_PEER_AUTH_H
 #define BATON_PEER_PEER_AUTH_H
 

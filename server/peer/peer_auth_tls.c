@@ -2,8 +2,7 @@
  * network_tls.c. No input can make these calls fail, so a failure means a bug or a lack of memory, and fails a
  * CHECK.
  *
- * A *hello* is the first message that each side of a peer connection sends. A *proof* is a MAC over both hellos,
- * which shows that its sender knows the cluster's shared key. */
+ * A *proof* is a MAC over both hellos, which shows that its sender knows the cluster's shared key. */
 #include "peer/peer_auth.h"
 
 #include <gnutls/crypto.h>

@@ -1,7 +1,4 @@
-/* peer_framing: writes and verifies the headers and seals of frames, in the format that peer_framing.h describes.
- *
- * A *frame* is one message between members. Its *seal* is a checksum of its header and body or, with a cluster key,
- * a MAC. */
+/* peer_framing: writes and verifies the headers and seals of frames, in the format that peer_framing.h describes. */
 #include "peer/peer_framing.h"
 
 #include <string.h>

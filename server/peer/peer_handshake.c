@@ -15,12 +15,7 @@
  *
  * An unacceptable hello closes the connection, and the reason is logged. If the dialler can detect the same mismatch
  * (versions, key or cluster) in the acceptor's hello, the acceptor sends that hello before it closes, so that both
- * nodes log the reason.
- *
- * *Bootstrap* is a new cluster's first phase, in which nodes only ask each other who founded it (*founding*
- * questions and answers). An *incarnation* is the random id of a node's data directory. A *stranger* claims to be in
- * this cluster, but its name or incarnation is unknown here. An address *hint* is the IP address at which a member
- * was last seen (peer_hint.c). */
+ * nodes log the reason. */
 #include <stdio.h>
 #include <string.h>
 

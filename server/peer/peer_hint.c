@@ -7,8 +7,7 @@
  * The handshake is the same for both, so a wrong hint, as behind NAT, only costs a failed dial. Hints are stored by
  * member name, because a member that replaces another gets a new `struct peer`.
  *
- * A *hello* is the first frame of the handshake. No hint is kept for a loopback address, or for a member whose host
- * is configured as an IP address. */
+ * No hint is kept for a loopback address, or for a member whose host is configured as an IP address. */
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>

@@ -7,16 +7,14 @@
  *   peer_send.c       sends queued frames, and detects stalled streams
  *   peer_note.c       rate-limits messages for the log
  *
- * A *bootstrap* stream (`founding`) carries only founding questions and answers (peer_ask_founding in peer.h). A *run
- * id* identifies one process of a member, so it changes at each restart.
+ * A *bootstrap* stream (`founding`) carries only founding questions and answers (peer_ask_founding in peer.h).
  *
  * Every callback from the loop or the network runs between set_enter and set_leave. In between, a closed stream or
  * removed peer is only marked and unlinked, and the outermost set_leave frees it. So a handler may remove its peer or
  * close the whole set, and its caller only has to check whether the stream is dead.
  *
- * A *hello* is the first frame that each side sends. A *founding question* asks who founded the cluster. An
- * *incarnation* is the random id of a node's data directory. A *stranger* claims to be in this cluster, but its name
- * or incarnation is unknown here. A *hint* is the IP address at which a member was last seen. */
+ * A *stranger* claims to be in this cluster, but its name or incarnation is unknown here. A *hint* is the IP address at
+ * which a member was last seen. */
 #ifndef BATON_PEER_PEER_INTERNAL_H
 #define BATON_PEER_PEER_INTERNAL_H
 

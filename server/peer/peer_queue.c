@@ -1,8 +1,8 @@
 /* peer_queue: assigns each kind of frame to a priority class, limits the size of each class, and seals frames as they
  * leave the queue.
  *
- * A *frame* is one message to another member, and a *lane* is the buffer of one class. To *seal* a frame is to fill
- * in its checksum or MAC, which fixes its place in the order of sending. */
+ * A *lane* is the buffer of one class. To *seal* a frame is to fill in its checksum or MAC, which fixes its place in
+ * the order of sending. */
 #include "peer/peer_queue.h"
 
 #include <string.h>

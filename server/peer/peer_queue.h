@@ -4,8 +4,7 @@
  * A frame is encoded directly into the buffer of its class. It gets its seal (peer_framing.h), and with it its sequence
  * number, only when it is about to be sent. Until then, a frame of a higher class can overtake it.
  *
- * A *frame* is one message to another member, and its *seal* is its checksum or MAC. Handshake and bootstrap frames,
- * which set up a connection or a new cluster, bypass the queue. */
+ * Handshake and bootstrap frames, which set up a connection or a new cluster, bypass the queue. */
 #ifndef BATON_PEER_PEER_QUEUE_H
 #define BATON_PEER_PEER_QUEUE_H
 

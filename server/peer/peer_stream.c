@@ -6,10 +6,7 @@
  * An invalid or unexpected frame closes the connection with a log message. That and a timeout are reported as
  * PEER_END_BROKEN. A close or a reset by the other side is reported as PEER_END_OF_FILE, after all complete frames were
  * delivered. The two are treated alike because a killed process causes either, depending on whether it left data
- * unread.
- *
- * A *stream* is one connection to or from another member, and a *frame* is one message on it. *Bootstrap* is a new
- * cluster's first phase, in which nodes only ask each other who founded it (*founding* questions and answers). */
+ * unread. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,9 +3,7 @@
  *
  * A change writes and syncs copy 0, and then copy 1. So at least one copy is always intact, and both have the new value
  * when the call returns. A crash in between leaves the old or the new value, and a bit that flips later is repaired
- * from the other copy. Two damaged copies or a missing file count as corruption.
- *
- * A *segment* is one file of the write-ahead log (WAL). */
+ * from the other copy. Two damaged copies or a missing file count as corruption. */
 #include <string.h>
 
 #include "storage/storage_private.h"

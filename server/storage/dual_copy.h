@@ -1,6 +1,5 @@
-/* dual_copy: small files that store their values twice, so that they survive a torn write or a flipped bit. There
- * are three: the term and vote, the highest segment's number, and the newest snapshot's index. A *segment* is one
- * file of the write-ahead log (WAL). */
+/* dual_copy: small files that store their values twice, so that they survive a torn write or a flipped bit. There are
+ * three: the term and vote, the highest segment's number, and the newest snapshot's index. */
 #ifndef BATON_STORAGE_DUAL_COPY_H
 #define BATON_STORAGE_DUAL_COPY_H
 

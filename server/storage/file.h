@@ -29,9 +29,9 @@ enum storage_file {
 #define STORAGE_PATH_TAKING       "snapshot/taking.tmp"
 #define STORAGE_PATH_RECEIVING    "snapshot/receiving.tmp"
 
-/* The cluster and the incarnation (the random id of the data directory) that the files belong to, and the directory's
- * salt. The salt is 16 random bytes that never leave the directory. It goes into the header checksum of each WAL
- * record, so that a client can't craft a payload that looks like a record. */
+/* The cluster and the incarnation that the files belong to, and the directory's salt. The salt is 16 random bytes that
+ * never leave the directory. It goes into the header checksum of each WAL record, so that a client can't craft a
+ * payload that looks like a record. */
 struct storage_owner {
     uint8_t cluster_id[16];
     uint8_t incarnation[16];

@@ -3,10 +3,7 @@
  * The identity is one small file, which is replaced atomically: write a temporary file, sync it, rename it, and sync
  * the directory. A new node writes it twice: with its name, member list and incarnation before it contacts any peer,
  * and marked `initialised` as the last step of bootstrap. Without that mark, the directory's other files are ignored
- * and bootstrap starts over. With the mark, a missing file counts as corruption.
- *
- * An *incarnation* is the random id of a node's data directory. A *segment* is one file of the write-ahead log
- * (WAL), and a *record* is one disk write of log entries. A *marker* is a record without entries. */
+ * and bootstrap starts over. With the mark, a missing file counts as corruption. */
 #include <stdlib.h>
 #include <string.h>
 

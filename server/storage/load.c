@@ -2,17 +2,15 @@
  * if that succeeds. The changes are:
  * - The directories are synced, because the previous process may have died between creating or renaming a file and
  *   syncing its directory. storage.c has already synced the files themselves.
- * - A torn record at the end of the log is invalidated with a marker, which is a record without entries.
+ * - A torn record at the end of the log is invalidated with a marker.
  * - A damaged or outdated copy in a dual-copy file (dual_copy.h) is repaired.
  * - snapshot/newest is updated if a crash came between a snapshot's rename and that update.
  * - Leftovers are deleted: temporary files, older snapshots, and a segment above the one in log/highest.
  *
- * Segments before the beginning of the log become *spares* for reuse, if they have the right size and there are fewer
+ * Segments before the beginning of the log become spares for reuse, if they have the right size and there are fewer
  * than LIMIT_SPARE_SEGMENTS. The others are deleted too.
  *
- * A *segment* is one file of the write-ahead log (WAL), and a *record* is one disk write of log entries. Each
- * record's `chain` is a checksum derived from the record before it. The file log/highest has the highest segment's
- * number, and snapshot/newest the newest snapshot's index. */
+ * The file log/highest has the highest segment's number, and snapshot/newest the newest snapshot's index. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -8,17 +8,13 @@
  * This node's own snapshot keeps the log's checksum chain. The log then begins with the first record of the oldest
  * segment that still holds an entry to keep.
  *
- * An *install*, which publishes a snapshot from the leader, replaces the whole log. It begins a new chain in the
- * segment after the current one, which exists before the rename. So a crash leaves either the old snapshot with the old
- * log, or the new snapshot with an empty log. An install starts when all earlier appends are acknowledged, and later
- * appends wait for it.
+ * An install replaces the whole log. It begins a new chain in the segment after the current one, which exists before
+ * the rename. So a crash leaves either the old snapshot with the old log, or the new snapshot with an empty log. An
+ * install starts when all earlier appends are acknowledged, and later appends wait for it.
  *
  * If the disk has no room for that segment, the install keeps the chain too, and the old log stays on disk. That log
  * ends before the snapshot's index or has another term there, so a startup drops it (replay.c). The next record with
- * entries is a STORAGE_RECORD_RESTART, which discards it for good.
- *
- * A *segment* is one file of the write-ahead log (WAL), and a *spare* is a dropped segment that is kept for reuse. A
- * *record* is one disk write of log entries, and the *chain* links each record to the one before it by a checksum. */
+ * entries is a STORAGE_RECORD_RESTART, which discards it for good. */
 #include <stdlib.h>
 #include <string.h>
 

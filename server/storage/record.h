@@ -1,8 +1,7 @@
-/* record: encodes and decodes WAL records. A record is the unit of one disk write, and holds any number of log entries.
- * wal.c builds records, and replay.c parses them at startup.
+/* record: encodes and decodes WAL records. wal.c builds records, and replay.c parses them at startup.
  *
- * A *segment* is one file of the write-ahead log (WAL). Records are numbered by `sequence`. Each record's `chain` is
- * a checksum derived from the record before it, so that replay can tell whether one continues the log. */
+ * Records are numbered by `sequence`. Each record's `chain` is a checksum derived from the record before it, so that
+ * replay can tell whether one continues the log. */
 #ifndef BATON_STORAGE_RECORD_H
 #define BATON_STORAGE_RECORD_H
 

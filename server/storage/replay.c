@@ -8,10 +8,7 @@
  * all records were durable when it was written. A *witness* is an intact record after the end, in the same or a later
  * segment, whose `acked` reaches the missing sequence number. If there is one, acknowledged data is damaged. Otherwise
  * anything after the end counts as a write that a crash tore, which was never acknowledged. Records left from an
- * earlier torn end can't be witnesses, because their `acked` is below the point where that end was cut off.
- *
- * A *segment* is one file of the write-ahead log (WAL), and a *record* is one disk write of log entries. Each
- * record's `chain` is a checksum derived from the record before it. A *marker* is a record without entries. */
+ * earlier torn end can't be witnesses, because their `acked` is below the point where that end was cut off. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -6,9 +6,7 @@
  *
  * On a nearly full disk, a new segment doesn't use the space that is reserved for a snapshot, because only a snapshot
  * frees segments. If the log has no room left, appends wait for a snapshot that is being written, or briefly for one to
- * start. Only then is the reserve used. When that is gone too, the process exits.
- *
- * A *segment* is one file of the write-ahead log (WAL), and a *spare* is a dropped segment that is kept for reuse. */
+ * start. Only then is the reserve used. When that is gone too, the process exits. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* segment: creates, recycles and drops the fixed-size files that hold the WAL. The next segment is prepared in advance
  * on the thread pool, so an append normally doesn't wait for a new file.
  *
- * A *record* is one disk write of log entries. A *spare* is a dropped segment that is kept for reuse. The *reserve*
- * is disk space that is kept free for the next snapshot. */
+ * A *spare* is a dropped segment that is kept for reuse. The *reserve* is disk space that is kept free for the next
+ * snapshot. */
 #ifndef BATON_STORAGE_SEGMENT_H
 #define BATON_STORAGE_SEGMENT_H
 

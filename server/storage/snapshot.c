@@ -4,9 +4,7 @@
  * The file is written under a temporary name. Chunks are appended as they arrive, and storage_snapshot_finish adds the
  * closing record and syncs. The header block is written last, by publish.c, because it records where the log begins,
  * which is known only when the snapshot is published. At startup, the newest file is verified completely, and later
- * reads verify each chunk again.
- *
- * A *chunk* is one piece of the snapshot's data. To *publish* a finished file is to make it the newest snapshot. */
+ * reads verify each chunk again. */
 #include <stdlib.h>
 #include <string.h>
 

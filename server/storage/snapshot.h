@@ -1,5 +1,5 @@
-/* snapshot: the structs and internal functions for writing, reading and verifying snapshot files. A *chunk* is one
- * piece of a snapshot's data. To *publish* a finished file is to make it the newest snapshot. */
+/* snapshot: the structs and internal functions for writing, reading and verifying snapshot files. To *publish* a
+ * finished file is to make it the newest snapshot. */
 #ifndef BATON_STORAGE_SNAPSHOT_H
 #define BATON_STORAGE_SNAPSHOT_H
 

@@ -3,10 +3,7 @@
  * storage_open locks the directory and reads the identity. If the directory is initialized, load.c then verifies all of
  * it. storage_close waits for everything in flight, cancels what is queued, ends the log with a STORAGE_RECORD_CLOSED
  * if the shutdown is orderly, and frees the storage. If a write fails and no caller can get the error, as with a write
- * to the log, `fatal` is called and the storage is marked `dead`: it completes no further request.
- *
- * A *segment* is one file of the write-ahead log (WAL). An *incarnation* is the random id of a node's data
- * directory. */
+ * to the log, `fatal` is called and the storage is marked `dead`: it completes no further request. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

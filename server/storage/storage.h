@@ -12,9 +12,8 @@
  * Functions run on the event loop's thread, unless their comment says that they run on the pool (the loop's thread
  * pool).
  *
- * The WAL consists of fixed-size files, the *segments*. A *record* is one disk write to a segment, and holds any
- * number of entries. A snapshot is written and read in pieces, the *chunks*. The *replica* is the module that runs
- * Raft. */
+ * The WAL consists of fixed-size files, the *segments*. A record is one disk write to a segment, and holds any number
+ * of entries. A *marker* is a record without entries. A snapshot is written and read in pieces, the *chunks*. */
 #ifndef BATON_STORAGE_STORAGE_H
 #define BATON_STORAGE_STORAGE_H
 
@@ -39,8 +38,8 @@ struct storage_entry {
     struct slice data;
 };
 
-/* This node's identity. The name and incarnation are stored first, and the rest when the node bootstraps or joins. The
- * incarnation is a random id of this data directory, by which other members notice that a node has lost its data. */
+/* This node's identity. The name and incarnation are stored first, and the rest when the node bootstraps or joins. By
+ * the incarnation, other members notice that a node has lost its data. */
 struct storage_identity {
     char name[257];
     uint8_t incarnation[16];

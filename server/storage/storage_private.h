@@ -1,9 +1,7 @@
 /* storage_private: defines struct storage, which all files of this folder share, from the parts in the other headers.
  * docs/internals/storage-format.md describes the bytes on disk.
  *
- * A *segment* is one file of the write-ahead log (WAL), and a *record* is one disk write of log entries. Each
- * record's `chain` is a checksum derived from the record before it. A *torn* record is one whose write a crash
- * interrupted. An *install* replaces the log with a snapshot from the leader. */
+ * A *torn* record is one whose write a crash interrupted. */
 #ifndef BATON_STORAGE_STORAGE_PRIVATE_H
 #define BATON_STORAGE_STORAGE_PRIVATE_H
 

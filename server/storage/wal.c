@@ -12,8 +12,7 @@
  * waits for it. The install of a snapshot (publish.c) waits for all earlier appends, and later appends wait for the
  * install.
  *
- * A *segment* is one file of the write-ahead log (WAL). A *slot* holds the buffer of one record while it is being
- * written. A *marker* is a record without entries. An *install* replaces the log with a snapshot from the leader. */
+ * A *slot* here holds the buffer of one record while it is being written. */
 #include <stdlib.h>
 #include <string.h>
 

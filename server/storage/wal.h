@@ -2,9 +2,7 @@
  * the slots for writes in flight. The other files of storage use the functions below at startup, at shutdown, and when
  * a segment or a snapshot becomes ready.
  *
- * A *segment* is one file of the write-ahead log (WAL), and a *record* is one disk write of log entries. Each
- * record's `chain` is a checksum derived from the record before it. A STORAGE_RECORD_MARKER has no entries, and
- * proves at startup that the record before it was durable. */
+ * A STORAGE_RECORD_MARKER has no entries, and proves at startup that the record before it was durable. */
 #ifndef BATON_STORAGE_WAL_H
 #define BATON_STORAGE_WAL_H
 

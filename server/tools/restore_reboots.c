@@ -1,7 +1,7 @@
 /* restore_reboots: after a restore or recovery, lists the non-expiring locks that rebooting machines held through the
  * FleetLock protocol. The old cluster may have granted locks that the saved state lacks. So the new cluster starts with
- * a freeze, a block on new locks, which by default lasts until such locks have expired. That doesn't work for locks
- * that never expire, so the operator who lifts the freeze must know about these machines. */
+ * a freeze, which by default lasts until such locks have expired. That doesn't work for locks that never expire, so the
+ * operator who lifts the freeze must know about these machines. */
 #include <stdio.h>
 #include <stdlib.h>
 

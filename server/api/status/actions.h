@@ -1,7 +1,6 @@
 /* actions: renders the response of GET /actions, and a job's acknowledgement for GET /status.
  *
- * An action is the record of an admin's operation, such as a pause. With an acknowledgement, an admin marks a job's
- * problem as known. */
+ * An action is the record of an admin's operation, such as a pause. */
 #ifndef BATON_API_STATUS_ACTIONS_H
 #define BATON_API_STATUS_ACTIONS_H
 

@@ -1,5 +1,4 @@
-/* hosts: renders hosts, with their agents, and notifiers as JSON. An agent is the process that runs a host's jobs. A
- * notifier is a `baton notify` process. */
+/* hosts: renders hosts, with their agents, and notifiers as JSON. */
 #include "api/hosts.h"
 
 #include "api/render.h"

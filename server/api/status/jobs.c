@@ -190,9 +190,9 @@ static void put_halt(struct json_writer *json, const struct halt_status *halt)
     json_end(json, '}');
 }
 
-/* Writes a run that belongs to no firing (due time) of a timetable, with the main fields that render_firing_fields
- * writes for a firing. Such a run has no planned time, so `planned_at` is its start. Its `occurrence` is whatever
- * string the client sent, or null. */
+/* Writes a run that belongs to no firing of a timetable, with the main fields that render_firing_fields writes for a
+ * firing. Such a run has no planned time, so `planned_at` is its start. Its `occurrence` is whatever string the client
+ * sent, or null. */
 static void put_run_as_firing(struct json_writer *json, const struct job_firing *run)
 {
     const struct firing_image *record = &run->view.record;

@@ -1,5 +1,5 @@
 /* report: renders the response of GET /report row by row, over several iterations of the event loop. A row is the state
- * of one host in one rolling job, which is a job that runs on every host. */
+ * of one host in one rolling job. */
 #ifndef BATON_API_STATUS_REPORT_H
 #define BATON_API_STATUS_REPORT_H
 

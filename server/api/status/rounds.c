@@ -1,5 +1,4 @@
-/* rounds: renders the rounds of a rolling job, as JSON and as one-line texts. A round is one firing (due time) of a
- * rolling job, which runs on every host. A turn is one host's part of a round. */
+/* rounds: renders the rounds of a rolling job, as JSON and as one-line texts. */
 #include "api/status/rounds.h"
 
 #include "api/render.h"

@@ -1,7 +1,4 @@
-/* rounds: renders the response of GET /schedules/{schedule_id}/rounds, and a job's round for GET /status.
- *
- * A round is one firing (due time) of a rolling job, which runs on every host. A turn is one host's part of a round.
- * Stages order the hosts: those with a lower stage go first. */
+/* rounds: renders the response of GET /schedules/{schedule_id}/rounds, and a job's round for GET /status. */
 #ifndef BATON_API_STATUS_ROUNDS_H
 #define BATON_API_STATUS_ROUNDS_H
 

@@ -11,8 +11,7 @@ _Static_assert(LIMIT_NAME_BYTES == 256, "as it is said there");
 
 /* A schedule id is 1 to LIMIT_NAME_BYTES bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit. */
 bool schedule_id_is_valid(struct slice name);
-/* A freeze blocks new locks for the ids in its scope. A scope is "*", a schedule id, or a prefix of an id followed by
- * '*'. */
+/* A freeze's scope is "*", a schedule id, or a prefix of an id followed by '*'. */
 bool scope_is_valid(struct slice scope);
 /* A prefix is 0 to LIMIT_NAME_BYTES of the characters that a schedule id allows. */
 bool prefix_is_valid(struct slice prefix);
