@@ -1,5 +1,5 @@
-/* A run fails in the same way when the failure was noticed in the same place, or when its process died by the same signal:
- * what the sentence says besides (who, when, which token) changes as soon as a fault is missing. */
+/* Two runs fail in the same way if the same check fails, or if their processes die with the same status. The details
+ * of the message, such as node, time and token, change as soon as a fault is left out. */
 #include "again.h"
 
 #include <fcntl.h>
@@ -16,9 +16,9 @@
 #include "shrink.h"
 
 #define RUNS_MAX    1000u
-#define SECONDS_MAX 60 /* for all of them */
+#define SECONDS_MAX 60 /* for all reruns together */
 
-struct attempt { /* in memory that both processes share */
+struct attempt { /* one rerun, in memory shared with the child process */
     bool ended;
     struct scenario_result result;
     struct fault_list faults;
@@ -28,9 +28,9 @@ struct again {
     struct scenario_options scenario;
     struct fault_choice choice;
     struct attempt *attempt;
-    const char *kind;         /* of the failure that is looked for; NULL: the process died … */
-    int status;               /* … like this */
-    struct fault_list faults; /* of the last run that failed so */
+    const char *kind;         /* the failure to reproduce; NULL: the process died */
+    int status;               /* its wait status in that case */
+    struct fault_list faults; /* of the last rerun that reproduced the failure */
     char failure[1024];
     unsigned runs;
     time_t until;
@@ -43,7 +43,8 @@ static time_t now_s(void)
     return now.tv_sec;
 }
 
-/* Gives the process's status. What it says when it aborts was said before. */
+/* Reruns the scenario in a child process, and returns its wait status. Discards its stderr, since the original run
+ * has already printed any abort message. */
 static int run(struct again *again)
 {
     struct attempt *attempt = again->attempt;

@@ -1,14 +1,14 @@
-/* again: a seed that failed, once more and with fewer faults, until no fault can be left out. */
+/* again: reruns a failed seed with fewer and fewer faults, to find a minimal set that still fails. */
 #ifndef BATON_SIM_AGAIN_H
 #define BATON_SIM_AGAIN_H
 
 #include "scenario.h"
 
-/* Prints the shortest list and the command that repeats its run. Each run is a process of its own, since it may abort. Takes
- * a minute at most. */
+/* Prints the minimal list of faults and the command that reproduces the failure. Each rerun is a child process,
+ * because it may abort. The search stops after a minute. */
 void again_with_fewer_faults(const struct scenario_options *scenario);
 
-/* The command for this run, without what only `again` decides. */
+/* Prints the command line that reproduces this run. */
 void again_print_command(const struct scenario_options *scenario);
 
 #endif

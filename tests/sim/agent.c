@@ -11,8 +11,8 @@
 #include "contract_core.h"
 
 #define PATIENCE_NS      (4 * SIM_S)
-#define SENDS            10u  /* of one request */
-#define LONGEST_SLEEP_MS 4000 /* so that it notices a new file */
+#define SENDS            10u  /* the most attempts to send one request */
+#define LONGEST_SLEEP_MS 4000 /* so that the agent notices a new timetable */
 #define YEAR_MS          (365 * (int64_t)CONTRACT_DAY_MS)
 
 #define WRITE(text, ...) ((void)snprintf(text, CONTRACT_TEXT, __VA_ARGS__))
@@ -29,7 +29,7 @@ static int64_t clock_ms(const struct agent *agent)
     return true_wall_ms(&agent->client.cluster->world) + agent->skew_ms;
 }
 
-/* NULL: it sends no heartbeats. */
+/* Returns NULL if the agent sends no heartbeats. */
 static struct process *process_of(const struct agent *agent)
 {
     struct cluster *cluster = agent->client.cluster;
@@ -43,7 +43,7 @@ static void wake_in(struct agent *agent, uint64_t ms)
     client->wake = sim_schedule(&client->cluster->world, NULL, ms * SIM_MS, SIM_SCENARIO, agent_wake, agent);
 }
 
-/* Takes `sending` over, and sends it after a while. */
+/* Enters `state`, takes ownership of `sending`, and sends it after `in_ms`. */
 static void plan(struct agent *agent, enum agent_phase state, struct sending *sending, uint64_t in_ms)
 {
     sending_drop(agent->client.current);
@@ -172,7 +172,7 @@ static struct sending *make_report(const struct agent *agent, enum contract_resu
 
 /* ---- changes ---- */
 
-/* One thing changes at a time. */
+/* Returns the timetable with its period, its window or its retry settings redrawn. */
 static struct job_timetable draw_timetable(struct rng *rng, struct job_timetable timetable)
 {
     static const int64_t periods_s[] = {1, 1, 2, 2, 2, 3, 3, 60};
@@ -219,7 +219,8 @@ static uint64_t report_job(struct agent *agent, bool has_job)
     return process != NULL ? rng_below(rng_of(agent), 150) : 0;
 }
 
-/* Otherwise an acquire nearly always replaces an orphaned timetable before a heartbeat's response tells of it. */
+/* Makes the job's agents send a heartbeat now. Otherwise an acquire would nearly always replace an orphaned
+ * timetable before a heartbeat's response could report it. */
 static void hasten_heartbeats(struct cluster *cluster, const struct job *job)
 {
     for (struct agent *agent = cluster->agents; agent < cluster->agents + cluster->n_agents; agent++) {
@@ -229,7 +230,7 @@ static void hasten_heartbeats(struct cluster *cluster, const struct job *job)
     }
 }
 
-/* True: the agent is busy with a change. */
+/* May begin a timetable change. Returns true if the agent has a request to send for it. */
 static bool begin_change(struct agent *agent)
 {
     struct cluster *cluster = agent->client.cluster;
@@ -314,7 +315,7 @@ static void run_job(struct agent *agent)
                                                    CONTRACT_SUCCEEDED, CONTRACT_ENDED,     CONTRACT_FAILED,
                                                    CONTRACT_FAILED,    CONTRACT_ABANDONED, CONTRACT_NOTHING};
     enum contract_result result = results[rng_below(rng_of(agent), sizeof results / sizeof results[0])];
-    if (result != CONTRACT_ABANDONED) { /* or its program is missing */
+    if (result != CONTRACT_ABANDONED) { /* abandoned: the job never started */
         audit_job_ran(agent->client.cluster->audit, agent->client.token, result);
     }
     if (result == CONTRACT_NOTHING) { /* the host dies */
@@ -406,7 +407,7 @@ static void agent_wake(void *arg)
     }
 }
 
-/* ---- all of them ---- */
+/* ---- setup and teardown ---- */
 
 void job_agents_open(struct cluster *cluster)
 {

@@ -1,4 +1,4 @@
-/* The account: what clients have asked for. */
+/* The audit's record of the commands that clients have sent. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,8 +30,8 @@ struct audit *audit_open(struct sim_world *world, struct counts *counts)
     audit->counts = counts;
     audit->model = contract_model_open(contract_core_rule);
     audit->next_member_id = 1;
-    audit->rules_version = rules_version_newest(); /* no node runs yet, so it is that of this program */
-    contract_model_set_rules(audit->model, 1);     /* a new cluster raises them */
+    audit->rules_version = rules_version_newest(); /* no node runs yet, so this is the real newest version */
+    contract_model_set_rules(audit->model, 1);     /* a new cluster starts at feature version 1 */
     for (unsigned i = 0; i < JOBS; i++) {
         audit->jobs[i] = (struct followed_job){.job = &jobs[i], .timetable = {.max_attempts = 1}};
     }
@@ -90,7 +90,7 @@ const char *audit_tell(struct audit *audit, const struct ask *ask)
     return audit->told.text;
 }
 
-/* ---- finding ---- */
+/* ---- finding an ask by its fingerprint ---- */
 
 /* Two commands are the same when their bytes in the log are. */
 uint64_t audit_fingerprint_command(struct audit *audit, const struct command *command)

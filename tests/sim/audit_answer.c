@@ -1,9 +1,9 @@
-/* What clients are told: each answer is the outcome of a command that was applied after it was asked, which the model
- * has judged already, or a refusal from a table that was current at some time after it was asked. */
+/* Checks the responses. Each must be the outcome of a command that was applied after the request was sent, or a
+ * refusal from a table that was current at some time after it was sent. */
 #include "audit_private.h"
 
-/* The application whose outcome it is; each is the outcome of one attempt, and of several that could be it the oldest is taken,
- * so that the newer ones are left to attempts that began later. 0: there is none. */
+/* Returns the number of an unclaimed application that matches the response, or 0. Takes the oldest match, which
+ * leaves the newer ones for attempts that began later. */
 static size_t find_application(const struct audit *audit, const struct audit_answer *answer)
 {
     size_t found = 0;
@@ -35,7 +35,7 @@ void audit_answered(struct audit *audit, const struct audit_answer *answer)
 {
     const struct unlogged_refusal *refusal = find_refusal(audit, answer);
     bool is_heartbeat = audit->asks[answer->ask].command.kind == CONTRACT_HEARTBEAT;
-    if (refusal != NULL && is_heartbeat) { /* which promises no more than a stale read */
+    if (refusal != NULL && is_heartbeat) { /* a heartbeat may be answered from a stale table */
         audit->counts->heartbeats_unlogged++;
         audit_heartbeat_answered(audit, answer, refusal->index);
         return;

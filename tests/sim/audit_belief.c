@@ -1,4 +1,5 @@
-/* Real time: who may believe that he has a lock, and that a lock doesn't end while he does. */
+/* Checks mutual exclusion in real time: tracks until when each client may believe that it holds a lock, and fails if
+ * the lock expires or its slot is granted again before then. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,13 +16,13 @@ struct grant *audit_find_grant(struct audit *audit, uint64_t token)
     return NULL;
 }
 
-/* The client's half of the promise, with a client's clock that is 500 ppm slow. */
+/* Until when a client trusts a lease of `ms`: it subtracts 0.1 % for drift, and its own clock is 500 ppm slow. */
 static uint64_t believe_until(uint64_t since_ns, uint64_t ms)
 {
     return since_ns + ms * (1000000 - 1000) / 999500 * SIM_MS;
 }
 
-/* ---- what is asked ---- */
+/* ---- requests ---- */
 
 void audit_believe_asked(struct audit *audit, const struct contract_command *command)
 {
@@ -56,7 +57,7 @@ void audit_believe_settled(struct audit *audit, const struct contract_command *c
     }
 }
 
-/* ---- what is told ---- */
+/* ---- responses ---- */
 
 static void believe(struct audit *audit, uint64_t token, size_t application, uint64_t until_ns)
 {
@@ -67,7 +68,8 @@ static void believe(struct audit *audit, uint64_t token, size_t application, uin
     }
 }
 
-/* A renewal that was asked for at `asked_ns` is done. Whatever was asked before had no effect, or has it later. */
+/* The renewal sent at `asked_ns` has succeeded. An earlier unanswered renewal now matters only if it is applied
+ * after that. */
 static void overtake(struct audit *audit, uint64_t token, uint64_t asked_ns)
 {
     struct grant *grant = audit_find_grant(audit, token);
@@ -80,7 +82,7 @@ static void overtake(struct audit *audit, uint64_t token, uint64_t asked_ns)
 static void hear_acquired(struct audit *audit, const struct audit_answer *answer, size_t application)
 {
     const struct outcome *outcome = answer->outcome;
-    if (outcome->code == OUTCOME_DONE && !outcome->grant.is_provisional) { /* else no job starts yet */
+    if (outcome->code == OUTCOME_DONE && !outcome->grant.is_provisional) { /* a provisional grant starts no job yet */
         uint64_t first_ns = believe_until(answer->times.first_ns, outcome->grant.ttl_ms);
         uint64_t this_ns = believe_until(answer->times.this_ns, outcome->grant.remaining_ms);
         believe(audit, outcome->grant.token, application, first_ns < this_ns ? first_ns : this_ns);
@@ -110,10 +112,10 @@ void audit_believe_heard(struct audit *audit, const struct audit_answer *answer,
     }
 }
 
-/* ---- what is done ---- */
+/* ---- applied commands ---- */
 
-/* A client relies on its last response, as libbaton does, whatever it abandoned before. Only locks of older rules are
- * excused when an abandoned renewal shortens them. */
+/* A client relies on its last response, as libbaton does, even if it abandoned a renewal before. Only a grant from
+ * before feature version 4 may be shortened by such a renewal. */
 static bool is_believed(const struct audit *audit, const struct grant *grant)
 {
     uint64_t until_ns = grant->belief_ns;
@@ -130,15 +132,15 @@ static uint32_t slots_of(const struct audit *audit, const char *schedule)
     return contract_model_policy(audit->model, schedule, &policy) ? policy.policy.slots : 1;
 }
 
-/* With those who were told that they have a slot, haven't given it back and may still believe that they have it, the new
- * one must be one of at most as many as there are slots, of the schedule and of its group; and none is its holder's. */
+/* Checks a new grant against the clients that may still believe that they hold a slot. Together they must fit into
+ * the slots of the schedule and of its group, and no holder may get a second slot of the schedule. */
 static void check_exclusive(const struct audit *audit, const struct contract_run *run)
 {
     uint32_t of_schedule = 0;
     uint32_t of_group = 0;
     struct contract_group_answer group = {.group = {.slots = UINT32_MAX}};
     if (audit->world->rate_ppm > SIM_RATE_PPM) {
-        return; /* nobody's belief is worth much then */
+        return; /* with that much drift, exclusion is not promised */
     }
     for (size_t i = 0; i < audit->n_grants; i++) {
         const struct grant *grant = &audit->grants[i];
@@ -165,7 +167,7 @@ static void check_exclusive(const struct audit *audit, const struct contract_run
     }
 }
 
-/* The same for the hosts of a rolling job. */
+/* Checks that fewer than `parallel` hosts may still believe that they hold a turn of the job. */
 static void check_parallel(const struct audit *audit, const struct contract_run *run)
 {
     uint32_t parallel = contract_model_in_force(audit->model, run->schedule).parallel;
@@ -202,7 +204,7 @@ static void add_grant(struct audit *audit, const struct ask *ask, const struct c
     memcpy(grant->holder, run->body.holder, sizeof grant->holder);
 }
 
-/* The renewal that is applied now was asked for then at the earliest: it is one of those that nobody has heard of. */
+/* Returns the earliest time at which the renewal being applied can have been sent. It is one of the unanswered ones. */
 static uint64_t renewed_since(const struct grant *grant, const struct ask *ask)
 {
     uint64_t since_ns = grant->n_unheard == 0 ? ask->first_ns : UINT64_MAX;
@@ -231,8 +233,7 @@ void audit_believe_applied(struct audit *audit, const struct ask *ask, const str
     }
 }
 
-/* A deadline in state time must lie at least that far, in real time, from whatever set it: 500 ppm, and a millisecond
- * for each of two roundings. */
+/* Checks that the lock lasted its whole TTL in real time, allowing for 500 ppm of drift and 2 ms of rounding. */
 void audit_believe_expired(struct audit *audit, uint64_t token)
 {
     const struct grant *grant = audit_find_grant(audit, token);

@@ -1,4 +1,4 @@
-/* How often what is meant to happen has happened. */
+/* Counts outcomes for the minimums in counts.h. */
 #include <string.h>
 
 #include "audit_private.h"
@@ -81,7 +81,7 @@ static bool is_revoking(const struct audit *audit, const struct contract_renewal
     return false;
 }
 
-/* What the model counts itself. */
+/* Copies the counters that the model keeps. */
 static void count_model(struct audit *audit)
 {
     struct contract_counts counts;

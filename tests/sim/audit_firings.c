@@ -4,7 +4,7 @@
 #include "audit_private.h"
 #include "jobs.h"
 
-#define RECENT_S 30 /* too few firings fit into this to raise the floor */
+#define RECENT_S 30 /* this many seconds have too few firings to raise the floor */
 
 static struct followed_job *job_named(struct audit *audit, struct slice schedule_id)
 {
@@ -67,7 +67,8 @@ void audit_trust_clocks(struct audit *audit, bool are_sound)
     audit->clocks_are_sound = are_sound;
 }
 
-/* An entry is applied some time after it was stamped, so only its predecessors bound it from below. */
+/* Checks the entry's agreed time against the true time. An entry is applied some time after it was stamped, so the
+ * lower bound comes from earlier entries. */
 void audit_check_wall_clock(struct audit *audit, const struct apply_context *context)
 {
     if (!audit->clocks_are_sound || !context->wall_is_agreed) {
@@ -164,7 +165,7 @@ static void hear_confirmation(struct audit *audit, struct attempt *attempt)
     attempt->is_confirmed = true;
 }
 
-/* The service has heard of it if it still keeps the run. */
+/* Records a release's outcome. Called only if the service still keeps the run. */
 static void hear_report(struct attempt *attempt, enum run_outcome reported)
 {
     attempt->has_closed = attempt->has_closed || reported == RUN_SUCCEEDED || reported == RUN_ENDED;

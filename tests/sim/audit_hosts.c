@@ -5,7 +5,7 @@
 #include "audit_private.h"
 
 #define TIMEOUT_NS (30 * SIM_S)
-#define LATE_NS    (4 * SIM_S) /* the leader looks once a second, and a slow disk takes 1.2 s for a write now and then */
+#define LATE_NS    (4 * SIM_S) /* the leader checks once a second, and a slow write can take 1.2 s */
 #define RESCAN_NS  (5 * SIM_S) /* between the leader's passes while no agent is due by its own clock */
 #define DECIDED_NS (6 * SIM_S) /* by then a command is applied or lost */
 
@@ -87,7 +87,8 @@ void audit_check_presence(struct audit *audit, const struct lock_table *table, c
     }
 }
 
-/* Without room the agent keeps its old list, which is unknown here if it was not up. */
+/* Tracks the agent's job list. After a `capacity` refusal the service keeps the old list, which the audit knows only
+ * if the agent was up. */
 static void follow_heartbeat(struct audit *audit, const struct contract_command *heartbeat, enum outcome_code code)
 {
     struct followed_agent *agent = agent_named(audit, heartbeat->name, heartbeat->presence.agent);
@@ -98,7 +99,8 @@ static void follow_heartbeat(struct audit *audit, const struct contract_command 
     }
 }
 
-/* A withdrawal that names no agent speaks for its whole host. */
+/* Checks that a withdrawal deletes no timetable that another live agent lists. A withdrawal without an agent name
+ * counts for all agents of its host. */
 static void check_withdrawal(struct audit *audit, const struct contract_command *withdrawal, bool deletes)
 {
     char line[CONTRACT_TEXT + 1];
@@ -121,7 +123,8 @@ static void check_withdrawal(struct audit *audit, const struct contract_command 
     }
 }
 
-/* A leader may propose one while it doubts its majority, or while another command about the host is undecided. */
+/* A heartbeat that changes nothing should not be logged. The leader may log one only while it doubts its majority,
+ * or while another command about the host is pending. */
 static void check_idle_heartbeat(struct audit *audit, const struct contract_command *heartbeat)
 {
     uint64_t since_ns = audit->lives_ns > audit->host_written_ns ? audit->lives_ns : audit->host_written_ns;
@@ -192,7 +195,7 @@ void audit_follow_hosts(struct audit *audit, const struct contract_command *comm
     }
 }
 
-/* ---- what must happen soon ---- */
+/* ---- liveness ---- */
 
 void audit_watch_hosts(struct audit *audit, uint64_t healthy_ns)
 {

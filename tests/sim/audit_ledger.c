@@ -28,7 +28,7 @@ static void add_due(struct followed_job *job, int64_t planned_s)
     }
 }
 
-/* A tick goes on from the cursor without a hole, and opens nothing that is still to come. */
+/* Checks that a tick continues from the cursor without skipping an instant, and opens no future firing. */
 void audit_hear_tick(struct audit *audit, struct followed_job *job, const struct tick_command *tick)
 {
     int64_t period_s = job->timetable.period_s;
@@ -166,7 +166,7 @@ static void excuse_dropped(struct audit *audit, struct followed_job *job, const 
         }
         struct truth truth = truth_at(audit, job, due->planned_s);
         bool is_over = due->planned_s * 1000 + due->window_ms + FIRING_GRACE_MS <= job->closed_wall_ms;
-        if (truth.started > 0 || (is_over && truth.allowed == 0)) { /* no tick closes one while it has a grant */
+        if (truth.started > 0 || (is_over && truth.allowed == 0)) { /* ticks don't close a firing that has a grant */
             sim_fail(audit->world, "a change of %s dropped the firing at %" PRId64 ", which had run or was closed",
                      job->job->name, due->planned_s);
         }
@@ -242,7 +242,8 @@ static void check_record(struct audit *audit, const struct followed_job *job, co
     audit->counts->accounts_service_down += record->reason == FIRING_REASON_SERVICE_DOWN ? record->count : 0;
 }
 
-/* Each instant that is due has one account, a record of its own if it was started, and there are no others behind the cursor. */
+/* Checks that the ledger accounts for each due instant once, and for no other instant before the cursor. A firing
+ * that started needs its own record, not a range. */
 static void check_accounts(struct audit *audit, const struct followed_job *job, const struct ledger *ledger)
 {
     uint64_t accounted = job->n_uncounted;

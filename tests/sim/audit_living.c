@@ -1,16 +1,16 @@
-/* What must happen soon while a leader lives that nothing disturbs: locks and freezes end by their deadlines, and whoever
- * waits for a lock is answered when the contract has an answer for him. */
+/* Liveness checks under an undisturbed leader: locks and freezes end soon after their deadlines, and a waiter gets
+ * its response soon after the model would give one. */
 #include <string.h>
 
 #include "audit_private.h"
 
-#define SETTLED_NS   (2 * SIM_S)  /* after the last fault everybody has found the leader again */
-#define ROOM_NS      (10 * SIM_S) /* … and has looked at its disk, which is empty again */
-/* The leader proposes a tick when something ends; but a slow disk takes 1.2 s for a write now and then, and two entries may
- * be on their way. */
+#define SETTLED_NS   (2 * SIM_S)  /* time after the last fault for all nodes to find the leader */
+#define ROOM_NS      (10 * SIM_S) /* time after the last fault for all nodes to notice free disk space */
+/* How late an expiry may be. The leader proposes an entry at the deadline, but a slow write can take 1.2 s, and two
+ * entries may be ahead of it. */
 #define LATE_MS      3000u
-/* Who could be answered is in one of the next entries, behind two that are on their way; but each way takes up to 200 ms now
- * and then, and there are three to his own node. */
+/* A waiter that can proceed must get its response within this time or this many entries. Two entries may be ahead of
+ * it, and each of three network hops can take 200 ms. */
 #define WAKE_NS      (650 * SIM_MS)
 #define WAKE_ENTRIES 6u
 
@@ -34,7 +34,7 @@ void audit_watch(struct audit *audit, bool is_undisturbed)
     audit_watch_hosts(audit, since_ns);
     struct contract_counts counts;
     contract_model_count(audit->model, &counts);
-    /* Cluster time can't be earlier than that: by the last entry, and a slow clock since. */
+    /* Compute a lower bound of cluster time: the last entry's time, plus the time since then on a slow clock. */
     since_ns = audit->moved_ns > since_ns ? audit->moved_ns : since_ns;
     uint64_t now_ms = counts.now_ms + (now_ns - since_ns) / 1000 * 999 / SIM_MS;
     if (counts.next_end_ms != UINT64_MAX && now_ms > counts.next_end_ms + LATE_MS) {
@@ -43,7 +43,7 @@ void audit_watch(struct audit *audit, bool is_undisturbed)
     }
 }
 
-/* 0: none. */
+/* Returns the token of the newest grant of the same job or group, or 0. */
 static uint64_t newest_grant_beside(const struct audit *audit, const char *schedule)
 {
     char group[CONTRACT_TEXT];
@@ -69,14 +69,14 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
         audit->turn_kept_ns = now_ns; /* those behind it in the queue wait too */
     }
     uint64_t token = newest_grant_beside(audit, ask->command.name);
-    /* Of what was asked before, the answer may be lost with the leader that had it: then it is unknown when its time is over. */
+    /* A request from before the cluster settled may have been lost with an old leader, so it is not checked. */
     bool is_settled = audit->lives_ns != 0 && arrived_ns >= audit->lives_ns + SETTLED_NS;
     bool is_named = ask->command.body.wants_firing || ask->command.constraints.after[0] != '\0' ||
-                    strcmp(ask->command.name, jobs[JOBS - 1].name) == 0; /* only the leader knows how */
-    bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* it is refused when its turn comes */
+                    strcmp(ask->command.name, jobs[JOBS - 1].name) == 0; /* the leader resolves these */
+    bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* refused only at the head of the queue */
     if (!is_settled || is_named || is_drained || audit_may_be_waited_out(code)) {
         patience->since_ns = 0;
-    } else if (patience->since_ns <= audit->turn_kept_ns || patience->token != token) { /* somebody else was first */
+    } else if (patience->since_ns <= audit->turn_kept_ns || patience->token != token) { /* another client came first */
         *patience = (struct audit_patience){.since_ns = now_ns, .index = audit->index, .token = token};
     } else if (now_ns > patience->since_ns + LATE_MS * SIM_MS ||
                (now_ns > patience->since_ns + WAKE_NS && audit->index > patience->index + WAKE_ENTRIES)) {

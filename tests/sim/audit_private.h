@@ -1,7 +1,11 @@
-/* audit_private: what the files of the audit share. audit.c keeps the account of what is asked, audit_state.c holds what
- * nodes do and show against the model of the contract, audit_answer.c what clients are told; audit_belief.c knows who may
- * believe in real time that he has a lock, audit_living.c what must happen soon, audit_firings.c what really ran,
- * audit_ledger.c which firings need a record, and audit_hosts.c which agents live. */
+/* audit_private: state shared by the audit's files.
+ * - audit.c records the requests.
+ * - audit_state.c compares the nodes with the reference model and with each other.
+ * - audit_answer.c checks the responses.
+ * - audit_belief.c checks mutual exclusion in real time.
+ * - audit_living.c checks liveness.
+ * - audit_firings.c and audit_ledger.c compare grants and ledgers with what really ran.
+ * - audit_hosts.c checks heartbeats and drains. */
 #ifndef BATON_SIM_AUDIT_PRIVATE_H
 #define BATON_SIM_AUDIT_PRIVATE_H
 
@@ -14,15 +18,15 @@
 
 #define AUDIT_CLOCK_ERROR_MS 3000 /* the tolerance between voters, and the error of a correct clock */
 
-/* A renewal whose answer nobody has heard. It may take effect at any time from when it was asked for, and under rules before 4 it
- * may set an earlier deadline than the one that the holder knows. */
+/* A renewal whose response the client has not received. It may take effect at any time after it was sent. Before
+ * feature version 4, it may set an earlier deadline than the one that the holder knows. */
 struct unheard {
     uint64_t asked_ns;
-    uint64_t from_ns; /* an effect before this was overtaken by that of a later renewal */
+    uint64_t from_ns; /* the earliest time at which its effect can still matter */
     uint64_t ttl_ms;
 };
 
-/* What is known in real time of one token that was given out. */
+/* What the audit knows about one grant. Times in nanoseconds are real time. */
 struct grant {
     uint64_t token;
     char schedule[CONTRACT_TEXT];
@@ -31,43 +35,43 @@ struct grant {
     uint64_t granted_ttl_ms;
     uint64_t ttl_ms;         /* of the grant or the renewal that set the deadline */
     uint64_t deadline_ms;    /* in cluster time */
-    bool may_be_shortened;   /* granted under rules before 4 */
-    uint64_t set_ns;         /* before which the deadline can't have been set */
+    bool may_be_shortened;   /* granted before feature version 4 */
+    uint64_t set_ns;         /* the earliest time at which the deadline can have been set */
     uint64_t belief_ns;      /* until then its holder may believe that it has the slot */
-    size_t belief_by;        /* … by the application with this number: what was applied before doesn't change it */
+    size_t belief_by;        /* the application that set belief_ns; older ones don't change it */
     bool given_back;         /* its holder has sent a release */
-    bool declared_dead;      /* somebody has stated that its job is dead */
-    struct unheard *unheard; /* renewals */
+    bool declared_dead;      /* a forced revocation has freed its slot */
+    struct unheard *unheard; /* renewals without a response */
     size_t n_unheard;
     size_t unheard_capacity;
 };
 
 struct due {
     int64_t planned_s;
-    int64_t window_ms; /* at most */
+    int64_t window_ms; /* an upper bound of the firing's window */
 };
 
 /* What is known of a job from the commands that were applied. */
 struct followed_job {
     const struct job *job;
-    struct job_timetable timetable; /* in force; none has a period of 0 */
+    struct job_timetable timetable; /* the one in force; period_s is 0 if there is none */
     int64_t next_s;                 /* its cursor */
-    int64_t longest_window_ms;      /* so far */
+    int64_t longest_window_ms;      /* of all its timetables so far */
     int64_t ticked_wall_ms;         /* of the last tick */
-    int64_t closed_wall_ms;         /* … before the current entry */
+    int64_t closed_wall_ms;         /* ticked_wall_ms before the current entry */
     struct due *due;
     size_t n_due;
     size_t due_capacity;
     size_t n_uncounted; /* misses that a range spans but no longer counts */
     bool may_add;       /* the current entry may have made a record that no tick will open */
-    bool may_drop;      /* … or has changed the expression */
+    bool may_drop;      /* the current entry changed the period or deleted the timetable */
     bool is_trimmed;    /* its ledger has been full */
 };
 
 /* What happened to one firing, over all its grants. */
 struct truth {
-    uint32_t allowed;   /* the most attempts that were in force at one of them */
-    uint32_t confirmed; /* and not abandoned: those that may have started */
+    uint32_t allowed;   /* the highest max_attempts in force at any of the grants */
+    uint32_t confirmed; /* grants that were confirmed and not abandoned */
     uint32_t started;
     uint32_t succeeded;
     uint32_t failed;
@@ -77,23 +81,23 @@ struct truth {
 /* One grant of a firing of a job. */
 struct attempt {
     const struct followed_job *job;
-    uint32_t allowed; /* attempts, at its grant */
+    uint32_t allowed; /* max_attempts at the time of the grant */
     uint64_t token;
     uint64_t granted_ms;
     char occurrence[CONTRACT_TEXT];
-    bool is_confirmed; /* as the service knows it, like the next two */
+    bool is_confirmed; /* this and the next two fields are the service's view */
     bool is_abandoned;
     bool has_closed;  /* its success was recorded */
-    bool has_started; /* in truth, like its result */
+    bool has_started; /* this field and `result` are what really happened */
     enum contract_result result;
 };
 
-struct followed_agent {       /* in real time */
-    uint64_t sent_ns;         /* its last heartbeat */
-    uint64_t acknowledged_ns; /* when the last one that was acknowledged was sent */
-    uint64_t ended_ns;        /* its last process */
+struct followed_agent {       /* all times are real time */
+    uint64_t sent_ns;         /* when its last heartbeat was sent */
+    uint64_t acknowledged_ns; /* when its last acknowledged heartbeat was sent */
+    uint64_t ended_ns;        /* when its process last died or began to stop */
     uint64_t down_index;      /* of the entry that last marked it as down */
-    char jobs[CONTRACT_TEXT]; /* by the log, while it is up there; else "" */
+    char jobs[CONTRACT_TEXT]; /* its job list according to the log; "" unless it is up */
 };
 
 struct followed_drain {
@@ -111,54 +115,54 @@ struct ask {
     bool waits;              /* refusals that can be waited out aren't counted as applications */
     bool repeats;            /* see audit_allow_repeats */
     bool is_settled;         /* see audit_script_settled */
-    size_t last_application; /* its number, 0: none */
-    size_t last_refusal;     /* without an entry; likewise */
+    size_t last_application; /* index into audit.applications; 0: none */
+    size_t last_refusal;     /* index into audit.refusals; 0: none */
 };
 
-struct application { /* of an ask; they are numbered from 1 */
+struct application { /* one time that an ask was applied; numbered from 1 */
     uint64_t index;
     uint64_t fingerprint; /* of its outcome */
     bool answered;
-    size_t previous; /* 0: none */
+    size_t previous; /* the same ask's previous application; 0: none */
 };
 
-struct unlogged_refusal { /* of an ask; they are numbered from 1 */
+struct unlogged_refusal { /* an ask answered without a log entry; numbered from 1 */
     uint64_t index;       /* of the table that it came from */
     uint64_t at_ns;
     uint64_t fingerprint;
-    size_t previous; /* 0: none */
+    size_t previous; /* the same ask's previous refusal; 0: none */
 };
 
-struct point { /* one index */
+struct point { /* what the first node produced at one log index */
     bool known;
     struct digest128 digest; /* of the state */
-    uint64_t commands;       /* fingerprint of what was applied and what came out of it; 0: not heard */
+    uint64_t commands;       /* hash of the entry's commands and outcomes; 0: not observed */
     struct audit_content content;
 };
 
-struct hearing { /* the entry that some node is at */
+struct hearing { /* the entry that a node is applying now */
     const struct lock_table *table;
     uint64_t index;
     uint64_t fingerprint;
     int64_t wall_ms;
-    uint64_t now_ms; /* state time; only of the first */
-    bool is_first;   /* nobody has applied it before */
+    uint64_t now_ms; /* state time; set only if is_first */
+    bool is_first;   /* no node has applied this entry before */
 };
 
 struct audit {
     struct sim_world *world;
     struct counts *counts;
-    struct rng rng; /* of what is looked at */
+    struct rng rng; /* chooses which parts of a table are compared */
     struct contract_model *model;
-    struct contract_promise *promise; /* NULL: it is no rolling run */
-    uint64_t next_member_id;          /* the model knows no members */
+    struct contract_promise *promise; /* NULL unless the run is --rolling */
+    uint64_t next_member_id;          /* tracked here, because the model has no Raft members */
     uint32_t rules_in_force;
-    uint32_t rules_version; /* that fingerprints are made with, whatever build the node has that runs */
+    uint32_t rules_version; /* the feature version for fingerprints, the same for all builds */
 
     struct ask *asks;
     size_t n_asks;
     size_t asks_capacity;
-    uint64_t *buckets; /* 1 + ask, by fingerprint; 0: free */
+    uint64_t *buckets; /* hash table of asks by fingerprint: index + 1, or 0 if free */
     size_t n_buckets;
     struct application *applications;
     size_t n_applications;
@@ -177,9 +181,9 @@ struct audit {
     struct followed_drain drains[CONTRACT_DRAINS];
     uint64_t host_written_ns; /* when a command about any agent was last applied */
     uint64_t disagreed_ns;    /* when the cluster last had no agreed time */
-    uint64_t turn_kept_ns;    /* when a waiter last had to leave its turn to a member that had not asked */
+    uint64_t turn_kept_ns;    /* when a waiter was last held back for a participant ahead of it in order */
     uint64_t leader_index;    /* of the first entry of the newest leader */
-    uint64_t leader_ms;       /* … and its cluster time */
+    uint64_t leader_ms;       /* the cluster time of that entry */
     bool clocks_are_sound;
     int64_t agreed_wall_ms; /* of the newest entry that had one */
 
@@ -188,12 +192,12 @@ struct audit {
     size_t points_capacity;
     uint64_t index;
     uint64_t floor;
-    uint64_t *leaders; /* by term: 1 + what identifies the node */
+    uint64_t *leaders; /* by term: 1 + the digit in the leader's name; 0: none */
     size_t n_terms;
     bool capacity_allowed;
 
     uint64_t moved_ns; /* when the model's time was moved last */
-    uint64_t lives_ns; /* since when a leader has lived undisturbed; 0: none does */
+    uint64_t lives_ns; /* since when the leader has been undisturbed; 0: it isn't */
 
     char touched[CONTRACT_TEXT]; /* the schedule of the last command */
     struct buffer encoded;
@@ -204,33 +208,33 @@ struct audit {
 
 /* ---- audit.c ---- */
 
-/* Makes room for element `n`; what is new is zero. */
+/* Grows the array to hold element `n`, and zeroes the new elements. */
 void *audit_grow(void *base, size_t n, size_t *capacity, size_t size);
 uint64_t audit_fingerprint_command(struct audit *audit, const struct command *command);
-/* NULL: nobody has asked for it. */
+/* Returns NULL if no client has sent such a command. */
 struct ask *audit_find_ask(struct audit *audit, uint64_t fingerprint);
 bool audit_may_be_waited_out(const char *code);
-/* The command as a person would write it; valid until the next one. */
+/* Formats the command for a failure message. The text is valid until the next call. */
 const char *audit_tell(struct audit *audit, const struct ask *ask);
 
 /* ---- audit_count.c ---- */
 
-/* Of each command that the first node applies, and of each renewal of a batch. */
+/* Counts an outcome: once per command that the first node applies, and once per renewal of a batch. */
 void audit_count_answer(struct audit *audit, const struct contract_command *command,
                         const struct contract_answer *answer);
-/* With or without a log entry. */
+/* Counts a refusal, with or without a log entry. */
 void audit_count_refusal(struct counts *counts, const char *code, bool is_below_floor);
 
-/* ---- audit_firings.c: of the first node to apply an index ---- */
+/* ---- audit_firings.c: called for the first node to apply an index ---- */
 
 void audit_check_wall_clock(struct audit *audit, const struct apply_context *context);
 void audit_follow_jobs(struct audit *audit, const struct command *command, const struct outcome *outcome);
 struct truth audit_truth_of(const struct audit *audit, const struct followed_job *job, struct slice occurrence);
 
-/* ---- audit_ledger.c: likewise ---- */
+/* ---- audit_ledger.c: called for the first node to apply an index ---- */
 
 void audit_hear_tick(struct audit *audit, struct followed_job *job, const struct tick_command *tick);
-/* It was put in force. */
+/* Call this when a declaration has taken effect. */
 void audit_hear_declaration(struct audit *audit, struct followed_job *job, const struct declaration *declaration,
                             const struct firing_facts *facts);
 void audit_hear_deletion(struct audit *audit, struct followed_job *job, bool is_withdrawal);
@@ -245,7 +249,7 @@ void audit_check_ledgers(struct audit *audit, struct lock_table *table);
 void audit_heartbeat_sent(struct audit *audit, const struct contract_command *heartbeat);
 /* `index` is that of the table that the answer came from. */
 void audit_heartbeat_answered(struct audit *audit, const struct audit_answer *answer, uint64_t index);
-/* Of the first node to apply an index, after the model has applied the command. */
+/* Call these two for the first node to apply an index, as the model applies the same entry. */
 void audit_end_drains_by_wall(struct audit *audit, int64_t agreed_wall_ms);
 void audit_follow_hosts(struct audit *audit, const struct contract_command *command, const struct outcome *outcome);
 /* A leader has served undisturbed since `healthy_ns`. */
@@ -253,9 +257,9 @@ void audit_watch_hosts(struct audit *audit, uint64_t healthy_ns);
 
 /* ---- audit_rolling.c ---- */
 
-/* Of the first node to apply an index, after the model has applied the command. */
+/* Call this for the first node to apply an index, after the model has applied the command. */
 void audit_follow_rolling(struct audit *audit, const struct contract_command *command, const struct outcome *outcome);
-bool audit_is_same_job(const char *a, const char *b); /* by the names of two schedules */
+bool audit_is_same_job(const char *a, const char *b); /* `a` and `b` are schedule ids */
 struct contract_parent_facts audit_parent_facts(const struct parent_facts *facts, const struct outcome *outcome);
 
 /* ---- audit_script.c ---- */
@@ -265,13 +269,13 @@ void audit_check_late_grant(struct audit *audit, const struct ask *ask, const st
 
 /* ---- audit_belief.c ---- */
 
-/* NULL: there is none. */
+/* Returns NULL for an unknown token. */
 struct grant *audit_find_grant(struct audit *audit, uint64_t token);
 void audit_believe_asked(struct audit *audit, const struct contract_command *command);
-/* What came of the renewals that were sent at `asked_ns` is known. */
+/* Stops tracking the renewals that were sent at `asked_ns`, because their fate is now known. */
 void audit_believe_settled(struct audit *audit, const struct contract_command *command, uint64_t asked_ns);
 void audit_believe_heard(struct audit *audit, const struct audit_answer *answer, size_t application);
-/* What the first node did: a command with this answer, by the model, or a lock's end. */
+/* The first node has applied a command, to which the model gave `answer`, or has expired a lock. */
 void audit_believe_applied(struct audit *audit, const struct ask *ask, const struct contract_answer *answer);
 void audit_believe_expired(struct audit *audit, uint64_t token);
 

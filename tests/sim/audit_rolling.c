@@ -1,4 +1,5 @@
-/* Rolling runs: the promise (contract_promise.h), and what the leader adds to a member's acquire or decides without an entry. */
+/* Checks for --rolling runs: the guarantees of contract_promise.h, the facts that the leader adds to a participant's
+ * acquire, and the waits that it ends without an entry. */
 #include <string.h>
 
 #include "audit_private.h"
@@ -42,7 +43,8 @@ void audit_follow_rolling(struct audit *audit, const struct contract_command *co
     counts->reboots += command->kind == CONTRACT_RENEW && outcome->has_grant && outcome->grant.phase == PHASE_REBOOTING;
 }
 
-/* The model cannot compute the hash, so the table says whether the facts were current. The instant is not the leader's, but the right one. */
+/* Converts the parent facts for the model. The model cannot compute the hash, so the outcome tells whether the facts
+ * were current. The instant is computed here, so that a wrong one from the leader shows. */
 struct contract_parent_facts audit_parent_facts(const struct parent_facts *facts, const struct outcome *outcome)
 {
     return (struct contract_parent_facts){.is_current = facts->hash != 0 && outcome->code != OUTCOME_NOT_READY,

@@ -1,4 +1,4 @@
-/* What nodes do and show: the first that applies an index is held against the model, the others against the first. */
+/* Compares the first node to apply each index with the model, and all other nodes with the first. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,13 +9,13 @@
 #include "core/model/released_outcome.h"
 
 #define TERMS_STEP   64u
-#define CHECK_EVERY  32u /* applied entries between two looks at a table's inside */
-#define MODEL_EVERY  4u  /* refusals without an entry between two that a copy of the model judges */
-#define DIGEST_EVERY 4u  /* states that differ go on to differ, and a digest reads all of them */
+#define CHECK_EVERY  32u /* lock_table_check runs after one entry in this many */
+#define MODEL_EVERY  4u  /* one unlogged refusal in this many is checked against the model */
+#define DIGEST_EVERY 4u  /* a digest is costly, and diverged states stay diverged */
 
 /* ---- comparing ---- */
 
-/* Fails the run unless what was found is what the model expects; shows where both begin to differ, and a little before. */
+/* Fails the run if `found` differs from `expected`, and shows the text around the first difference. */
 static void compare(struct audit *audit, const char *node, const char *what)
 {
     const char *found = audit->found.text;
@@ -32,7 +32,8 @@ static void compare(struct audit *audit, const char *node, const char *what)
              audit->hearing.index, what, found + from, expected + from);
 }
 
-/* A state in full would be much text: counts, one schedule, and some page or other of the lists. */
+/* Compares a sample of the table with the model: the counts, one schedule, and a random page of the lists. The whole
+ * state would be too much text. */
 static void look(struct audit *audit, const char *node, struct lock_table *table)
 {
     static const char *const prefixes[] = {"", "schedule-", "schedule-1", "schedule-2", "schedule-7", "z"};
@@ -56,7 +57,7 @@ static void look(struct audit *audit, const char *node, struct lock_table *table
 
 /* ---- what is applied ---- */
 
-/* When a policy will be overdue isn't sent between members. */
+/* Hashes an outcome without overdue_ms, which members don't send to each other. */
 static uint64_t fingerprint_outcome(struct audit *audit, const struct outcome *outcome)
 {
     struct outcome shown = *outcome;
@@ -146,8 +147,8 @@ static void note_application(struct audit *audit, struct ask *ask, const char *c
     }
 }
 
-/* What cluster and members do among themselves. Of changes of the members the audit knows that ids only grow, and that each
- * ends once. */
+/* Handles a command that concerns the cluster itself. Of membership changes, it checks only that new ids are
+ * consecutive. */
 static void came_out_of_cluster(struct audit *audit, const struct command *command, const struct outcome *outcome)
 {
     bool is_new = command->kind == COMMAND_ADD_MEMBER && outcome->code == OUTCOME_DONE && !outcome->repeated;
@@ -189,7 +190,7 @@ static void expect(struct audit *audit, const struct ask *ask, struct contract_a
     contract_shown_answer(audit->model, &ask->command, answer, &audit->expected);
 }
 
-/* Moves the model on. Returns the code of its answer. */
+/* Applies the command to the model, and returns the code of the model's answer. */
 static const char *apply_to_model(struct audit *audit, const struct ask *ask)
 {
     const struct contract_command *command = &ask->command;
@@ -207,7 +208,8 @@ static const char *apply_to_model(struct audit *audit, const struct ask *ask)
     return code;
 }
 
-/* Ticks and time-outs are the leader's own: the model only has to agree on what comes of them. */
+/* Ticks and agent timeouts come from the leader, so they have no ask. Only their outcomes are compared with the
+ * model. */
 static void came_out_of_leader(struct audit *audit, const struct command *command, const struct outcome *outcome)
 {
     const struct ask own = {.command = command->kind == COMMAND_TICK ? core_tick(&command->tick)
@@ -217,8 +219,8 @@ static void came_out_of_leader(struct audit *audit, const struct command *comman
     compare(audit, "the first to apply", audit_tell(audit, &own));
 }
 
-/* What the client asked for, with the leader's changes: it adds facts, and a waiter's later tries keep an existing timetable.
- * No simulated client sets keeps_existing in an acquire. */
+/* Finds the ask for an applied command, after undoing the leader's changes: it adds facts, and sets keeps_existing
+ * in a waiter's later tries. No simulated client sets keeps_existing in an acquire. */
 static struct ask *find_ask(struct audit *audit, const struct command *command, const struct outcome *outcome)
 {
     struct command asked = *command;
@@ -292,7 +294,7 @@ void audit_came_out(struct audit *audit, const struct command *command, const st
 
 /* ---- what is refused without an entry ---- */
 
-/* An entry at this time would give the same outcome, and no event. */
+/* Checks an unlogged refusal on a copy of the model: logging the command would give the same outcome, and no event. */
 static void judge_refusal(struct audit *audit, const struct apply_context *context, const struct ask *ask,
                           const struct outcome *outcome)
 {
@@ -389,7 +391,7 @@ static void follow(struct audit *audit, const char *node, uint64_t index, struct
         return;
     }
     const struct point *point = &audit->points[index];
-    bool heard = audit->hearing.table == table; /* or a snapshot was installed */
+    bool heard = audit->hearing.table == table; /* false: a snapshot was installed */
     if (!heard || index % DIGEST_EVERY == 0) {
         compare_state(audit, node, index, table);
     }
@@ -414,7 +416,7 @@ void audit_applied(struct audit *audit, const char *node, struct lock_table *tab
             sim_fail(audit->world, "%s counts members wrong at index %" PRIu64, node, counts.index);
         }
         move_on(audit, node, counts.index, table);
-    } else if (counts.index > 0) { /* or it is a snapshot from before the first command */
+    } else if (counts.index > 0) { /* index 0: a snapshot from before the first command */
         follow(audit, node, counts.index, table);
     }
     audit->hearing.table = NULL;
@@ -458,7 +460,7 @@ void audit_read(struct audit *audit, const char *node, uint64_t floor, struct lo
 struct audit_content audit_content_at(const struct audit *audit, uint64_t index)
 {
     while (index > 0 && (index > audit->index || !audit->points[index].known)) {
-        index--; /* what isn't known has no commands */
+        index--; /* entries that the audit did not see have no commands */
     }
     return index == 0 ? (struct audit_content){0} : audit->points[index].content;
 }

@@ -1,12 +1,12 @@
-/* Rolling upgrades: members begin with a program that knows older rules, and get the newest one after the other. The
- * linker's --wrap (CMakeLists.txt) lets everybody's question which rules the build knows pass through here: it is answered
- * for the node whose code runs. */
+/* Rolling upgrades: members start with a build of an older feature version, and get the newest one by one. The
+ * linker's --wrap (CMakeLists.txt) routes rules_version_newest() here, which returns the version of the node whose
+ * code is running. */
 #include "cluster.h"
 #include "core/model/feature_version.h"
 
-#define RAISED_NS (2 * SIM_S) /* after the last member has got the newest build */
+#define RAISED_NS (2 * SIM_S) /* time to raise the feature version after the last upgrade */
 
-static const struct sim_world *running; /* functions of the linker's making have no argument of ours */
+static const struct sim_world *running; /* global, because the wrapper takes no context argument */
 
 uint32_t __wrap_rules_version_newest(void);
 uint32_t __real_rules_version_newest(void);
@@ -26,7 +26,7 @@ void builds_leave(struct member *member)
     member->cluster->world.current = NULL;
 }
 
-/* The first rules for half of the seeds; for the others, each earlier version that has timetables in turn. */
+/* Even seeds start at the first feature version. Odd seeds cycle through the older versions that have timetables. */
 static uint32_t old_build(uint64_t seed)
 {
     uint32_t n_versions = __real_rules_version_newest() - RULES_VERSION_FIRINGS;
@@ -49,7 +49,7 @@ void builds_close(void)
     running = NULL;
 }
 
-/* As it runs now, or will at its next start. */
+/* Whether the member runs the newest build, or will at its next start if it is down. */
 static bool is_newest(const struct member *member)
 {
     bool has_process = member->state == MEMBER_UP || member->state == MEMBER_CLOSING;

@@ -1,10 +1,10 @@
-/* Clients: agents that take a lock, hold it, renew it, give it back or let it expire, now and then set policies and revoke
- * what others hold, and send again whatever they got no answer for, through the next member, as it was. */
+/* Simulated clients. Each acquires a lock, renews it, and releases it or lets it expire. Sometimes it reads, or acts
+ * as an admin. A request without a response is resent unchanged to a random member. */
 #include "cluster.h"
 
-#define PATIENCE_NS (8 * SIM_S) /* then a client takes its request for lost */
+#define PATIENCE_NS (8 * SIM_S) /* a client's request timeout */
 #define ATTEMPTS    12u
-#define LATE_MS     40000u /* nobody waits longer for a lock to expire */
+#define LATE_MS     40000u /* the longest that a client waits for its lock to expire */
 
 /* Some writes are held up on their way, as in the socket buffer of a paused node. The client abandons the attempt and
  * retries, so the write arrives after its successors. */
@@ -21,7 +21,7 @@ static void wake_in(struct client *client, uint64_t ns)
     client->wake = sim_schedule(world, NULL, ns, SIM_SCENARIO, client_wake, client);
 }
 
-/* One more attempt at what it is about. */
+/* Sends the current request to a random member. */
 static void client_send(struct client *client)
 {
     struct cluster *cluster = client->cluster;
@@ -45,7 +45,7 @@ static void client_send(struct client *client)
     wake_in(client, client->hangs_up ? rng_below(&cluster->rng, wait_ns) : wait_ns + PATIENCE_NS);
 }
 
-/* Takes `sending` over and begins with it. */
+/* Enters `state`, takes ownership of `sending`, and sends it. */
 static void begin(struct client *client, enum client_state state, struct sending *sending)
 {
     sending_drop(client->current);
@@ -81,7 +81,8 @@ static void begin_acquire(struct client *client)
     begin(client, CLIENT_ACQUIRING, sending_use(client->acquire));
 }
 
-/* The same request again: the same token; or its key for another one, which is refused. */
+/* Repeats the acquire, which must return the same token. Sometimes reuses its key with another TTL, which must be
+ * refused. */
 static void acquire_again(struct client *client)
 {
     bool altered = rng_chance(&client->cluster->rng, 200);
@@ -151,14 +152,14 @@ static void acquire_answered(struct client *client, const struct outcome *outcom
         client->token = outcome->grant.token;
         client->ttl_ms = outcome->grant.ttl_ms;
         if (client->current->wait_ms > 0 && rng_chance(rng, 400)) {
-            begin(client, CLIENT_RENEWING, make_renew(client)); /* what it believes is counted from before it waited */
+            begin(client, CLIENT_RENEWING, make_renew(client)); /* its belief counts from before the wait */
         } else {
             hold(client);
         }
     } else if (outcome->code == OUTCOME_IDEMPOTENCY_CONFLICT && client->token != 0) {
         hold(client);
     } else if (outcome->code == OUTCOME_LOCK_HELD && rng_chance(rng, 100)) {
-        retry(client, 1000); /* with the key that it has: a refused request leaves none */
+        retry(client, 1000); /* with the same key, which a refusal doesn't use up */
     } else if (outcome_is_delay(outcome->code) && rng_chance(rng, 500)) {
         retry(client, outcome->remaining_ms);
     } else {
@@ -168,7 +169,7 @@ static void acquire_answered(struct client *client, const struct outcome *outcom
 
 static void renew_answered(struct client *client, const struct outcome *outcome)
 {
-    outcome = outcome->n_results > 0 ? &outcome->results[0] : outcome; /* its own is the first of a batch */
+    outcome = outcome->n_results > 0 ? &outcome->results[0] : outcome; /* the client's own lock is first in a batch */
     if (outcome->code != OUTCOME_LOCK_LOST) {
         client->ttl_ms = outcome->code == OUTCOME_DONE ? outcome->grant.ttl_ms : client->ttl_ms;
         hold(client);
@@ -179,7 +180,7 @@ static void renew_answered(struct client *client, const struct outcome *outcome)
     }
 }
 
-/* Most are content; some send it once more, or the key of the lock. */
+/* After a release or an admin's command, one client in ten repeats it, or repeats the acquire of the released lock. */
 static void done_answered(struct client *client)
 {
     struct rng *rng = &client->cluster->rng;
@@ -211,7 +212,7 @@ static void client_answered(struct client *client, enum operation_status status,
     }
 }
 
-/* Most are content; some come again with their key. */
+/* After cancelling a wait, some clients retry with the same key. */
 static void hung_up(struct client *client)
 {
     if (rng_chance(&client->cluster->rng, 300)) {
@@ -229,7 +230,7 @@ static void client_wake(void *arg)
     if (client->request != NULL && client->hangs_up) {
         request_cancel(client->request);
         hung_up(client);
-    } else if (client->request != NULL) { /* patience is out; the request may still do its work */
+    } else if (client->request != NULL) { /* timed out; the request may still take effect */
         client->request->client = NULL;
         client->request = NULL;
         cluster->counts.unknowns++;

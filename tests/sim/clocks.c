@@ -1,12 +1,12 @@
-/* Clocks: each node's own runs a little fast or slow, and wall clocks may be set at any time. In most runs the wall clocks
- * are right but for at most one, and then the promises about firings hold. In the others all of them are wrong.
+/* Clock faults. Each node's clock drifts, and wall clocks may jump at any time. In most runs at most one wall clock
+ * is wrong, so the guarantees about firings hold. In the other runs all wall clocks are wrong.
  *
- * In some runs the rates are worse than the contract allows. Then a lock may end early, and so be held twice; everything
- * else must go on as always. */
+ * In some runs the drift exceeds what baton tolerates. A lock may then expire early and have two holders, but all
+ * other checks still apply. */
 #include "cluster.h"
 
 #define WILD_PPM    50000
-#define WILD_EVERY  16u /* seeds */
+#define WILD_EVERY  16u /* one seed in this many has excessive drift */
 #define SKEW_MS     300 /* of a correct wall clock */
 #define MINUTE_MS   60000u
 #define JUMP_MAX_MS (8u * 24u * 60u * MINUTE_MS)
@@ -46,7 +46,7 @@ void clocks_open(struct cluster *cluster)
     }
 }
 
-/* The wrong clock may become the only voter's, and so a majority. */
+/* With fewer than three members, one wrong clock can decide the agreed time, so the audit stops trusting the clocks. */
 void clocks_watch(struct cluster *cluster)
 {
     if (cluster->has_wrong_clock && roster_size(cluster) < 3) {

@@ -1,5 +1,5 @@
-/* Members that come for the first time, or back when their disk was lost: as `batond --join` does, a process with an empty disk asks any member
- * until one has given it an id, and starts with an empty log. And leadership that goes where somebody wants it. */
+/* Joins and leadership transfers. Like `batond --join`, a process with an empty disk asks random members until one
+ * assigns it an id, and then starts with an empty log. It is a new member, or one that has lost its disk. */
 #include <stdio.h>
 #include <string.h>
 
@@ -77,7 +77,7 @@ static void come(struct member *member, uint64_t id)
     }
     enum error error = replica_join_end(member->storage, cluster_id, id, &text);
     if (member->node->doomed) {
-        return; /* what is on the disk says at the next start how far it came */
+        return; /* the next start continues from what is on the disk */
     }
     if (error == ERROR_NONE) {
         has_come(member);
@@ -118,7 +118,7 @@ static void ask(void *arg)
     struct member *via = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
     struct order *join = &member->join;
     if (!member->joins || member->state != MEMBER_UP || member->node->doomed || member->replica != NULL) {
-        return; /* the next start asks */
+        return; /* the next start of the process asks again */
     }
     if (join->via != NULL || !member_takes_orders(via)) {
         ask_again(member);
@@ -142,7 +142,7 @@ static void ask(void *arg)
 enum error comer_start(struct member *member, struct error_text *text)
 {
     const struct storage_identity *identity = storage_identity(member->storage);
-    if (identity != NULL && identity->initialised) { /* it had joined when it died */
+    if (identity != NULL && identity->initialised) { /* it had joined before it died */
         has_come(member);
         return member_start_replica(member, text);
     }

@@ -1,4 +1,4 @@
-/* Numbers, generators and the list of what happened. */
+/* Numbers the faults, seeds their generators, and records what they did. */
 #include "faults.h"
 
 #include <stdio.h>
@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 
-#define STREAM     (1ull << 32) /* of fault 0; no other generator of the seed is near */
+#define STREAM     (1ull << 32) /* the first random stream for faults, far from all other streams */
 #define PER_STRIKE 1000u
 #define PER_MEMBER 100u
 
@@ -76,7 +76,7 @@ bool fault_begin_start(struct faults *faults, unsigned member)
 {
     CHECK(member < FAULT_MEMBERS_MAX);
     uint32_t start = faults->starts[member];
-    if (start < PER_MEMBER - 1) { /* more between two strikes would all be the last one */
+    if (start < PER_MEMBER - 1) { /* further starts before the next strike share the last number */
         faults->starts[member]++;
     }
     return begin(faults, faults->strikes * PER_STRIKE + (member + 1) * PER_MEMBER + start);

@@ -1,9 +1,9 @@
-/* faults: what the nemesis does, as a list whose items can be left out one by one.
+/* faults: numbers the injected faults, so that a rerun can leave out any of them.
  *
- * A fault has a number, and draws from a generator that comes from the seed and that number alone: it strikes in the same
- * way whether or not the ones before it did. The n-th strike is number n × 1000. What befalls a member's starts is counted
- * anew after each strike (17203 is the third thing of n2 after strike 17), since one crash less would otherwise give all
- * later starts other numbers. */
+ * Each fault has its own random generator, derived from the seed and the fault's number, so its draws don't depend
+ * on earlier faults. The n-th strike has number n × 1000. Faults at a member's start are numbered per member, from
+ * the last strike: 17203 is n2's start fault 3, counted from 0, after strike 17. That way, leaving out one crash
+ * doesn't renumber all later faults. */
 #ifndef BATON_SIM_FAULTS_H
 #define BATON_SIM_FAULTS_H
 
@@ -13,8 +13,8 @@
 
 #include "world.h"
 
-#define FAULTS_MAX        4096u /* in a list; later ones aren't noted */
-#define FAULT_MEMBERS_MAX 9u    /* as many as the numbers have room for */
+#define FAULTS_MAX        4096u /* per list; further faults aren't recorded */
+#define FAULT_MEMBERS_MAX 9u    /* the numbering has one digit for the member */
 
 struct fault {
     uint32_t number;
@@ -39,25 +39,26 @@ struct fault_choice {
 
 /* Numbers and ranges, as in "2000,5000-7999"; empty is allowed. */
 bool fault_choice_parse(struct fault_choice *choice, const char *text);
-bool fault_choice_has(const struct fault_choice *choice, uint32_t number); /* NULL: has all */
+bool fault_choice_has(const struct fault_choice *choice, uint32_t number); /* a NULL choice has all faults */
 
-/* One run's. `rng` is the story's generator; while a fault strikes it is the fault's. */
+/* The fault state of one run. `rng` points to the scenario's generator, which is swapped for the fault's own between
+ * fault_begin_* and fault_end. */
 struct faults {
     uint64_t seed;
     struct rng *rng;
     const struct fault_choice *choice;
-    struct fault_list *list; /* NULL: nobody wants one */
-    struct rng story;        /* what is in *rng when no fault strikes */
+    struct fault_list *list; /* NULL: faults are not recorded */
+    struct rng story;        /* the scenario's generator, saved during a fault */
     uint32_t strikes;
-    uint32_t starts[FAULT_MEMBERS_MAX]; /* since the last strike */
-    uint32_t number;                    /* of the fault that strikes; 0: none */
+    uint32_t starts[FAULT_MEMBERS_MAX]; /* start faults per member since the last strike */
+    uint32_t number;                    /* of the current fault; 0: none */
 };
 
-/* Both give false when this run leaves the fault out. fault_end follows in either case. */
+/* Both begin functions return false if this run leaves the fault out. Call fault_end in either case. */
 bool fault_begin_strike(struct faults *faults);
 bool fault_begin_start(struct faults *faults, unsigned member);
 void fault_end(struct faults *faults);
-/* What the fault does, for the list: "kills", "n2". A fault that says nothing must have done nothing. */
+/* Records what the current fault does, such as "kills", "n2". Every fault that has an effect must call this. */
 void fault_tell(const struct faults *faults, uint64_t now_ns, const char *what, const char *whom);
 
 #endif

@@ -1,11 +1,10 @@
-/* Damaged disks. Before a restart, copies of the disk get a bit flipped, lose a file or a part of one, or fail, and a start is
- * tried on each.
+/* Disk corruption. Before a restart, copies of the member's disk are damaged by a flipped bit, a missing or resized
+ * file, or an I/O error, and storage is opened on each.
  *
- * What a copy answers is compared with what the sound disk answers, in full: who it is, term and vote, the snapshot with
- * all its chunks, every entry. A damaged copy may refuse to start (and must then be left as it was), or answer the same;
- * anything else is silent loss, except for the end of a log that no later record vouches for, which no reader could tell
- * from a torn write. One bad copy of a two-copy file must be repaired, and blocks that were never written must not
- * matter. */
+ * Everything read from a copy is compared with the intact disk: identity, term, vote, snapshot and log. Storage must
+ * either read the same, or refuse to start and leave the copy unchanged. The exception is the tail of the log, where
+ * damage looks like a torn write unless a later record proves otherwise. One bad copy in a two-copy file must be
+ * repaired, and damage to blocks that were never written must not matter. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,9 +14,9 @@
 
 #define ENTRIES_MAX 4096u
 
-struct look { /* what a start sees */
+struct look { /* what storage reads from a disk at startup */
     enum error error;
-    bool opened; /* the error, if any, came when more was read */
+    bool opened; /* storage_open succeeded; any error came from a later read */
     struct error_text text;
     struct digest128 rest; /* identity, term, vote, snapshot */
     uint64_t first_index;
@@ -25,7 +24,7 @@ struct look { /* what a start sees */
     uint64_t entries[ENTRIES_MAX]; /* a checksum each */
 };
 
-/* ---- looking ---- */
+/* ---- reading a disk ---- */
 
 static void add(struct buffer *facts, const void *bytes, size_t len)
 {
@@ -95,7 +94,7 @@ static void looker_fatal(void *arg, const char *path, uint64_t offset, const cha
     ((struct look *)arg)->error = ERROR_IO;
 }
 
-/* Starts on `disk`, sees, and dies. The disk keeps what the start repaired. */
+/* Opens storage on `disk`, records what it reads in `look`, and kills the process. Repairs stay on the disk. */
 static void look_take(struct member *member, struct sim_disk *disk, bool only_look, struct look *look)
 {
     struct sim_node *looker = member->cluster->looker;
@@ -209,7 +208,7 @@ static void consider(void *arg, const struct sim_file_view *file)
     if (choice->target == TARGET_SLOT || choice->target == TARGET_BOTH_SLOTS) { /* not the empty end of a block */
         place->offset = place->offset % LIMIT_BLOCK_BYTES % 160 + place->offset / LIMIT_BLOCK_BYTES * LIMIT_BLOCK_BYTES;
     } else if (choice->target == TARGET_LOG && rng_chance(choice->rng, 800)) {
-        /* Near a block that isn't empty: the last one before the place drawn. */
+        /* Aim at data: the start of the last non-empty block at or before the drawn offset. */
         uint64_t block = place->offset / LIMIT_BLOCK_BYTES;
         while (block > 0 && file->bytes[block * LIMIT_BLOCK_BYTES] == 0) {
             block--;
@@ -245,7 +244,8 @@ static void fail(struct member *member, const struct place *place, const char *w
              (unsigned long long)place->offset, (int)place->target, what);
 }
 
-/* The first block of a segment is its header, and the second may hold the first entry, from before there was a log. */
+/* Checks the result of a start after a bit flip. A segment's first two blocks never count as unwritten: one is the
+ * header, and the other may hold the bootstrap entry. */
 static void judge(struct member *member, const struct place *place, enum sim_block block, const struct look *sound,
                   const struct look *damaged, bool changed)
 {
@@ -272,7 +272,8 @@ static void judge(struct member *member, const struct place *place, enum sim_blo
         *(place->target == TARGET_SLOT ? &counts->flips_repaired : &counts->flips_unused) += 1;
     } else if (place->target == TARGET_LOG && block == SIM_BLOCK_UNCERTAIN &&
                digest128_equal(&sound->rest, &damaged->rest)) {
-        /* This disk would count as lost. A truncation that is cut off leaves what it was to replace. */
+        /* Damage to the log's tail looks like a torn write. It can also undo a truncation, which brings back the
+         * replaced entries. */
         counts->flips_tail++;
     } else if (!same) {
         fail(member, place, "changed what is read");
@@ -299,7 +300,7 @@ static void try_one(struct member *member, const struct sim_disk *sound_disk, co
     sim_disk_close(before);
     bool harmless = damaged->error == ERROR_NONE && damaged->n_entries == sound->n_entries;
     if (block != SIM_BLOCK_NEVER) {
-        harmless = false; /* a record without entries may be what is gone */
+        harmless = false; /* the flip may have destroyed a record that has no entries */
     }
     if (harmless && rng_chance(&cluster->rng, 500)) {
         sim_disk_close(member->node->disk);
@@ -334,7 +335,7 @@ static void judge_loss(struct member *member, const struct place *place, const s
                        const struct look *damaged, bool changed)
 {
     struct sim_world *world = &member->cluster->world;
-    enum error expected = place->inode == 0 ? ERROR_IO : ERROR_CORRUPT; /* 0: no file, a call failed */
+    enum error expected = place->inode == 0 ? ERROR_IO : ERROR_CORRUPT; /* inode 0: a read error was injected */
     if (damaged->error == ERROR_NONE && !is_same(sound, damaged)) {
         sim_fail(world, "%s starts without %s, and has lost something", member->node->name, place->path);
     } else if (damaged->error != ERROR_NONE && damaged->error != expected) {
@@ -345,7 +346,7 @@ static void judge_loss(struct member *member, const struct place *place, const s
     member->cluster->counts.losses_refused += damaged->error != ERROR_NONE;
 }
 
-/* A start needs all that it reads: it refuses, and changes nothing, or what is gone was of no use. */
+/* Removes a file or directory. Storage must refuse to start and change nothing, unless it didn't need what is gone. */
 static void try_loss(struct member *member, const struct sim_disk *sound_disk, const struct look *sound,
                      struct look *damaged)
 {
@@ -365,7 +366,7 @@ static void try_loss(struct member *member, const struct sim_disk *sound_disk, c
     sim_disk_close(after);
 }
 
-/* A file has another length, or can't be read. Early reads are those of what a crash may have left half done. */
+/* Resizes a file, or fails a read. Prefers early reads, which cover what a crash may have left half done. */
 static void try_misread(struct member *member, const struct sim_disk *left, const struct look *sound, uint64_t reads,
                         struct look *damaged)
 {
@@ -400,7 +401,8 @@ static void try_inspection(struct member *member, const struct sim_disk *left, c
     sim_disk_close(disk);
 }
 
-/* However far the repairs of a start came, the next one sees the same. They come last. */
+/* Interrupts a start by a power loss or an I/O error, and checks that the next start reads the same state. Aims at
+ * the start's last 12 changes, where its repairs are. */
 static void try_twice(struct member *member, const struct sim_disk *left, const struct look *sound, uint64_t changes,
                       struct look *again)
 {
@@ -409,7 +411,7 @@ static void try_twice(struct member *member, const struct sim_disk *left, const 
     uint64_t n = changes - rng_below(rng, changes < 12 ? changes : 12);
     bool power = rng_chance(rng, 300);
     if (power) {
-        sim_disk_sync(disk); /* what its process left without, a name for one, may be lost or not */
+        sim_disk_sync(disk); /* so the power loss can't undo the old process's unsynced changes */
         sim_disk_crash_at(disk, n);
     } else {
         sim_disk_fail_at(disk, n);
@@ -432,7 +434,7 @@ void flip_try(struct member *member)
     struct sim_disk_calls calls = sim_disk_calls(member->node->disk);
     if (looks[0].error == ERROR_NONE && looks[0].n_entries > 0) {
         try_twice(member, left, &looks[0], calls.changing, &looks[1]);
-        sim_disk_sync(left); /* a start does it first, and sees what is there then */
+        sim_disk_sync(left); /* as a real start would do before reading */
         try_inspection(member, left, &looks[0], &looks[1]);
         for (uint64_t n = rng_between(&member->cluster->rng, 1, 3); n > 0; n--) {
             struct sim_disk *sound = sim_disk_clone(member->node->disk);

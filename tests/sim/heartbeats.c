@@ -7,7 +7,7 @@
 
 #define INTERVAL_MS 10000u
 #define PATIENCE_MS 2000u
-#define STOP_SENDS  3u /* then it exits anyway */
+#define STOP_SENDS  3u /* attempts to report a stop before the process exits anyway */
 
 #define WRITE(text, ...) ((void)snprintf(text, CONTRACT_TEXT, __VA_ARGS__))
 
@@ -48,7 +48,8 @@ static void send_heartbeat(struct process *process)
     struct client *client = &process->client;
     struct cluster *cluster = client->cluster;
     struct member *member = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
-    /* Only half of the agents reach a node that a long outage pauses: a queued heartbeat hides a time-out that comes too early. */
+    /* Half of the agents can't reach a node that is paused for an outage. Otherwise their queued heartbeats would
+     * hide an agent timeout that fires too early. */
     bool is_cut_off = client->index % 2 == 1 && cluster->world.now_ns < cluster->outage_end_ns &&
                       member->node->busy_until >= cluster->outage_end_ns;
     if (member->state != MEMBER_UP || is_cut_off) {
@@ -98,7 +99,7 @@ static void process_wake(void *arg)
     } else if (!process->presence.is_stopping && client->cluster->world.now_ns >= process->ends_ns) {
         audit_agent_ends(client->cluster->audit, client->index);
         process->presence.is_stopping = true;
-        client->attempts = rng_chance(&client->cluster->rng, 600) ? STOP_SENDS : 0; /* it dies without a word */
+        client->attempts = rng_chance(&client->cluster->rng, 600) ? STOP_SENDS : 0; /* STOP_SENDS: it dies silently */
     }
     if (process->presence.is_stopping && client->attempts >= STOP_SENDS) {
         end(process);

@@ -52,7 +52,7 @@ static const struct process_name {
     {"host-3", "other", "schedule-12\nschedule-13\n"},
 };
 
-/* The timetable of all jobs of a rolling run (rolling.c). */
+/* The period and window of all jobs in a --rolling run (rolling.c). */
 #define ROUND_S         3
 #define ROUND_WINDOW_MS 4000
 

@@ -6,7 +6,7 @@
  * When seeds fail, the first of them is run again with fewer and fewer faults, and the shortest list that still fails is
  * printed (not with --verbose, --no-shrink or chosen faults). FAULTS are numbers from such a list, as in 2000,5000-7999.
  *
- * Workers are processes, so that an abort inside a room costs one seed and not the run. Every eighth seed runs twice and
+ * Workers are processes, so that an abort in the product fails only one seed. Every eighth seed runs twice and
  * must leave the same trace. Over enough seeds, everything that is meant to happen must have happened often enough:
  * a simulator that no longer crashes anything proves nothing. */
 #include <getopt.h>
@@ -25,13 +25,13 @@
 #include "scenario.h"
 
 #define DEFAULT_STEPS 130000u
-#define ROLLING_STEPS 50000u /* of one seed, for its counts to apply */
+#define ROLLING_STEPS 50000u /* the minimum steps per seed for the rolling counts to apply */
 #define JOBS_MAX      64u
-#define FAILURES_MAX  5u /* then the run ends early */
+#define FAILURES_MAX  5u /* a worker stops after this many failures */
 #define TWICE_EVERY   8u
-#define COUNTED_STEPS 10000000u  /* fewer don't say whether something happens often enough */
-#define EXACT_STEPS   50000000u  /* with fewer, the counts vary too much for the full least numbers */
-#define RARE_COUNT    8u         /* in such a run, an event with a smaller least number may not happen at all */
+#define COUNTED_STEPS 10000000u  /* with fewer steps in total, the minimum counts don't apply */
+#define EXACT_STEPS   50000000u  /* with fewer steps, the minimums are halved, as counts vary more */
+#define RARE_COUNT    8u         /* in such a short run, minimums below this are waived */
 #define HEAP_KEPT     (32 << 20) /* saves the page faults of returning memory to the kernel after each crash */
 
 struct options {
@@ -47,8 +47,8 @@ struct options {
 };
 
 struct worker {            /* in memory that parent and worker share */
-    uint64_t first_failed; /* its seed, when `failed` isn't 0 */
-    uint64_t next;         /* which of its seeds it is at */
+    uint64_t first_failed; /* the first seed that failed, if `failed` isn't 0 */
+    uint64_t next;         /* the position in its share of the seeds */
     bool ended;            /* it has run all of them */
     uint64_t passed;
     uint64_t failed;
@@ -237,7 +237,8 @@ static pid_t start(const struct options *options, struct worker *worker, uint64_
     return pid;
 }
 
-/* A worker has ended: with its work, or in the middle of a seed, which then has failed; the others of its share go on. */
+/* Handles a worker's exit. If it died during a seed, that seed fails and a new process continues with the rest.
+ * Returns the new pid, or 0. */
 static pid_t bury(const struct options *options, struct worker *worker, uint64_t which, int status)
 {
     if (worker->ended && WIFEXITED(status) && WEXITSTATUS(status) == 0) {
@@ -273,7 +274,7 @@ static void run_workers(const struct options *options, struct worker *workers)
     }
 }
 
-/* One list is enough to begin with, and the others may have the same cause. */
+/* Shrinks only the lowest failed seed, since the others may have the same cause. */
 static void shrink_first_failed(const struct options *options, const struct worker *workers)
 {
     const struct worker *first = NULL;
@@ -342,7 +343,7 @@ static int verdict(const struct options *options, const struct worker *workers)
         "slowest recovery %" PRIu64 " ms (seed %" PRIu64 "), slowest fail-over %" PRIu64 " ms (seed %" PRIu64 ")\n",
         options->from, options->from + options->seeds - 1, all.passed, all.failed, all.steps, all.virtual_ms / 1000,
         all.slowest_recovery_ms, all.slowest_seed, all.slowest_failover_ms, all.slowest_failover_seed);
-    /* Short lives see less of each other thing than long ones. */
+    /* Short runs have a different mix of events, so the minimums apply only to long ones. */
     bool is_counted = options->is_rolling ? options->steps >= ROLLING_STEPS && all.steps >= COUNTED_STEPS / 10
                                           : options->steps >= DEFAULT_STEPS && all.steps >= COUNTED_STEPS;
     (void)printf("how often it happened%s:\n", is_counted ? "" : " (too short a run to ask for more)");

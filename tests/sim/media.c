@@ -86,7 +86,7 @@ static void names_change(struct media_names *names, const struct media_change *c
     }
 }
 
-/* ---- life ---- */
+/* ---- allocation and cloning ---- */
 
 static void forget_writes(struct media_inode *inode)
 {
@@ -299,7 +299,7 @@ void media_unlink(struct media *media, uint32_t parent, const char *name)
     names_change(&inode->live_names, change);
 }
 
-/* A file that gets a new name begins a new life: what its blocks held is nobody's record any more. */
+/* A renamed file counts as new, so its blocks no longer belong to any earlier write. */
 static void forget_blocks(struct media_inode *inode)
 {
     memset(inode->blocks, 0, inode->n_blocks * sizeof *inode->blocks);
@@ -361,8 +361,8 @@ static void put_bytes(struct buffer *content, uint64_t offset, const void *bytes
     memcpy(content->base + offset, bytes, len);
 }
 
-/* Owner of a whole block that was written synchronously since the file got its name: a marker that a start has put
- * behind what it cut off. */
+/* Marks a whole block that was written synchronously, such as the marker that storage writes at startup after
+ * cutting off the log's tail. */
 #define BLOCK_SYNCHRONOUS UINT64_MAX
 
 static void own_block(struct media_inode *inode, uint64_t block, uint64_t number)
@@ -466,7 +466,7 @@ void media_record_done(struct media *media, uint64_t number)
     }
 }
 
-/* Sectors that a torn write leaves: none, all, a beginning, or any. */
+/* Whether a torn write keeps this sector. By `manner`, it keeps none, all, those before `cut`, or a random subset. */
 static bool sector_kept(unsigned manner, size_t sector, size_t cut, struct rng *rng)
 {
     switch (manner) {
@@ -486,7 +486,7 @@ struct torn {
     size_t sectors;
 };
 
-/* `first` and `second` may be the same; second NULL: only one content. */
+/* Writes a random subset of the sectors into `first`, and into `second` unless that is NULL. */
 static struct torn tear(unsigned sector_bytes, struct buffer *first, struct buffer *second, uint64_t offset,
                         const uint8_t *bytes, size_t len, struct rng *rng)
 {
@@ -607,7 +607,8 @@ static void lose_content(struct media *media, struct media_inode *inode, struct 
 
 void media_power_loss(struct media *media, struct rng *rng, struct media_losses *losses)
 {
-    unsigned kept_per_mille = (unsigned)(rng_below(rng, 3) * 500); /* names: none, half of them, all */
+    /* Keeps none, half or all of the directory changes. */
+    unsigned kept_per_mille = (unsigned)(rng_below(rng, 3) * 500);
     for (size_t i = 0; i < media->n_inodes; i++) {
         struct media_inode *inode = media->inodes[i];
         if (inode == NULL) {
@@ -627,7 +628,7 @@ void media_power_loss(struct media *media, struct rng *rng, struct media_losses 
     media_settle(media);
 }
 
-/* ---- looking ---- */
+/* ---- comparing and listing ---- */
 
 static bool inode_equal(const struct media *a, uint32_t in_a, const struct media *b, uint32_t in_b)
 {

@@ -1,8 +1,9 @@
-/* media: files and directories with two contents each, what a process sees and what a power loss leaves.
+/* media: an in-memory file system. Each file and directory has a live content, which a process sees, and a durable
+ * content, which survives a power loss.
  *
- * A write, a create, a rename and an unlink change the first and are remembered; sync and sync_directory carry what is
- * remembered over to the second. A crash keeps, loses or tears each thing that is still remembered, on its own: a
- * sector is the unit of tearing, a name that of a directory. Nothing here knows processes, time or faults. */
+ * Writes, creates, renames and unlinks change the live content and stay pending until a sync makes them durable. A
+ * power loss keeps, loses or tears each pending change independently: files by sector, directories by name. This
+ * module knows nothing of processes, time or fault injection. */
 #ifndef BATON_SIM_MEDIA_H
 #define BATON_SIM_MEDIA_H
 
@@ -53,7 +54,7 @@ struct media_inode {
     struct media_write *writes;
     size_t n_writes;
     size_t writes_capacity;
-    bool lying;       /* a sync failed: `live` shows pages that the kernel takes for clean and that never got there */
+    bool lying;       /* a sync failed, so `live` may show data that never became durable */
     uint64_t *blocks; /* number of the asynchronous write that each block holds, 0: none */
     size_t n_blocks;
     /* A directory. */
@@ -64,13 +65,13 @@ struct media_inode {
     size_t changes_capacity;
 };
 
-/* One asynchronous write, kept for ever: records[number − 1]. */
+/* The record of one asynchronous write. Write n is records[n − 1], and is never freed. */
 struct media_record {
     uint64_t floor;    /* all writes up to this number had been acknowledged when this one was submitted */
     uint32_t n_blocks; /* how many it wrote */
     bool complete;     /* all of it is on the media */
-    bool done;         /* its process was told, or a crash has settled it */
-    bool acknowledged; /* … and was told of all before it, too */
+    bool done;         /* its completion was reported to the process */
+    bool acknowledged; /* it and all earlier writes are done */
 };
 
 struct media {
@@ -94,7 +95,7 @@ struct media_losses {
     uint64_t names;
 };
 
-/* MEDIA_NONE when there is no such thing. Paths are relative; "", "." and "a/b" are understood. */
+/* Returns the inode, or MEDIA_NONE if the path doesn't exist. Paths are relative, such as "", "." or "a/b". */
 uint32_t media_find(const struct media *media, const char *path);
 /* The directory of `path` (MEDIA_NONE: missing), and the last part of the path. */
 uint32_t media_parent(const struct media *media, const char *path, const char **name);
@@ -103,29 +104,29 @@ void media_unlink(struct media *media, uint32_t parent, const char *name);
 void media_rename(struct media *media, uint32_t from_parent, const char *from, uint32_t to_parent, const char *to);
 void media_write(struct media *media, uint32_t inode, uint64_t offset, const void *bytes, size_t len);
 void media_sync(struct media *media, uint32_t inode);
-/* A sync that failed: some of it reached the disk, and the kernel takes the rest for clean. */
+/* Simulates a failed sync: only some pending writes become durable, and the kernel marks the rest as clean. */
 void media_sync_half(struct media *media, uint32_t inode, struct rng *rng);
 void media_sync_directory(struct media *media, uint32_t inode);
 uint64_t media_used(const struct media *media);
 /* Frees what has no name and isn't open. */
 void media_collect(struct media *media);
 
-/* True when a name of this inode, or of a directory above it, would not survive a power loss for sure. */
+/* Whether a power loss could undo a change to this inode's name, or to any directory's name. */
 bool media_name_unsynced(const struct media *media, uint32_t inode);
 
 /* ---- asynchronous writes ---- */
 uint64_t media_record_begin(struct media *media, size_t len);
-/* Puts bytes of write `number` on the media at once, durable. */
+/* Stores the bytes of write `number` durably. */
 void media_put(struct media *media, uint32_t inode, uint64_t number, uint64_t offset, const void *bytes, size_t len);
 void media_record_done(struct media *media, uint64_t number);
-/* What a crash or a failure leaves of a write that was under way. */
+/* Stores a random subset of the sectors of a write that a crash or an I/O error interrupted. */
 void media_put_torn(struct media *media, uint32_t inode, uint64_t number, uint64_t offset, const uint8_t *bytes,
                     size_t len, struct rng *rng, struct media_losses *losses);
 bool media_overwrites_acknowledged(const struct media *media, uint32_t inode, uint64_t offset, size_t len);
 enum sim_block media_block(const struct media *media, uint32_t inode, uint64_t offset);
 
 /* ---- crashes ---- */
-/* No process knows what was under way any more: everything written so far counts as settled. */
+/* Call this when the process has died: closes all files, and treats all earlier writes as finished. */
 void media_settle(struct media *media);
 void media_power_loss(struct media *media, struct rng *rng, struct media_losses *losses);
 bool media_equal(const struct media *a, const struct media *b);

@@ -1,7 +1,7 @@
-/* A member's process: started from what its disk holds, ended by a crash, by itself, or in good order.
+/* Starts, kills and stops a member's process.
  *
- * It may end itself only for a reason: its disk reported a failure, or that others filled it, or it was given an empty
- * one. */
+ * A process may exit by itself only for a reason that the simulator gave it: an I/O error, a full or wiped disk, or
+ * its removal from the cluster. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,8 +10,8 @@
 
 #include "cluster.h"
 
-#define NOTICE_NS     (5 * SIM_S) /* a process whose disk failed is gone within that time */
-#define NO_SPACE_NS   (10 * SIM_S) /* … and one that gives up for want of space does so, with its pauses, within that */
+#define NOTICE_NS     (5 * SIM_S)  /* a process whose disk failed is gone within that time */
+#define NO_SPACE_NS   (10 * SIM_S) /* the longest from seeing a full disk to exiting because of it */
 #define RESERVE_BYTES (64u * 1024u)
 
 /* ---- log ---- */
@@ -22,7 +22,7 @@ static int64_t log_wall_ms(void *data)
     return (int64_t)(member->cluster->world.now_ns / SIM_MS);
 }
 
-/* No directory is ever replaced by an old copy here, so each such finding is false. */
+/* The simulator never restores an old copy of a data directory, so a "rolled back" log line is always a false alarm. */
 static void check_accusation(const struct member *member, const char *line, size_t len)
 {
     static const char accusation[] = "rolled back";
@@ -52,7 +52,7 @@ static void say(const struct member *member, const char *what, const char *detai
     }
 }
 
-/* ---- what it tells the world ---- */
+/* ---- callbacks from storage and replica ---- */
 
 void member_complain(struct member *member, const char *sentence)
 {
@@ -104,7 +104,7 @@ static void replica_changed(void *arg)
     }
 }
 
-/* After an install the first that is shown is the snapshot's own index, beyond what was applied. */
+/* Counts a snapshot install, recognized by the applied index jumping to the snapshot's index. */
 static void count_install(struct member *member, uint64_t index)
 {
     struct storage_snapshot_info info;
@@ -131,7 +131,7 @@ static void replica_applied(void *arg, uint64_t index, const struct lock_table *
     }
 }
 
-/* ---- life ---- */
+/* ---- setup and start ---- */
 
 void member_open(struct member *member, unsigned index)
 {
@@ -210,14 +210,14 @@ enum error member_start_replica(struct member *member, struct error_text *text)
     return replica_open(&options, &member->replica, text);
 }
 
-/* It ended itself, or couldn't start: was that asked for? */
+/* Fails the run if the process exited, or failed to start, without a reason that the simulator gave it. */
 static void judge_end(struct member *member)
 {
     const struct sim_disk *disk = member->node->disk;
     bool told = sim_disk_failure_told(member->node->disk) || member->told_ns != 0 || sim_disk_full_told(disk) ||
                 sim_disk_temporary_stuck(disk);
     bool power = member->node->doomed && member->node->doom == SIM_POWER_LOSS;
-    /* The nemesis may have freed the disk between the answer that there is no space and the end. */
+    /* The nemesis may have freed the disk between the process seeing it full and exiting. */
     bool no_space = member->wants_space && sim_disk_filled_told_ns(disk) != 0 &&
                     member->cluster->world.now_ns - sim_disk_filled_told_ns(disk) <= NO_SPACE_NS;
     bool left = member->told_removed && member->may_leave;
@@ -232,7 +232,7 @@ static void tell_fault(const struct member *member, const char *what)
     fault_tell(&cluster->faults, cluster->world.now_ns, what, member->node->name);
 }
 
-/* Recovery must survive what it recovers from. */
+/* Sometimes arms a power loss or an I/O error during startup, because recovery must survive those too. */
 static void arm_start(struct member *member)
 {
     struct cluster *cluster = member->cluster;
@@ -312,8 +312,8 @@ void member_start(struct member *member)
 
 /* ---- before and after a death ---- */
 
-/* What libraft has heard of its log: the disk has it, whatever becomes of the process. One that runs on after its disk has stopped
- * hears things that never happened. */
+/* Notes the last index that libraft knows to be durable, which the next start must find. A doomed process is exempt,
+ * because it may have been told of writes that never reached the disk. */
 static void note_stored(struct member *member)
 {
     if (member->node->doomed) {

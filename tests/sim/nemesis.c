@@ -1,5 +1,5 @@
-/* The nemesis: every few hundred milliseconds of a stretch of chaos it breaks one thing. What it breaks for a while it
- * mends itself, and at the end of the stretch everything. A disk is taken away for good when all the others are there. */
+/* The nemesis injects one random fault at a time, at random intervals. Temporary faults heal on a timer, and
+ * nemesis_end heals all that remain. It wipes a disk only while all other members have theirs. */
 #include <stdio.h>
 #include <string.h>
 
@@ -134,7 +134,7 @@ static void mend_network(void *arg)
     sim_network_heal(&cluster->world);
 }
 
-/* Everything is mended at once, when the longest fault is over. */
+/* Heals the whole network after `ns`, unless a later healing is already scheduled. */
 static void mend_in(struct cluster *cluster, uint64_t ns)
 {
     if (cluster->mend != NULL && cluster->mend->at_ns >= cluster->world.now_ns + ns) {
@@ -168,7 +168,7 @@ static void partition(struct cluster *cluster)
                        cluster);
 }
 
-/* Two sides that hear nothing of each other, or only one of the other. */
+/* Splits the members into two random sides, and blocks traffic between them in one or both directions. */
 static void split(struct cluster *cluster)
 {
     uint64_t sides = rng_between(&cluster->rng, 1, (1u << MEMBERS) - 2);
@@ -200,7 +200,7 @@ static void isolate(struct cluster *cluster, const struct member *member, uint64
     mend_in(cluster, ns);
 }
 
-/* Long enough for the others to notice, and to write over what it will lack. */
+/* Kills or isolates a member for long enough that the others may compact the entries that it lacks. */
 static void leave_behind(struct cluster *cluster, struct member *member)
 {
     uint64_t ns = rng_between(&cluster->rng, 1000, 8000) * SIM_MS;
@@ -235,7 +235,7 @@ static void cut(struct cluster *cluster)
     }
 }
 
-/* ---- who becomes a member ---- */
+/* ---- faults aimed at a joining node ---- */
 
 static bool has_role(const struct member *member, const char *role, const struct member *leader)
 {
@@ -249,14 +249,14 @@ static bool has_role(const struct member *member, const char *role, const struct
     return false;
 }
 
-/* Until the leader has begun to send it the log, or made it a voter: then comes the next strike. */
+/* Polls until the leader has made the joining node a standby or a voter, and then brings the next strike forward. */
 static void lie_in_wait(void *arg)
 {
     struct member *comer = arg;
     struct cluster *cluster = comer->cluster;
     const struct member *leader = cluster_leader(cluster);
     if (cluster->mend == NULL || comer->state != MEMBER_UP) {
-        return; /* it hears everything by now, or nothing */
+        return; /* the line has healed, or the node is down */
     }
     if (leader == NULL || !has_role(comer, comer->struck_early ? "standby" : "voter", leader)) {
         (void)sim_schedule(&cluster->world, NULL, 2 * SIM_MS, SIM_SCENARIO, lie_in_wait, comer);
@@ -269,8 +269,8 @@ static void lie_in_wait(void *arg)
     cluster->strike = sim_schedule(&cluster->world, NULL, ns, SIM_SCENARIO, strike, cluster);
 }
 
-/* The leader is slow to tell it what the others know already, and dies, or all do, when it has become a voter and hasn't
- * heard of it, or before it has an entry. */
+/* Delays the leader's messages to the joining node. The leader, or every member, then crashes either before the node
+ * has its first entry, or before it learns that it is a voter. */
 void nemesis_greet(struct member *comer)
 {
     struct cluster *cluster = comer->cluster;
@@ -298,7 +298,7 @@ static void pause(struct cluster *cluster, struct member *member)
     cluster->counts.pauses++;
 }
 
-/* Longer than anybody waits for it, and then it goes on as if nothing had been. */
+/* Pauses the member for 3 to 20 s, far beyond the election timeout. */
 static void stand_still(struct cluster *cluster, struct member *member)
 {
     sim_node_pause(member->node, rng_between(&cluster->rng, 3, 20) * SIM_S);
@@ -306,7 +306,8 @@ static void stand_still(struct cluster *cluster, struct member *member)
     cluster->counts.long_pauses++;
 }
 
-/* Clients rarely ask at this moment: by then most of them wait for responses to what they asked before the election. */
+/* Sends an acquire to a deposed leader as it resumes. Ordinary clients rarely do, because most are still waiting for
+ * responses to requests from before the election. */
 static void ask_deposed(void *arg)
 {
     struct member *member = arg;
@@ -317,7 +318,8 @@ static void ask_deposed(void *arg)
     }
 }
 
-/* It resumes cut off from the others, and accepts requests as leader although they have elected another. */
+/* Pauses and isolates the leader. When it resumes, it accepts requests although the others have elected a new
+ * leader. */
 static void depose(struct cluster *cluster, struct member *leader)
 {
     uint64_t ns = rng_between(&cluster->rng, 800, 2000) * SIM_MS;
@@ -330,7 +332,7 @@ static void depose(struct cluster *cluster, struct member *leader)
     cluster->counts.pauses++;
 }
 
-/* Its volume is gone: an empty one is in its place. */
+/* Replaces the member's disk with an empty one, if the cluster can afford that. */
 static void wipe(struct cluster *cluster, struct member *member)
 {
     for (unsigned i = 0; i < MEMBERS; i++) {
@@ -345,7 +347,8 @@ static void wipe(struct cluster *cluster, struct member *member)
     member_kill(member, SIM_POWER_LOSS);
     member_lose_disk(member);
     member->wiped = true;
-    member->joins = member->node->index >= cluster->n_founders || cluster->n_founders == 1; /* nobody founds with it */
+    /* No peers to bootstrap with. */
+    member->joins = member->node->index >= cluster->n_founders || cluster->n_founders == 1;
     say(cluster, "empties the disk of", member);
     cluster->counts.wiped_disks++;
     member_restart_in(member, rng_between(&cluster->rng, 5, 4000) * SIM_MS);
@@ -404,7 +407,7 @@ static void strike_once(struct cluster *cluster)
     }
 }
 
-/* The pause until the next one is drawn first, so that it is the same when this one is left out. */
+/* Draws the delay until the next strike first, so that the delay stays the same when this strike is left out. */
 static void strike(void *arg)
 {
     struct cluster *cluster = arg;

@@ -1,9 +1,9 @@
-/* The cluster ends, and goes on as another one: all its nodes are lost and there is a backup, or a majority is lost and one
- * of the others still has its disk.
+/* Disaster recovery: builds a new cluster from a backup after all nodes are lost, or from a survivor's disk after a
+ * majority is lost.
  *
- * What the contract says of that is checked here, whatever the audit knows of the old cluster: each lock that the saved state
- * has is held, and can be renewed and released; nobody is granted one until the freeze is lifted; then tokens are above all
- * that were ever granted; the other machines join with empty disks; and all of this survives a loss of power. */
+ * The audit doesn't follow the new cluster, so this file checks it. The saved locks are still held and can be
+ * released. No lock is granted until the freeze is lifted, and then tokens exceed all earlier ones, also after the
+ * leader loses power. The other machines join with empty disks. */
 #include <stdio.h>
 #include <string.h>
 
@@ -41,7 +41,7 @@ struct rebirth {
     struct lock_table *table;
     struct saved saved[LOCKS];
     size_t n_saved;
-    uint64_t last_token; /* that anybody was ever granted */
+    uint64_t last_token; /* the highest fencing token ever granted */
     unsigned n_asked;
 };
 
@@ -96,7 +96,7 @@ static void backup_ready(struct replica_image *image, struct lock_table_snapshot
 
 static void backup_recall(struct replica_image *image)
 {
-    (void)image; /* the pool won't take long */
+    (void)image; /* no need to cancel: the encoding ends soon */
 }
 
 static enum error file_read(void *arg, void *base, size_t len, size_t *got, struct error_text *text)
@@ -156,7 +156,7 @@ static void end_all(struct rebirth *rebirth)
         }
         sim_cancel(&cluster->world, member->restart);
         member->restart = NULL;
-        if (member->state == MEMBER_LOST) { /* its operator may have planned to let it join again */
+        if (member->state == MEMBER_LOST) { /* cancels a rejoin that comer_in has scheduled */
             member->state = MEMBER_DOWN;
         }
     }
@@ -165,14 +165,14 @@ static void end_all(struct rebirth *rebirth)
     cluster->n_founders = 1;
 }
 
-/* ---- what is left ---- */
+/* ---- loading the surviving state ---- */
 
-struct last { /* of a log */
+struct last { /* the last entry of a log */
     uint64_t term;
     uint64_t index;
 };
 
-/* Looks at a disk without its member; `table` may be NULL. */
+/* Reads a stopped member's disk into `last` and, unless NULL, `table`. Returns whether the disk has any state. */
 static bool disk_look(struct member *member, struct lock_table *table, struct last *last)
 {
     struct storage_options options;
@@ -205,7 +205,7 @@ static bool disk_look(struct member *member, struct lock_table *table, struct la
     return has_state;
 }
 
-/* Of a minority, the one whose log goes furthest, as the documentation says. */
+/* Picks a random minority as survivors, and loads the one with the newest log, as the manual tells operators to. */
 static bool recover(struct rebirth *rebirth)
 {
     struct cluster *cluster = rebirth->cluster;
@@ -316,7 +316,7 @@ static void found(struct rebirth *rebirth)
     sim_node_kill_end(first->node);
 }
 
-/* Everybody else has an empty disk and joins, as new members do. */
+/* Starts the first node. The others join it with empty disks until the cluster has `size` members. */
 static void start(struct rebirth *rebirth, unsigned size)
 {
     struct cluster *cluster = rebirth->cluster;
@@ -338,7 +338,7 @@ static void start(struct rebirth *rebirth, unsigned size)
     }
 }
 
-/* ---- asking it ---- */
+/* ---- checking the new cluster ---- */
 
 static void answered(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
@@ -351,7 +351,7 @@ static void answered(struct operation *operation, enum operation_status status, 
     }
 }
 
-/* Through any member, until it has an answer. */
+/* Sends the command to random members until one applies it. */
 static struct asked ask(struct rebirth *rebirth, const struct command *command)
 {
     struct cluster *cluster = rebirth->cluster;
@@ -387,7 +387,7 @@ static struct asked acquire(struct rebirth *rebirth)
                                                       .ttl_ms = 600000}});
 }
 
-/* Each is there until its deadline has passed or it was released. */
+/* Checks that each saved lock is still held, unless it has expired or was released. */
 static void check_held(struct rebirth *rebirth, const struct member *member)
 {
     struct cluster *cluster = rebirth->cluster;
@@ -510,7 +510,7 @@ void rebirth(struct cluster *cluster)
     cluster->quiet = false;
     cluster_run_for(cluster, rng_between(&cluster->rng, 200, 3000) * SIM_MS);
     bool goes_on = is_recovery || backup_take(&rebirth);
-    cluster_run_for(cluster, rng_between(&cluster->rng, 200, 3000) * SIM_MS); /* what the backup doesn't know */
+    cluster_run_for(cluster, rng_between(&cluster->rng, 200, 3000) * SIM_MS); /* changes that the backup will lack */
     if (goes_on && !cluster->world.failed) {
         end_all(&rebirth);
         goes_on = is_recovery ? recover(&rebirth) : restore(&rebirth);

@@ -1,11 +1,12 @@
-/* Requests under way: on their way to a member, in its replica, and back with an answer. */
+/* Carries requests from clients to a member's replica and responses back, and reports both to the audit. */
 #include <stdlib.h>
 
 #include "cluster.h"
 #include "core/model/feature_version.h"
 #include "core/model/released_outcome.h"
 
-/* An operation is answered within two election time-outs and the commit time-out; a repeat is bounded. */
+/* A request without a response after this long fails the run. It covers two election timeouts, the commit timeout
+ * and any repeats. */
 #define FORGOTTEN_NS (20 * SIM_S)
 #define WAITED_NS    (300 * SIM_MS)
 
@@ -36,7 +37,7 @@ static void request_free(struct request *request)
     free(request);
 }
 
-/* Or refused as often as it was, and never will be again. */
+/* Whether the status guarantees that the request had no effect, and will have none. */
 static bool not_proposed(enum operation_status status)
 {
     return status == OPERATION_NO_LEADER || status == OPERATION_NOT_READY || status == OPERATION_OVERLOADED ||
@@ -48,7 +49,8 @@ static bool may_be_waited_out(enum outcome_code code)
     return code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL;
 }
 
-/* What became of a wait. Whoever was granted a lock that late was waiting for it. */
+/* Counts how a wait ended, and checks that it didn't end early. A grant that took WAITED_NS or longer counts as
+ * waited for. */
 static void count_wait(const struct request *request)
 {
     struct cluster *cluster = request->member->cluster;
@@ -103,7 +105,7 @@ static void tell_audit(const struct request *request)
     }
 }
 
-/* The end of every request that reached a living process. */
+/* Delivers the response to the audit and the client, and frees the request. */
 static void request_finish(void *arg)
 {
     struct request *request = arg;
@@ -125,7 +127,7 @@ static void request_finish(void *arg)
     request_free(request);
 }
 
-/* Numbers are enough for a client. */
+/* Copies the outcome, and clears its pointers to the replica's memory. Clients need only the numbers. */
 static void copy_outcome(struct request *request, const struct outcome *outcome)
 {
     request->outcome = *outcome;
@@ -145,7 +147,7 @@ static void request_answer(struct request *request, enum operation_status status
 {
     struct cluster *cluster = request->member->cluster;
     if (request->member->node->doomed) {
-        return; /* it died before the answer left: requests_drop goes on */
+        return; /* the member died before responding; requests_drop cleans up */
     }
     request->answered = true;
     request->answered_ns = cluster->world.now_ns;
@@ -200,7 +202,7 @@ static void request_arrives(void *arg)
     request->submitted_ns = member->cluster->world.now_ns;
     bool is_dropped = request->is_delayed && member->cluster->quiet; /* the final checks need a state at rest */
     if (member->state != MEMBER_UP || member->replica == NULL || is_dropped) {
-        request_answer(request, OPERATION_NO_LEADER, NULL); /* it takes nothing more */
+        request_answer(request, OPERATION_NO_LEADER, NULL); /* the member no longer accepts requests */
     } else if (request->sending != NULL && !api_accepts(member->node->build, &request->sending->command)) {
         request_answer(request, OPERATION_NOT_READY, NULL);
     } else if (request->sending == NULL) {
@@ -230,7 +232,7 @@ static struct request *request_new(struct member *member)
     return request;
 }
 
-/* Takes `sending` over, and registers it with the audit. */
+/* Takes ownership of `sending`, and registers it with the audit. */
 static void request_set_write(struct request *request, struct sending *sending)
 {
     request->sending = sending;
@@ -257,7 +259,7 @@ void request_send(struct member *member, struct client *client, struct sending *
     request_leave(request, delay_ns);
 }
 
-/* Until it has arrived there is nothing to take back: then its client just doesn't wait for it. */
+/* A request that has not reached the replica yet can't be cancelled there, so its client just stops waiting. */
 void request_cancel(struct request *request)
 {
     struct member *member = request->member;

@@ -11,9 +11,9 @@
 #include "core/model/released_outcome.h"
 
 #define PATIENCE_MS 4000u
-#define SENDS       10u /* of one request */
+#define SENDS       10u /* the most attempts to send one request */
 #define HOSTS       5u
-#define LEADER_MS   7000 /* after which another host reports the highest stage */
+#define LEADER_MS   7000 /* the host that reports the highest stage changes this often */
 
 #define WRITE(text, ...) ((void)snprintf(text, CONTRACT_TEXT, __VA_ARGS__))
 
@@ -37,7 +37,7 @@ static void wake_in(struct runner *runner, uint64_t ms)
     client->wake = sim_schedule(&client->cluster->world, NULL, ms * SIM_MS, SIM_SCENARIO, runner_wake, runner);
 }
 
-/* Takes `sending` over, and sends it after a while. NULL: it begins something new then. */
+/* Takes ownership of `sending`, and sends it after `in_ms`. With NULL, the runner starts a new request then. */
 static void plan(struct runner *runner, struct sending *sending, uint64_t in_ms)
 {
     sending_drop(runner->client.current);
@@ -236,9 +236,10 @@ static void runner_wake(void *arg)
     }
 }
 
-/* ---- all of them ---- */
+/* ---- setup and teardown ---- */
 
-/* The same for all hosts of a run, but for the fixed stage. Half of the runs have no stages. */
+/* Derives the constraints from the seed, so that all hosts agree; only a fixed stage differs by host. Half of the
+ * seeds have no stages. */
 static void add_round_constraints(uint64_t seed, unsigned host, struct contract_constraints *constraints)
 {
     if (seed % 4 == 1) {

@@ -1,8 +1,7 @@
-/* Who is a member: clusters begin with one, three or five, and change their size while they serve and while others crash.
+/* Membership changes: a cluster starts with one, three or five members, and grows or shrinks under load and faults.
  *
- * There are as many machines as a cluster may have members here. One that is removed is told so, says it again at its next
- * start, and then stands by with an empty disk until it joins as a new member. One change is made at a time, as operators
- * would: the next is wanted when the last one is over. */
+ * A removed member exits, confirms its removal at its next start, and becomes a spare that may later join with an
+ * empty disk. Only one change is in progress at a time. */
 #include <stdio.h>
 
 #include "cluster.h"
@@ -35,7 +34,7 @@ void roster_open(struct cluster *cluster)
     }
 }
 
-/* ---- somebody leaves ---- */
+/* ---- removing a member ---- */
 
 static void removal_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
@@ -44,7 +43,7 @@ static void removal_done(struct operation *operation, enum operation_status stat
     cluster->removal.via = NULL;
     if (status != OPERATION_APPLIED) {
         cluster->removal_unknown = cluster->removal_unknown || status == OPERATION_UNKNOWN;
-        return; /* asked again */
+        return; /* enrol retries the removal */
     }
     if (outcome->code == OUTCOME_CHANGE_IN_PROGRESS && cluster->removal_unknown) {
         return;

@@ -1,4 +1,4 @@
-/* The story of one seed: founding, then chaos and calm in turns until the steps are used up. */
+/* Runs one seed: bootstraps the cluster, then alternates faults and calm until the steps are used up. */
 #include "scenario.h"
 
 #include <stdio.h>
@@ -6,19 +6,19 @@
 
 #include "cluster.h"
 
-#define RECOVERY_NS      (15 * SIM_S) /* a leader, and an answer from everybody, after the faults have ended */
+#define RECOVERY_NS      (15 * SIM_S) /* after the faults end, all members must respond within this time */
 #define FAIL_OVER_NS     (3 * SIM_S)
-/* The promise is 10 s (tests/unit/server/replica/slow_disk_test.c). Segments here hold a few entries, and a member doesn't campaign while
- * an entry waits for the syncs of a new one. */
+/* The limit for an election with slow disks. baton promises 10 s (tests/unit/server/replica/slow_disk_test.c), but
+ * the simulator's small segments fill often, and a member doesn't campaign while it syncs a new segment. */
 #define SLOW_ELECTION_NS (20 * SIM_S)
-#define QUICK_MS         150u          /* without waiting for an election time-out */
-#define HANDOVER_NS      (15 * SIM_S)  /* a full leader may still pause after handovers that failed during the faults */
-#define FULL_FREE_BYTES  (16u * 1024u) /* less than the reserve */
+#define QUICK_MS         150u          /* a failover this fast did not wait for an election timeout */
+#define HANDOVER_NS      (15 * SIM_S)  /* allows for the backoff after handovers that failed during the faults */
+#define FULL_FREE_BYTES  (16u * 1024u) /* less than the snapshot reserve */
 #define PROBE_NS         (20 * SIM_MS)
-#define ASKED_NS         (5 * SIM_S)  /* by then whoever asks for it has found it */
-#define HEALTHY_NS       (38 * SIM_S) /* by then a silent agent must be down */
-#define GIVE_BACK_NS     (15 * SIM_S) /* an attempt may still time out before the last two succeed */
-#define CHECK_EVERY      512u         /* steps between two looks at old requests */
+#define ASKED_NS         (5 * SIM_S)  /* a founder that has been up this long has been reached */
+#define HEALTHY_NS       (38 * SIM_S) /* by then a silent agent must be marked as down */
+#define GIVE_BACK_NS     (15 * SIM_S) /* allows for one timed-out attempt and two successful commands */
+#define CHECK_EVERY      512u         /* steps between two calls of requests_check */
 
 void cluster_step(struct cluster *cluster)
 {
@@ -43,8 +43,8 @@ void cluster_run_for(struct cluster *cluster, uint64_t ns)
 
 /* ---- recovery ---- */
 
-/* Every member that is up answers a read, and one of them a write: there is a leader, everybody knows it, and everybody has caught
- * up that far. */
+/* Waits until each member except `without` has served a read, and one a write. That shows that there is a leader and
+ * that all have caught up. Fails the run after `limit_ns`. */
 static void wait_for_answers(struct cluster *cluster, const struct member *without, uint64_t limit_ns,
                              uint64_t *slowest_ms)
 {
@@ -79,7 +79,7 @@ static void wait_for_answers(struct cluster *cluster, const struct member *witho
     requests_forget_probes(cluster);
 }
 
-/* The leader of a healthy cluster that can do without it; else NULL. */
+/* Returns the leader if the cluster is healthy and keeps a majority without it; else NULL. */
 static struct member *dispensable_leader(struct cluster *cluster)
 {
     for (unsigned i = 0; i < MEMBERS; i++) {
@@ -106,7 +106,7 @@ static void fail_over(struct cluster *cluster, uint64_t *slowest_ms)
     }
 }
 
-/* Any of the disks turn slow as the leader dies or falls silent: the others still elect one. */
+/* Slows down random disks and kills the leader. The others must still elect a new one. */
 static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
 {
     struct member *leader = dispensable_leader(cluster);
@@ -133,7 +133,7 @@ static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
     cluster->disks_are_slow = false;
 }
 
-/* The disk of a healthy cluster's leader fills up: it hands over by itself. */
+/* Fills the disk of a healthy cluster's leader, which must then hand over leadership by itself. */
 static void fill_leader(struct cluster *cluster)
 {
     struct member *leader = dispensable_leader(cluster);
@@ -143,7 +143,8 @@ static void fill_leader(struct cluster *cluster)
     uint64_t until = cluster->world.now_ns + HANDOVER_NS;
     while (!cluster->world.failed && leader->state == MEMBER_UP && leader->leads) {
         struct sim_disk *disk = leader->node->disk;
-        sim_disk_set_capacity(disk, sim_disk_used(disk) + FULL_FREE_BYTES); /* each time, for compaction frees some */
+        /* On each step, as compaction frees space. */
+        sim_disk_set_capacity(disk, sim_disk_used(disk) + FULL_FREE_BYTES);
         audit_watch(cluster->audit, false);
         audit_allow_capacity(cluster->audit);
         cluster_step(cluster);
@@ -155,7 +156,7 @@ static void fill_leader(struct cluster *cluster)
     sim_disk_set_capacity(leader->node->disk, cluster->disk_bytes);
 }
 
-/* Either the cluster stays healthy for longer than an agent's time-out, or it is gone for longer. */
+/* Runs for longer than an agent's timeout, either with a healthy cluster or in a total outage. */
 static void outlast_agents(struct cluster *cluster, bool is_outage, uint64_t *slowest_ms)
 {
     cluster->only_agents = true;
@@ -195,7 +196,8 @@ static void lose_response(struct cluster *cluster, uint64_t *slowest_ms)
     cluster->only_agents = false;
 }
 
-/* Whoever has an empty disk asks the founders that it was told of, and waits for them when all have left the cluster. */
+/* A wiped member learns that the cluster already exists by contacting the other founders. Returns whether one has
+ * been up long enough for that; if none has, the member may keep waiting. */
 static bool has_founder_to_ask(const struct cluster *cluster, const struct member *asker)
 {
     for (unsigned i = 0; i < cluster->n_founders; i++) {
@@ -218,7 +220,7 @@ static void check_refused(struct cluster *cluster)
     }
 }
 
-/* ---- the end: nobody asks for anything, everybody has everything ---- */
+/* ---- final checks: the clients stop, and all members catch up ---- */
 
 static void wait_for_give_backs(struct cluster *cluster)
 {
@@ -268,7 +270,7 @@ static void check_converged(struct cluster *cluster)
     }
 }
 
-/* ---- life ---- */
+/* ---- setup and teardown ---- */
 
 static void draw_shape(struct cluster *cluster)
 {
@@ -279,7 +281,7 @@ static void draw_shape(struct cluster *cluster)
     cluster->segment_bytes = segments[rng_below(rng, 4)];
     cluster->snapshot_trailing = trailing[rng_below(rng, 4)];
     cluster->snapshot_entry_bytes = 256u << rng_below(rng, 6);
-    if (rng_chance(rng, 300)) { /* members fall behind what the others' logs still hold */
+    if (rng_chance(rng, 300)) { /* short logs, so that lagging members need snapshots */
         cluster->lagging = true;
         cluster->segment_bytes = segments[0];
         cluster->snapshot_trailing = trailing[rng_below(rng, 2)];

@@ -12,9 +12,9 @@
 
 #define SCHEDULE         "script-99" /* the other clients leave schedules with such a high number alone */
 #define POLICY_PER_MILLE 100u
-#define WAITS_PER_MILLE  800u           /* the other scripts leave before the response */
-#define EARLY_NS         (20 * SIM_MS)  /* rounding, and the difference between clock rates */
-#define LATE_NS          (200 * SIM_MS) /* a tick, and late timers */
+#define WAITS_PER_MILLE  800u           /* share of scripts that stay for the response */
+#define EARLY_NS         (20 * SIM_MS)  /* tolerance for rounding and clock drift */
+#define LATE_NS          (200 * SIM_MS) /* tolerance for one tick and for timer jitter */
 
 /* A give-back in progress on one member. */
 struct orphan {

@@ -8,7 +8,7 @@
 struct shrinking {
     uint32_t *numbers;
     size_t n;
-    uint32_t *without; /* room for the list that is tried */
+    uint32_t *without; /* scratch space for the candidate list */
     bool (*fails)(void *arg, const uint32_t *numbers, size_t n);
     void *arg;
 };
@@ -33,7 +33,7 @@ static bool drop(struct shrinking *shrinking, struct part part)
     return true;
 }
 
-/* From the front: most of what was early has long been mended when the run fails. */
+/* Tries to drop each run of `len` numbers, from the front: early faults have mostly healed before the failure. */
 static bool drop_parts(struct shrinking *shrinking, size_t len)
 {
     bool has_dropped = false;

@@ -6,9 +6,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Drops numbers, halves of them first and then smaller parts down to single ones, as long as `fails` says that what is left
- * still fails. The list fails when it comes; when it goes no single number can be dropped, unless `fails` lost its patience
- * and said no to everything. Gives how many are left; they stand in front, in their order. */
+/* Minimizes a failing list of fault numbers. Removes halves, then smaller parts, then single numbers, whenever
+ * `fails` says that the rest still fails. The result is minimal unless `fails` gives up and always returns false.
+ * Returns the number of remaining faults, which are at the front of `numbers` in their original order. */
 size_t shrink(uint32_t *numbers, size_t n, bool (*fails)(void *arg, const uint32_t *numbers, size_t n), void *arg);
 
 #endif

@@ -1,12 +1,12 @@
-/* A node's disk: struct disk over media, with delays, faults, and crashes in the middle of a call.
+/* A node's disk: implements struct disk on top of media.h, and adds latency, I/O errors and power losses within a
+ * call.
  *
- * An asynchronous write reaches the media at one event and its process at a later one, in any order among the writes in
- * flight. A crash between takes the first without the second. "Crash at the n-th operation" takes a picture of what a
- * power loss would leave at that very point; the process runs on to the end of its turn without any effect on it, and
- * the picture is what the machine finds when it is switched on again.
+ * An asynchronous write reaches the media in one event and completes in a later one, in any order relative to other
+ * writes. A crash can fall between the two. For a power loss within a call, the disk saves a copy (`picture`) of
+ * what would survive. The process finishes its event, and the copy then replaces the media.
  *
- * The disk also holds storage to its promises: written space only, names synced before use, no acknowledged block
- * written twice, no buffer changed while it is being written. */
+ * The disk also checks storage's log writes: they go only to preallocated space in files with synced names, never
+ * overwrite an acknowledged block, and their buffers don't change in flight. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,13 +43,13 @@ struct sim_disk {
     struct sim_world *world;
     struct sim_node *node; /* NULL: not mounted */
     struct media *media;
-    struct media *picture; /* what the crash at an operation left; NULL: none */
+    struct media *picture; /* what survives a power loss within a call; NULL: none */
     struct rng rng;
     uint64_t capacity;
-    uint64_t whole_capacity; /* without other tenants */
-    uint64_t filled_told_ns; /* when its process last asked for free space while they were there; 0: not yet */
-    unsigned slowness;       /* of its asynchronous writes, and of what the pool does */
-    uint64_t write_ns;       /* 0: by chance */
+    uint64_t whole_capacity; /* the capacity that the disk was opened with */
+    uint64_t filled_told_ns; /* see sim_disk_filled_told_ns */
+    unsigned slowness;       /* latency factor for asynchronous writes and pool work */
+    uint64_t write_ns;       /* latency of an asynchronous write; 0: random */
     uint64_t sync_delay_ns;  /* added to each sync and each asynchronous write */
     struct sim_disk_calls calls;
     uint64_t fail_at;
@@ -63,7 +63,7 @@ struct sim_disk {
     struct flight *flights;
 };
 
-struct fate { /* of one changing operation */
+struct fate { /* the fault injected into one modifying operation */
     bool fails;
     bool crashes;
 };
@@ -146,7 +146,8 @@ static enum error read_fate(struct sim_disk *disk, int *os_error)
     return ERROR_NONE;
 }
 
-/* storage throws a temporary file away in passing, and meets what is left of it when it wants the name again. */
+/* storage may ignore a failed unlink of a temporary file until it needs the name again, so that failure is noted
+ * separately. */
 static enum error failed_to_unlink(struct sim_disk *disk, const char *name, int *os_error)
 {
     size_t len = strlen(name);
@@ -184,7 +185,7 @@ static enum error create(struct sim_disk *disk, const char *path, bool is_direct
     return ERROR_NONE;
 }
 
-/* To write to it. Changes nothing yet, but counts as if it did: so it may fail, and power may be lost just then. */
+/* Opens an existing file for writing. This counts as a modifying operation, so an error or a power loss can hit it. */
 static enum error open_again(struct sim_disk *disk, int *os_error)
 {
     struct fate fate = fate_draw(disk);
@@ -565,7 +566,7 @@ static const char *disk_log_mode(void *impl)
     return "aio";
 }
 
-/* ---- life ---- */
+/* ---- setup and fault injection ---- */
 
 struct sim_disk *sim_disk_open(struct sim_world *world, unsigned sector_bytes, uint64_t capacity_bytes)
 {

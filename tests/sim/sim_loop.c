@@ -1,8 +1,8 @@
-/* A node's loop: timers that are late (or, as with a real loop's cached clock, up to a millisecond early), what was
- * posted for the end of the turn, and work on a pool.
+/* A node's event loop: timers, callbacks posted for the end of the turn, and a worker pool. Timers fire late, or up
+ * to a millisecond early, as with a real loop's cached clock.
  *
- * A turn ends at once or up to a third of a millisecond later; what happens on the node before that belongs to the same
- * turn, as when a real loop finds several descriptors ready. */
+ * A turn is one loop iteration. It ends at once or up to 0.3 ms later, so it can cover several events, as when a
+ * real loop finds several descriptors ready. */
 #include "world.h"
 
 #include <stdlib.h>
@@ -236,7 +236,7 @@ static void work(void *impl, struct work *what)
     (void)sim_schedule(node->world, node, pool_delay_ns(node), SIM_WORK_RUN, work_run, entry);
 }
 
-/* ---- life ---- */
+/* ---- setup and teardown ---- */
 
 void sim_loop_init(struct sim_node *node)
 {
@@ -276,7 +276,7 @@ void sim_loop_drop(struct sim_node *node)
     while (node->works != NULL) {
         work_forget(node->works);
     }
-    node->turn_end = NULL; /* its event goes with the node's others */
+    node->turn_end = NULL; /* sim_node_kill_end frees the event */
     node->in_work = false;
 }
 

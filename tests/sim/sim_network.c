@@ -61,7 +61,7 @@ static void dial_arrives(void *arg)
     if (there->blocked || back->blocked || !called->node->powered) {
         if (world->now_ns >= stream->dial_until) {
             sim_stream_end_with(dialler, CONNECTION_TIMED_OUT, 0);
-        } else { /* sent again after a second */
+        } else { /* retry the SYN after a second */
             uint64_t left = stream->dial_until - world->now_ns;
             stream->dial = sim_schedule(world, NULL, left < SIM_S ? left : SIM_S, SIM_NETWORK, dial_arrives, stream);
         }

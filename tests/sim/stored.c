@@ -1,4 +1,4 @@
-/* Looks into a replica, apart from the others: its rooms have a struct member, too. */
+/* This is a separate file because replica's private header and cluster.h both define struct member. */
 #include "replica/state/state.h"
 
 uint64_t replica_stored(const struct replica *replica);

@@ -1,5 +1,5 @@
-/* A piece arrives at its due time, if the line lets it pass and the reader has room; the reader gets what has arrived at
- * an event of its own, whole or split anywhere. */
+/* A piece of data arrives at its due time, if the line is open and the receive buffer has room. A separate event
+ * passes the buffered bytes to the reader, sometimes split at a random point. */
 #include "stream.h"
 
 #include <stdlib.h>
@@ -97,7 +97,7 @@ struct stream *sim_stream_new(struct sim_fabric *fabric, struct sim_node *from, 
         stream->ends[side].node = side == 0 ? from : to;
         buffer_init(&stream->ends[side].in);
     }
-    stream->ends[1].gone = true; /* until somebody listens there */
+    stream->ends[1].gone = true; /* until a dial reaches a listener */
     stream->next = fabric->streams;
     if (fabric->streams != NULL) {
         fabric->streams->previous = stream;
@@ -121,7 +121,7 @@ static void tell_closed(void *arg)
     enum connection_end how = connection->closed_how;
     struct stream *stream = connection->stream;
     if (sim_stream_other_end(connection)->stalled) {
-        sim_stream_kick(sim_stream_other_end(connection)); /* to learn that nobody is here */
+        sim_stream_kick(sim_stream_other_end(connection)); /* so that the sender gets a reset */
     }
     if (handlers != NULL) {
         handlers->closed(handlers_arg, how);
@@ -151,7 +151,7 @@ static void reset_end(struct connection *connection)
     sim_stream_end_with(connection, CONNECTION_RESET, sim_stream_latency_ns(fabric, sim_stream_line(from)));
 }
 
-/* Kernels ask each other from time to time whether a connection is still known there, as server/peer wants them to. */
+/* Simulates a TCP keep-alive probe, which server/peer enables on its connections. */
 static void keep_alive(void *arg)
 {
     struct connection *connection = arg;
@@ -254,7 +254,7 @@ static void piece_arrives(struct connection *from, struct piece *piece)
     free(piece);
 }
 
-/* Can the first piece, or the end, go over now? */
+/* Whether the next piece, or the FIN, can be delivered now. */
 static bool passes(struct connection *from)
 {
     struct connection *to = sim_stream_other_end(from);

@@ -1,10 +1,10 @@
-/* stream: bytes between two nodes, each direction a queue of pieces on the wire and a receive buffer.
+/* stream: a simulated TCP connection. Each direction has a queue of pieces in transit and a receive buffer.
  *
- * Within a stream bytes arrive complete and in order, or the stream ends. An end comes in the ways of TCP: end of file
- * behind everything that was sent, a reset that overtakes what is under way, or silence, which the sender notices by its
- * own time-out and the receiver by keep-alive. A stream's memory lives until neither side's process holds its end.
+ * Bytes arrive complete and in order until the stream ends. It ends as in TCP: with end of file after all sent data,
+ * with a reset that discards data in transit, or silently. The sender detects silence by its timeout, and the
+ * receiver by keep-alive. A stream is freed when neither process holds its end.
  *
- * Shared by stream.c and sim_network.c (dialling, listening, and what the scenario does to the fabric) only. */
+ * Only stream.c and sim_network.c use this header. */
 #ifndef BATON_SIM_STREAM_H
 #define BATON_SIM_STREAM_H
 
@@ -14,7 +14,7 @@
 #define NODES_MAX          8u
 #define DIAL_TIMEOUT_NS    (2 * SIM_S)
 #define KEEP_ALIVE_IDLE_NS (5 * SIM_S)
-#define KEEP_ALIVE_MOST    3u /* questions without an answer, a second apart */
+#define KEEP_ALIVE_MOST    3u /* unanswered probes, a second apart, before a timeout */
 
 struct piece {
     uint64_t due_ns;
@@ -40,7 +40,7 @@ struct connection { /* one end of a stream */
     /* What goes out. */
     struct piece *first, *last;
     size_t on_wire;       /* bytes in pieces */
-    bool waited;          /* the kernels didn't take all: `drained` is owed */
+    bool waited;          /* the send window was full, so `drained` must be called */
     uint64_t last_due;    /* pieces arrive in order */
     uint64_t progress_ns; /* last arrival, or when the wire stopped being empty */
     enum ending ending;
@@ -48,14 +48,14 @@ struct connection { /* one end of a stream */
     struct sim_event *arrival;
     struct sim_event *timeout;
     struct sim_event *keep_alive;
-    unsigned unheard; /* questions whether the other side still knows it */
+    unsigned unheard; /* consecutive unanswered keep-alive probes */
 
     /* What came in and wasn't read. */
     struct buffer in;
-    bool in_end; /* end of file behind it */
+    bool in_end; /* end of file follows the bytes in `in` */
     struct sim_event *received;
 
-    struct sim_event *opened; /* or accepted */
+    struct sim_event *opened; /* the event that reports the open or the accept */
     struct sim_event *drained;
     struct sim_event *closed;
     enum connection_end closed_how;
@@ -64,11 +64,11 @@ struct connection { /* one end of a stream */
 struct stream {
     struct sim_fabric *fabric;
     uint64_t number;
-    struct connection ends[2]; /* [0] dialled */
+    struct connection ends[2]; /* ends[0] is the dialler */
     uint16_t port;
     uint64_t dial_until;
     struct sim_event *dial;
-    bool silent; /* nothing passes any more, and nobody says so */
+    bool silent; /* drops all traffic without telling either end */
     struct stream *next, *previous;
 };
 
@@ -100,24 +100,24 @@ struct sim_fabric {
 };
 
 struct stream *sim_stream_new(struct sim_fabric *fabric, struct sim_node *from, struct sim_node *to);
-/* Frees it once nobody can ask for it any more. */
+/* Frees the stream if both ends are gone and no process holds one. */
 void sim_stream_release(struct stream *stream);
 struct connection *sim_stream_other_end(struct connection *connection);
 struct line *sim_stream_line(struct connection *from);
 uint64_t sim_stream_latency_ns(struct sim_fabric *fabric, const struct line *line);
-/* The process of this end is about to hear that it can be used. */
+/* Marks this end as open and starts its keep-alive. Call it just before notifying the process. */
 void sim_stream_opened(struct connection *connection);
 /* Schedules whatever this direction has to do next. */
 void sim_stream_kick(struct connection *from);
 void sim_stream_drop_pieces(struct connection *connection);
-/* What the process of this end was about to hear. */
+/* Cancels the pending callbacks to this end's process. */
 void sim_stream_cancel_process_events(struct connection *connection);
-/* Tells the process of this end, after `delay_ns`, that it is over. The first call counts. */
+/* Reports the end of the connection to this end's process after `delay_ns`. Later calls are ignored. */
 void sim_stream_end_with(struct connection *connection, enum connection_end how, uint64_t delay_ns);
-/* The process of this end is done with it. What the kernel has taken still goes out, unless it becomes a reset. */
+/* Closes this end. Data in the kernel's send buffer is still delivered, unless `reset` is set. */
 void sim_stream_leave(struct connection *connection, bool reset);
 
-/* struct network's. */
+/* These implement the functions of struct network. */
 void sim_stream_send(struct connection *from, const void *bytes, size_t len);
 size_t sim_stream_unsent(const struct connection *connection);
 void sim_stream_set_handlers(struct connection *connection, const struct connection_handlers *handlers, void *arg);

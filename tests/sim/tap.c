@@ -1,9 +1,9 @@
-/* Hears each entry and command that a node applies, and what came out of it: the linker's --wrap (CMakeLists.txt) lets
- * replica's calls of core pass through here. */
+/* Reports to the audit each entry and command that a node applies, with its outcome. The linker's --wrap
+ * (CMakeLists.txt) routes the replica's calls to core through this file. */
 #include "cluster.h"
 #include "core/hosts.h"
 
-static struct cluster *tapped; /* the one that runs: functions of the linker's making have no argument of ours */
+static struct cluster *tapped; /* global, because the wrappers take no context argument */
 
 void tap_open(struct cluster *cluster)
 {
@@ -16,11 +16,12 @@ void tap_close(void)
     tapped = NULL;
 }
 
-/* Is this the table of a process that lives? What a doomed one does has no effect. */
+/* Whether the audit should see this table's changes. A doomed process is ignored, because its actions have no
+ * effect. */
 static bool is_heard(const struct lock_table *table)
 {
     if (tapped->reborn) {
-        return false; /* another cluster: rebirth.c looks at it */
+        return false; /* rebirth.c checks the new cluster */
     }
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *member = &tapped->members[i];

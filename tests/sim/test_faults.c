@@ -1,4 +1,4 @@
-/* Faults have numbers and chance of their own, and the shortest list that fails is found. */
+/* Tests of faults.c and shrink.c: numbering, independent random generators, and shrinking a failing list. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-/* ---- the list ---- */
+/* ---- shrinking ---- */
 
 struct patience {
     size_t runs;
@@ -28,7 +28,7 @@ static bool has(const uint32_t *numbers, size_t n, uint32_t number)
     return false;
 }
 
-/* 7000 and 90000 are needed together, and one of the two others. */
+/* Fails if the list has 7000, 90000, and either 33000 or 34000. Always passes after `most` calls. */
 static bool needs_three(void *arg, const uint32_t *numbers, size_t n)
 {
     struct patience *patience = arg;
@@ -83,7 +83,7 @@ static void list_may_become_empty(void **state)
     assert_int_equal(shrink(numbers, 0, needs_nothing, NULL), 0);
 }
 
-/* ---- the choice ---- */
+/* ---- choosing faults ---- */
 
 static void choice_is_parsed(void **state)
 {
@@ -105,9 +105,10 @@ static void choice_is_parsed(void **state)
     }
 }
 
-/* ---- chance ---- */
+/* ---- random generators ---- */
 
-/* Strikes twice, with a start of a member between, and gives what the last fault draws. */
+/* Strikes twice, and returns the second strike's first random number. With `draws`, extra draws and a start fault
+ * come before it. */
 static uint64_t last_draw(struct faults *faults, bool draws)
 {
     assert_true(fault_begin_strike(faults));
@@ -137,7 +138,7 @@ static void fault_draws_the_same_whatever_was_before(void **state)
     rng_seed(&other, 5, 7);
     uint64_t drawn = last_draw(&(struct faults){.seed = 5, .rng = &one}, false);
     assert_int_equal(drawn, last_draw(&(struct faults){.seed = 5, .rng = &other}, true));
-    (void)rng_next(&one); /* the story's chance didn't move but for what the story drew */
+    (void)rng_next(&one); /* matches the one draw that `other` made outside a fault */
     assert_memory_equal(&one, &other, sizeof one);
 }
 
@@ -148,7 +149,7 @@ static void fault_is_listed_once_with_all_it_does(void **state)
     struct rng rng;
     rng_seed(&rng, 5, 7);
     struct faults faults = {.seed = 5, .rng = &rng, .list = &list};
-    fault_tell(&faults, 1, "mends", ""); /* the end of a fault is none */
+    fault_tell(&faults, 1, "mends", ""); /* outside a fault, so it is not listed */
     assert_true(fault_begin_strike(&faults));
     fault_end(&faults);
     assert_true(fault_begin_strike(&faults));

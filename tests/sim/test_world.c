@@ -1,4 +1,5 @@
-/* The world keeps the promises that the rooms rely on, and breaks everything else often enough. */
+/* Tests that the simulated disk, network and loop give the guarantees that the server relies on, and really inject
+ * their faults. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -246,7 +247,7 @@ static void a_later_write_vouches_for_what_was_done_when_it_was_submitted(void *
     int os_error;
     struct disk *disk = disk_of(&machine);
     assert_int_equal(disk->rename(disk->impl, "tmp", path, &os_error),
-                     ERROR_NONE); /* what was filled before is no record */
+                     ERROR_NONE); /* the rename resets the blocks' history */
     assert_int_equal(disk->sync_directory(disk->impl, "", &os_error), ERROR_NONE);
     struct disk_file *file = open_file(&machine, path, DISK_LOG);
     sim_disk_each(machine.node->disk, note_inode, path);
@@ -482,7 +483,7 @@ static void bytes_arrive_complete_and_in_order_and_before_the_end_of_file(void *
         struct link link;
         link_open(&link, seed, true);
         link_run(&link, SIM_S);
-        if (!link.opened) { /* the name couldn't be resolved: that happens */
+        if (!link.opened) { /* a simulated DNS failure */
             link_close(&link);
             continue;
         }
@@ -536,7 +537,7 @@ static void a_partition_holds_bytes_back_until_it_is_healed_or_the_sender_gives_
         link_run(&link, 6 * SIM_S);
         assert_int_equal(link.got.len, healed ? 100 : 0);
         assert_int_equal(link.closed[0], healed ? -1 : (int)CONNECTION_TIMED_OUT);
-        link_run(&link, 3 * SIM_S); /* by then the other side has asked whether it is still known */
+        link_run(&link, 3 * SIM_S); /* long enough for the other end's keep-alive to time out */
         assert_int_equal(link.closed[1], healed ? -1 : (int)CONNECTION_TIMED_OUT);
         link_close(&link);
     }

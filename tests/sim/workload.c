@@ -1,5 +1,5 @@
-/* The workload: what clients ask for, in the contract's words. Every choice that changes what is sent is made here, once, so
- * that a repeat is a repeat. Most requests are such as could be granted by what clients have learnt; some are wrong on
+/* Generates the clients' commands, as the model's structs. All random choices are made here, once, so a retry is
+ * identical to the original. Most commands fit what the clients have learnt about the schedule; some are invalid on
  * purpose. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -8,8 +8,8 @@
 
 #include "cluster.h"
 
-#define NO_POLICY_EVERY 4u  /* of the schedules nearly nobody gives a policy */
-#define FIRINGS         24u /* of a schedule that isn't busy */
+#define NO_POLICY_EVERY 4u  /* every fourth schedule rarely gets a policy */
+#define FIRINGS         24u /* distinct occurrences of each schedule but the busy one */
 #define REMEMBERED      64u
 #define GROUPS          3u
 
@@ -28,7 +28,7 @@ void workload_open(struct cluster *cluster)
     for (unsigned i = 0; i < SCHEDULES; i++) {
         cluster->terms[i] = (struct terms){.minimum_ms = LIMIT_DEFAULT_MARGIN_MS, .maximum_ms = LIMIT_TTL_MS};
     }
-    cluster->busy = (unsigned)rng_below(&cluster->rng, 2 * SCHEDULES); /* or none */
+    cluster->busy = (unsigned)rng_below(&cluster->rng, 2 * SCHEDULES); /* half of the runs have none */
 }
 
 struct sending *sending_new(enum contract_kind kind)
@@ -82,7 +82,7 @@ static uint64_t draw_ttl(struct rng *rng, const struct terms *terms, uint64_t es
     return most_ms == 0 ? 1 : most_ms;
 }
 
-/* All forms of one are the same instant. */
+/* Writes the occurrence in one of three formats that all denote the same instant. */
 static void write_occurrence(struct rng *rng, unsigned occurrence, char *text)
 {
     unsigned hour = occurrence / 60;
@@ -99,21 +99,21 @@ static void write_occurrence(struct rng *rng, unsigned occurrence, char *text)
     }
 }
 
-/* Mostly the next one or one of the last; now and then one that may just have been forgotten. */
+/* Draws the busy schedule's occurrence: usually a new or recent one, sometimes one that may just have been evicted. */
 static void draw_busy_occurrence(struct cluster *cluster, char *text)
 {
     struct rng *rng = &cluster->rng;
     unsigned back = (unsigned)(rng_chance(rng, 150) ? REMEMBERED - 2 + rng_below(rng, 8) : rng_below(rng, 3));
     cluster->n_firings += rng_chance(rng, 700);
     unsigned occurrence = back < cluster->n_firings ? cluster->n_firings - back : cluster->n_firings;
-    if (cluster->busy % 3 == 0) { /* strings are forgotten, too, but without a floor */
+    if (cluster->busy % 3 == 0) { /* non-instant occurrences are evicted too, but set no floor */
         WRITE(text, "batch-%u", occurrence);
     } else {
         write_occurrence(rng, occurrence, text);
     }
 }
 
-/* Two of five have an occurrence, and many of these are another attempt at one that failed. */
+/* Draws a schedule and returns it. Often draws an occurrence too, sometimes one that failed before. */
 static unsigned draw_firing(struct cluster *cluster, char *occurrence)
 {
     struct rng *rng = &cluster->rng;
@@ -137,7 +137,7 @@ static unsigned draw_firing(struct cluster *cluster, char *occurrence)
     return (unsigned)rng_below(rng, SCHEDULES);
 }
 
-/* Mostly long enough for somebody to give the lock back, and sometimes for its deadline. */
+/* Draws wait_ms: usually long enough for the holder to release the lock, and sometimes for the lock to expire. */
 static uint64_t draw_wait(struct rng *rng)
 {
     uint64_t die = rng_below(rng, 100);
@@ -150,7 +150,7 @@ struct sending *make_acquire(struct client *client)
     struct rng *rng = &cluster->rng;
     char occurrence[CONTRACT_TEXT] = "";
     unsigned schedule = draw_firing(cluster, occurrence);
-    schedule = cluster->options->is_rolling ? schedule % 2 : schedule; /* the model needs its room for the members */
+    schedule = cluster->options->is_rolling ? schedule % 2 : schedule; /* leaves room in the model for participants */
     struct sending *sending = sending_about(CONTRACT_ACQUIRE, schedule);
     struct contract_body *body = &sending->command.body;
     memcpy(body->occurrence, occurrence, sizeof occurrence);
@@ -184,7 +184,7 @@ static void add_renewal(struct cluster *cluster, struct contract_command *comman
     struct contract_renewal *renewal = &command->renewals[command->n_renewals];
     for (int i = 0; i < command->n_renewals; i++) {
         if (command->renewals[i].token == lock.token) {
-            return; /* the contract has no pair twice */
+            return; /* a batch may not name a lock twice */
         }
     }
     WRITE(renewal->schedule, "schedule-%u", lock.schedule);
@@ -194,7 +194,7 @@ static void add_renewal(struct cluster *cluster, struct contract_command *comman
     command->n_renewals++;
 }
 
-/* Its own lock, and in a batch those of others that it looks after as well. */
+/* Renews the client's lock. A batch also renews some locks that were recently granted to other clients. */
 struct sending *make_renew(struct client *client)
 {
     struct cluster *cluster = client->cluster;
@@ -240,13 +240,13 @@ struct sending *make_nothing(void)
 
 /* ---- settings ---- */
 
-/* Never so small that no TTL could satisfy the policy: that doesn't get past api. */
+/* Draws a maximum that some TTL can satisfy, because the API rejects any other policy. */
 static uint64_t draw_max_ttl(struct rng *rng, const struct contract_policy *policy)
 {
     return rng_chance(rng, 400) ? LIMIT_TTL_MS : policy->estimate_ms + policy->margin_ms + 1 + rng_below(rng, 3000);
 }
 
-/* What is kept grows with its texts, or doesn't. */
+/* Writes a unique text of random length, so that an update may or may not grow the stored state. */
 static void write_text(struct cluster *cluster, char *text, const char *what)
 {
     static const uint64_t lens[] = {24, 24, 30, CONTRACT_TEXT - 1};
@@ -310,7 +310,7 @@ static struct sending *make_group(struct client *client)
     return sending;
 }
 
-/* All, those with a prefix, or one. Short ones, so that there is something to freeze. */
+/* Sets or deletes a freeze of all ids, a prefix or one id. Freezes are short, so that the clients still get locks. */
 static struct sending *make_freeze(struct client *client)
 {
     static const char *const scopes[] = {"*", "schedule-1*", "schedule-1", "schedule-2*", "schedule-5", "other-*"};
@@ -332,7 +332,7 @@ static struct sending *make_revoke(struct client *client)
 {
     struct cluster *cluster = client->cluster;
     struct rng *rng = &cluster->rng;
-    struct seen seen = cluster->seen[rng_below(rng, SEEN)]; /* or nothing: schedule 0, no token */
+    struct seen seen = cluster->seen[rng_below(rng, SEEN)]; /* may be unset: schedule 0, no token */
     bool strange = rng_chance(rng, 30);                     /* a token of another schedule */
     struct sending *sending = sending_about(CONTRACT_REVOKE, (seen.schedule + strange) % SCHEDULES);
     struct contract_command *command = &sending->command;
@@ -343,7 +343,8 @@ static struct sending *make_revoke(struct client *client)
     return sending;
 }
 
-/* Timetables that no agent runs. Unlike the agents' jobs they are also cleared and purged. */
+/* Makes a command about a timetable that no agent runs. Unlike the agents' jobs, these schedules are also cleared
+ * and purged. */
 static struct sending *make_timetable_order(struct client *client)
 {
     static const uint64_t kinds[] = {CONTRACT_PUT_TIMETABLE,     CONTRACT_PUT_TIMETABLE,    CONTRACT_PUT_TIMETABLE,
@@ -362,14 +363,15 @@ static struct sending *make_timetable_order(struct client *client)
     }
     if (kind == CONTRACT_DELETE_TIMETABLE && command->body.holder[0] != '\0' &&
         client->cluster->processes[0].epoch != 0) {
-        WRITE(command->presence.agent, "main"); /* from feature version 5: it counts without a declaration */
+        /* From feature version 5, an agent may withdraw what it never declared. */
+        WRITE(command->presence.agent, "main");
     }
     *definition = (struct contract_definition){.every_ms = PICK(rng, periods_ms), .timezone = "UTC", .max_attempts = 2};
     definition->rule = contract_core_rule(definition);
     return sending;
 }
 
-/* About the host of an agent, or about a holder without one. */
+/* Drains, undrains or forgets an agent's host, or a holder that has no agent. */
 static struct sending *make_host_order(struct client *client)
 {
     static const uint64_t kinds[] = {CONTRACT_PUT_DRAIN, CONTRACT_PUT_DRAIN, CONTRACT_DELETE_DRAIN,
@@ -426,7 +428,7 @@ void workload_learn(struct cluster *cluster, const struct sending *sending, cons
     bool too_short_or_long = outcome->code == OUTCOME_TTL_TOO_SHORT || outcome->code == OUTCOME_TTL_TOO_LONG;
     if (cluster->options->is_rolling ||
         ((kind == CONTRACT_ACQUIRE || kind == CONTRACT_PUT_SCHEDULE) && schedule_of(sending) >= SCHEDULES)) {
-        return; /* a job: its locks are its agents' alone */
+        return; /* a job's schedule, which ordinary clients leave alone */
     }
     if (kind == CONTRACT_ACQUIRE && outcome->code == OUTCOME_DONE && !outcome->repeated) {
         cluster->seen[cluster->n_seen++ % SEEN] = (struct seen){schedule_of(sending), outcome->grant.token};

@@ -1,8 +1,7 @@
-/* The queue of events, the generators, and the life of a machine.
+/* The event queue, the random generators, and starting and killing machines.
  *
- * One event is one turn of one node's loop, or something that happens outside of all of them. An event whose node is
- * paused or waits for its disk is put back to when the node goes on; a kill takes the node's events out of the queue, so
- * that nothing of an old process ever reaches a new one. */
+ * An event belongs to one node's process, or to the world. It is postponed while its node is paused or blocked on
+ * the disk. A kill removes the node's events, so nothing from an old process reaches a new one. */
 #include "world.h"
 
 #include <stdarg.h>
@@ -12,7 +11,7 @@
 
 #include "base/checksum.h"
 
-/* ---- chance: splitmix64 seeds xoshiro256** ---- */
+/* ---- random numbers: xoshiro256**, seeded by splitmix64 ---- */
 
 static uint64_t mix(uint64_t *state)
 {

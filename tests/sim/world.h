@@ -1,14 +1,14 @@
-/* world: several machines in one process, all of it from one 64-bit seed.
+/* world: a deterministic simulation of several machines in one process, driven by one 64-bit seed.
  *
- * A world is a queue of events in virtual time. A machine (struct sim_node) has a clock with a rate of its own, a disk
- * that forgets what wasn't synced, and a place in a network that delays, cuts and partitions. On it runs at most one
- * process at a time: whatever was built over the machine's `struct loop`, `struct disk` and `struct network`. The
- * scenario starts and kills processes; the world never calls back into one that was killed.
+ * The world is a queue of events in virtual time. A machine (struct sim_node) has a drifting clock, a disk that can
+ * lose unsynced data, and a network that can delay, cut and partition. It runs at most one process, which is the
+ * code that uses its `struct loop`, `struct disk` and `struct network`. The scenario starts and kills processes, and
+ * a killed process gets no more callbacks.
  *
- * Two rules make a seed repeat to the byte: all chance comes from the generators here, and no order comes from an
- * address. Everything that happens is mixed into `trace`; two runs of one seed must end with the same value.
+ * Two rules make a seed reproducible: all randomness comes from the generators here, and no order depends on a
+ * memory address. Every event is hashed into `trace`, and two runs of one seed must end with the same value.
  *
- * Nothing here knows what a lock, a log or a term is. */
+ * This module knows nothing of locks or Raft. */
 #ifndef BATON_SIM_WORLD_H
 #define BATON_SIM_WORLD_H
 
@@ -20,13 +20,14 @@
 #include "peer/network.h"
 #include "storage/disk.h"
 
-/* ---- chance ---- */
+/* ---- random numbers ---- */
 
 struct rng {
     uint64_t s[4];
 };
 
-/* `stream` tells the generators of one seed apart, so that a draw in one place doesn't move all others. */
+/* Each `stream` gives an independent generator for the same seed, so an extra draw from one doesn't affect the
+ * others. */
 void rng_seed(struct rng *rng, uint64_t seed, uint64_t stream);
 uint64_t rng_next(struct rng *rng);
 uint64_t rng_below(struct rng *rng, uint64_t bound);                  /* 0 … bound − 1; bound > 0 */
@@ -45,8 +46,8 @@ enum sim_event_kind {
     SIM_WORK_RUN,
     SIM_WORK_DONE,
     SIM_WRITE_MEDIA, /* the disk finishes a write, whether or not its process still lives */
-    SIM_WRITE_DONE,  /* … and the process hears of it */
-    SIM_NETWORK,     /* the fabric's own business */
+    SIM_WRITE_DONE,  /* the process is told that the write has finished */
+    SIM_NETWORK,     /* internal to the network, such as a packet's arrival */
     SIM_RECEIVED,
     SIM_CONNECTION, /* opened, accepted, drained, closed */
     SIM_SCENARIO,
@@ -59,27 +60,27 @@ struct sim_node;
  * is dropped when its process is killed; one without a node belongs to the world and always runs. */
 struct sim_event {
     uint64_t at_ns;
-    uint64_t number; /* of creation: breaks ties */
+    uint64_t number; /* sequence number, which orders simultaneous events */
     size_t place;    /* in the heap */
     enum sim_event_kind kind;
     struct sim_node *node;
     void (*run)(void *arg);
     void *arg;
-    bool is_held; /* put back to when its node goes on */
+    bool is_held; /* postponed until its node resumes */
 };
 
 struct sim_counts {
     uint64_t torn_writes;   /* a crash left a part of a write */
-    uint64_t lost_writes;   /* … or nothing of it */
+    uint64_t lost_writes;   /* a crash left nothing of a write */
     uint64_t lost_names;    /* a create, rename or unlink was undone by a crash */
-    uint64_t failed_writes; /* a write, sync, rename or unlink answered with an error that was asked for */
-    uint64_t full_writes;   /* … that there is no space */
+    uint64_t failed_writes; /* injected I/O errors */
+    uint64_t full_writes;   /* writes that failed with ENOSPC */
     uint64_t op_crashes;    /* crashes in the middle of a callback, at a disk operation */
     uint64_t cuts;          /* connections ended by the network */
 };
 
-#define SIM_RATE_PPM 500            /* how far a sound clock's rate is off, at most */
-#define SIM_POOL_NS  (100 * SIM_MS) /* work waits so long for a pool's thread, at most */
+#define SIM_RATE_PPM 500            /* the largest drift of a correct clock */
+#define SIM_POOL_NS  (100 * SIM_MS) /* the longest wait for a worker thread */
 
 struct sim_world {
     uint64_t seed;
@@ -95,13 +96,13 @@ struct sim_world {
     struct sim_node **nodes;
     size_t n_nodes;
     struct sim_fabric *fabric;
-    struct sim_node *current; /* whose event runs; NULL: the scenario's */
+    struct sim_node *current; /* the node whose code is running; NULL: the scenario */
     uint64_t pool_most_ns;    /* SIM_POOL_NS, unless the scenario makes it worse */
-    int32_t rate_ppm;         /* how far the clocks' rates are off, at most: more than SIM_RATE_PPM breaks promises */
+    int32_t rate_ppm;         /* the largest clock drift; above SIM_RATE_PPM, locks may expire early */
     struct sim_counts counts;
     bool failed;
     char failure[1024];       /* the first one */
-    const char *failure_kind; /* its format: the same for all failures that were noticed in one place */
+    const char *failure_kind; /* its format string, which identifies the check that failed */
 };
 
 void sim_world_open(struct sim_world *world, uint64_t seed);
@@ -130,21 +131,21 @@ struct sim_node {
     struct sim_world *world;
     unsigned index;
     char name[16];   /* also its host name */
-    unsigned build;  /* of the program that it runs: the scenario knows what that means */
+    unsigned build;  /* the version of its program; see builds.c */
     int32_t ppm;     /* error of its clock's rate, −500 … 500 unless the scenario makes it worse */
     int64_t wall_ms; /* added to real time; the scenario makes it jump */
     uint64_t mono_base_ns;
     uint64_t mono_start_ns; /* real time at which the monotonic clock read mono_base_ns */
-    struct rng rng;         /* of its jitter */
-    struct rng process_rng; /* what the process draws through its loop */
+    struct rng rng;         /* for timer jitter and other delays */
+    struct rng process_rng; /* the source of the process's random bytes */
     uint64_t boots;
 
     bool running;        /* a process lives */
     bool powered;        /* the host answers dials (with a refusal, unless somebody listens) */
     bool doomed;         /* the process is to be killed after this event; what it does from here on has no effect */
-    enum sim_death doom; /* how */
+    enum sim_death doom; /* how the doomed process dies */
     bool dying;          /* it is being killed */
-    uint64_t busy_until; /* it is paused, or its loop waits for the disk */
+    uint64_t busy_until; /* until then it is paused, or blocked on the disk */
     struct sim_disk *disk;
 
     /* private to sim_loop.c */
@@ -156,71 +157,73 @@ struct sim_node {
     bool in_work;
     uint64_t work_cost_ns;
 
-    /* What the process is given. */
+    /* The interfaces that the process uses. */
     struct loop loop;
     struct disk disk_functions;
     struct network network;
 };
 
-/* A machine that is switched on, with an empty disk and no process. It isn't part of the network when `alone`: its
- * loop and disk work, and it can neither dial nor listen (to look at a copy of a disk). */
+/* Creates a machine that is switched on and has no process. The caller sets its disk. A machine that is `alone` has
+ * no network, and serves to inspect copies of disks. */
 struct sim_node *sim_node_open(struct sim_world *world, const char *name, bool alone);
 void sim_node_close(struct sim_node *node); /* with its disk */
 
 void sim_node_start(struct sim_node *node);
-/* Kills the process in two halves. `begin` cuts its connections and resolves its disk, so that nothing the rooms do while
- * they free their memory has any effect; `end` drops its events, timers and handles. */
+/* Kills the process in two steps, between which the caller frees the product's objects. `begin` cuts the connections
+ * and unmounts the disk, so that this cleanup has no effect. `end` drops the events, timers and handles. */
 void sim_node_kill_begin(struct sim_node *node, enum sim_death death);
 void sim_node_kill_end(struct sim_node *node);
 void sim_node_power_on(struct sim_node *node);
-/* The process's mistake or misfortune: it dies after this event. The first call counts. */
+/* Marks the process to be killed after the current event. Later calls are ignored. */
 void sim_node_doom(struct sim_node *node, enum sim_death death);
 void sim_node_pause(struct sim_node *node, uint64_t ns);
-void sim_node_resume(struct sim_node *node); /* its pause is over before its time */
-/* A nanosecond of the node's clock in real time, and back. */
+void sim_node_resume(struct sim_node *node); /* ends a pause early */
+/* Converts a duration on the node's clock to real time. */
 uint64_t sim_node_real_ns(const struct sim_node *node, uint64_t local_ns);
 
 void sim_loop_init(struct sim_node *node);
 void sim_loop_start(struct sim_node *node);
-void sim_loop_forget_posts(struct sim_node *node); /* their memory goes with the process's */
-void sim_loop_drop(struct sim_node *node);         /* and timers and works */
-/* The loop's thread waits that long for the disk (or the pool does, inside a work). */
+void sim_loop_forget_posts(struct sim_node *node); /* the posts are freed with the process */
+void sim_loop_drop(struct sim_node *node);         /* drops its posts, timers and pool work */
+/* Simulates blocking on the disk for `ns`: pauses the node, or delays the current pool work. */
 void sim_loop_spend(struct sim_node *node, uint64_t ns);
 
 /* ---- disks ---- */
 
 struct sim_disk *sim_disk_open(struct sim_world *world, unsigned sector_bytes, uint64_t capacity_bytes);
-/* An equal one, without a process, faults or anything in flight. */
+/* Copies an unmounted disk, without its armed faults. */
 struct sim_disk *sim_disk_clone(const struct sim_disk *disk);
 void sim_disk_close(struct sim_disk *disk);
 void sim_disk_mount(struct sim_disk *disk, struct sim_node *node); /* fills node->disk_functions */
-/* The process is gone: writes in flight are resolved, handles and the lock dropped, and after a power loss everything
- * that wasn't synced. */
+/* Call this when the process dies. Completes, tears or loses the writes in flight, and drops open files and the
+ * lock. A power loss may also lose unsynced data. */
 void sim_disk_unmount(struct sim_disk *disk, enum sim_death death);
 void sim_disk_wipe(struct sim_disk *disk);
-/* Each asynchronous write reaches the media after so long; 0: by chance. */
+/* Sets the latency of asynchronous writes; 0: random. */
 void sim_disk_set_write_ns(struct sim_disk *disk, uint64_t ns);
-/* Each sync and each asynchronous write takes so much longer. */
+/* Adds a delay to each sync and each asynchronous write. */
 void sim_disk_set_sync_delay(struct sim_disk *disk, uint64_t ns);
-/* Less than it was opened with: other tenants fill it. */
+/* Changes the capacity. A lower one simulates other programs filling the disk. */
 void sim_disk_set_capacity(struct sim_disk *disk, uint64_t bytes);
-/* When its process last heard how little was left while others filled it; 0: it hasn't. Whoever acts on such an answer may
- * do so when they are gone. */
+/* When the process last queried the free space while the capacity was reduced; 0: never. The process may act on that
+ * result after the space is back. */
 uint64_t sim_disk_filled_told_ns(const struct sim_disk *disk);
 uint64_t sim_disk_used(const struct sim_disk *disk);
-/* The n-th changing operation from now (1: the next) fails with EIO; 0 disarms. To open a file for writing is one, too. */
+/* Makes the n-th modifying operation from now (1: the next) fail with EIO; 0 disarms. Opening a file for writing
+ * counts. */
 void sim_disk_fail_at(struct sim_disk *disk, uint64_t n);
-/* True once after an asked-for failure was reported to the process. */
+/* Whether an injected error was reported to the process since the last call. */
 bool sim_disk_failure_told(struct sim_disk *disk);
-/* A write of the process found no space. It may end for that, or go on without what it wanted to write, as without a snapshot. */
+/* Whether a write of the process failed with ENOSPC. The process may exit, or skip the write, for example a
+ * snapshot. */
 bool sim_disk_full_told(const struct sim_disk *disk);
-/* The process was told that a temporary file can't be removed. It may end for that, or meet it again later. */
+/* Whether the process failed to unlink a temporary file. It may exit for that, now or when it next needs the name. */
 bool sim_disk_temporary_stuck(const struct sim_disk *disk);
-/* At the n-th changing operation from now the machine loses power, in the middle of what it does; 0 disarms. */
+/* Cuts the power during the n-th modifying operation from now; 0 disarms. */
 void sim_disk_crash_at(struct sim_disk *disk, uint64_t n);
 bool sim_disk_armed(const struct sim_disk *disk);
 
-/* All files as they are on the media: for flips, and to see that nothing was changed. */
+/* A file as sim_disk_each shows it. */
 struct sim_file_view {
     const char *path;
     const uint8_t *bytes;
@@ -231,8 +234,8 @@ void sim_disk_each(const struct sim_disk *disk, void (*each)(void *arg, const st
 bool sim_disk_equal(const struct sim_disk *a, const struct sim_disk *b);
 void sim_disk_flip(struct sim_disk *disk, uint32_t inode, uint64_t offset, uint8_t mask);
 void sim_disk_remove(struct sim_disk *disk, const char *path); /* a file, or a directory with all that is in it */
-void sim_disk_sync(struct sim_disk *disk);                     /* all of it, without a process */
-void sim_disk_resize(struct sim_disk *disk, uint32_t inode, uint64_t len); /* it ends early, or in zeros */
+void sim_disk_sync(struct sim_disk *disk);                     /* makes everything durable; needs no process */
+void sim_disk_resize(struct sim_disk *disk, uint32_t inode, uint64_t len); /* truncates, or pads with zeros */
 /* How many calls its last process made, so that one of them can be chosen. */
 struct sim_disk_calls {
     uint64_t reading;
@@ -245,7 +248,7 @@ void sim_disk_fail_read_at(struct sim_disk *disk, uint64_t n);
 /* What an asynchronous write left in a block. */
 enum sim_block {
     SIM_BLOCK_NEVER,     /* no asynchronous write since the file got its name */
-    SIM_BLOCK_UNCERTAIN, /* written, and no later record on the media can tell that it was acknowledged; or by a start */
+    SIM_BLOCK_UNCERTAIN, /* written, but no later write proves its acknowledgement */
     SIM_BLOCK_WITNESSED, /* acknowledged, and a whole write that was submitted after that is on the media */
 };
 enum sim_block sim_disk_block(const struct sim_disk *disk, uint32_t inode, uint64_t offset);
@@ -260,14 +263,14 @@ void sim_network_free(struct sim_node *node);                       /* what the 
 
 /* Nothing goes from one node to the other (one direction) until healed. */
 void sim_network_block(struct sim_world *world, unsigned from, unsigned to, bool blocked);
-/* From one node to the other: extra delay and nanoseconds a byte. */
+/* Slows one direction of a link by a fixed delay and a delay per byte. */
 void sim_network_slow(struct sim_world *world, unsigned from, unsigned to, uint64_t delay_ns, uint64_t ns_per_byte);
 void sim_network_heal(struct sim_world *world);
-void sim_network_retry(struct sim_world *world); /* what waited for a line or a host is sent again */
+void sim_network_retry(struct sim_world *world); /* resumes traffic that a blocked line or dead host held up */
 enum sim_cut { SIM_CUT_FIN, SIM_CUT_RESET, SIM_CUT_SILENT };
 /* Ends a connection drawn by chance; false when there is none. */
 bool sim_network_cut(struct sim_world *world, enum sim_cut how);
-/* Connections that were cut silently are reset, so that nobody has to find out. */
+/* Resets the connections that were cut silently, so that the nodes need not wait for a timeout. */
 void sim_network_end_silent(struct sim_world *world);
 /* The next piece that arrives anywhere is altered by one bit. */
 void sim_network_garble(struct sim_world *world);
