@@ -64,7 +64,7 @@ static void list_shrinks_to_what_is_needed(void **state)
     assert_true(patience.runs < 60);
 }
 
-static void list_still_fails_when_patience_ends(void **state)
+static void list_still_fails_when_shrinking_stops_early(void **state)
 {
     (void)state;
     for (size_t most = 0; most < 60; most++) {
@@ -130,7 +130,7 @@ static uint64_t last_draw(struct faults *faults, bool draws)
     return drawn;
 }
 
-static void fault_draws_the_same_whatever_was_before(void **state)
+static void fault_randomness_is_independent_of_earlier_draws(void **state)
 {
     (void)state;
     struct rng one, other;
@@ -166,10 +166,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(list_shrinks_to_what_is_needed),
-        cmocka_unit_test(list_still_fails_when_patience_ends),
+        cmocka_unit_test(list_still_fails_when_shrinking_stops_early),
         cmocka_unit_test(list_may_become_empty),
         cmocka_unit_test(choice_is_parsed),
-        cmocka_unit_test(fault_draws_the_same_whatever_was_before),
+        cmocka_unit_test(fault_randomness_is_independent_of_earlier_draws),
         cmocka_unit_test(fault_is_listed_once_with_all_it_does),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -236,7 +236,7 @@ static void note_inode(void *arg, const struct sim_file_view *file)
     }
 }
 
-static void a_later_write_vouches_for_what_was_done_when_it_was_submitted(void **state)
+static void a_block_is_witnessed_by_a_write_submitted_after_its_completion(void **state)
 {
     (void)state;
     struct machine machine;
@@ -303,7 +303,7 @@ static void a_crash_at_an_operation_leaves_what_was_there_at_that_moment(void **
     machine_close(&machine);
 }
 
-static void failures_and_a_full_disk_are_told(void **state)
+static void io_errors_and_a_full_disk_are_reported(void **state)
 {
     (void)state;
     struct machine machine;
@@ -326,7 +326,7 @@ static void failures_and_a_full_disk_are_told(void **state)
     machine_close(&machine);
 }
 
-static void a_temporary_file_that_cannot_be_removed_may_be_passed_over(void **state)
+static void a_failed_unlink_of_a_temporary_file_is_noted_apart_from_other_errors(void **state)
 {
     (void)state;
     struct machine machine;
@@ -349,7 +349,7 @@ static void a_temporary_file_that_cannot_be_removed_may_be_passed_over(void **st
     machine_close(&machine);
 }
 
-static void what_a_process_heard_of_a_filled_disk_is_remembered(void **state)
+static void the_disk_records_when_a_process_last_saw_reduced_capacity(void **state)
 {
     (void)state;
     struct machine machine;
@@ -640,7 +640,7 @@ static void pause_longer(void *arg)
     sim_node_pause(arg, 20 * SIM_S);
 }
 
-static void a_pause_that_ends_early_holds_nothing_back(void **state)
+static void postponed_events_run_at_once_when_a_pause_ends_early(void **state)
 {
     (void)state;
     struct machine machine;
@@ -671,18 +671,18 @@ int main(void)
         cmocka_unit_test(a_killed_process_loses_nothing_that_it_wrote),
         cmocka_unit_test(a_rename_is_certain_only_after_the_directory_was_synced),
         cmocka_unit_test(an_asynchronous_write_is_durable_once_it_is_done),
-        cmocka_unit_test(a_later_write_vouches_for_what_was_done_when_it_was_submitted),
+        cmocka_unit_test(a_block_is_witnessed_by_a_write_submitted_after_its_completion),
         cmocka_unit_test(the_world_notices_a_write_into_unsynced_space_and_over_an_acknowledged_block),
         cmocka_unit_test(a_crash_at_an_operation_leaves_what_was_there_at_that_moment),
-        cmocka_unit_test(failures_and_a_full_disk_are_told),
-        cmocka_unit_test(a_temporary_file_that_cannot_be_removed_may_be_passed_over),
-        cmocka_unit_test(what_a_process_heard_of_a_filled_disk_is_remembered),
+        cmocka_unit_test(io_errors_and_a_full_disk_are_reported),
+        cmocka_unit_test(a_failed_unlink_of_a_temporary_file_is_noted_apart_from_other_errors),
+        cmocka_unit_test(the_disk_records_when_a_process_last_saw_reduced_capacity),
         cmocka_unit_test(bytes_arrive_complete_and_in_order_and_before_the_end_of_file),
         cmocka_unit_test(a_dead_process_refuses_and_a_dead_host_does_not_answer),
         cmocka_unit_test(a_partition_holds_bytes_back_until_it_is_healed_or_the_sender_gives_up),
         cmocka_unit_test(posts_run_once_after_the_turn_and_work_is_done_after_it_ran),
         cmocka_unit_test(a_paused_node_runs_nothing_until_it_goes_on),
-        cmocka_unit_test(a_pause_that_ends_early_holds_nothing_back),
+        cmocka_unit_test(postponed_events_run_at_once_when_a_pause_ends_early),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
