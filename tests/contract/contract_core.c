@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#define SKIPPED_CHECK_EVERY 4u /* entries; a digest costs as much as the state is large */
+#define SKIPPED_CHECK_EVERY 4u /* compare digests only in every 4th entry, because a digest reads the whole state */
 
 /* ---- events ---- */
 
@@ -73,7 +73,7 @@ void core_hear_event(void *arg, const struct event *event)
     case EVENT_FREEZE:
         text_piece(text, "of", core_piece(event->freeze.scope));
         break;
-    case EVENT_MEMBER: /* the model has no members */
+    case EVENT_MEMBER: /* the model has no cluster membership */
         break;
     case EVENT_MISSED:
     case EVENT_FAILED:
@@ -191,7 +191,8 @@ void core_show_outcome(const struct outcome *outcome, struct contract_text *text
     }
 }
 
-/* What lock_table_refuses and lock_table_heartbeat_is_unchanged promise: the outcome, and that nothing changes. */
+/* A prediction by lock_table_refuses or lock_table_heartbeat_is_unchanged: applying the command gives this outcome,
+ * and changes nothing. */
 struct promise {
     bool is_given;
     uint64_t outcome;
@@ -215,7 +216,8 @@ static struct promise ask_refusal(struct contract_core *core, const struct comma
     return (struct promise){.is_given = is_given, .outcome = is_given ? fingerprint_of(&outcome) : 0};
 }
 
-/* The model doesn't hear of this application, so it also notices any change that the digest is not asked about. */
+/* Applies the command to the table, to verify the prediction. The model does not get this command, so a change of
+ * state also shows as a difference later, even in an entry whose digests are not compared. */
 static void check_promise(struct contract_core *core, const struct command *command, struct promise promise,
                           struct contract_text *complaints)
 {
@@ -247,7 +249,7 @@ void contract_core_advance(struct contract_core *core, const struct contract_ent
         again = core_command(&core->last_acquire, &parts);
         core_resolve_parents(core->table, &core->last_acquire.parents, &again);
     }
-    const struct promise promise = ask_refusal(core, &again); /* for a time that the table hasn't reached */
+    const struct promise promise = ask_refusal(core, &again); /* asked before the table advances to the entry's time */
     lock_table_advance(core->table, &core->context);
     if (promise.is_given) {
         check_promise(core, &again, promise, events);
@@ -257,7 +259,7 @@ void contract_core_advance(struct contract_core *core, const struct contract_ent
     }
 }
 
-/* A leader would not propose this command, relying on the table's word that it changes nothing. */
+/* Whether a leader would skip proposing this command, because the table predicts that it changes nothing. */
 static bool may_be_skipped(struct contract_core *core, const struct command *command)
 {
     struct probe probe;

@@ -1,4 +1,4 @@
-/* The lock table's timetables and firings, as the model's values and as text. */
+/* Converts the lock table's timetables and firings to the model's types, and renders them as text. */
 #include "contract_core_private.h"
 #include "core/model/released_outcome.h"
 
@@ -99,7 +99,7 @@ void core_show_timetable(const struct timetable_view *view, struct contract_text
     show_timetable(text, &answer);
 }
 
-/* Whether a standby was surplus is the leader's addition, and is left out. */
+/* Leaves out whether a standby was surplus, because the leader adds that, not the table. */
 void core_show_notes(const struct outcome *outcome, struct contract_text *text)
 {
     const struct acquire_notes *from = &outcome->notes;

@@ -1,4 +1,4 @@
-/* The lock table's agents, drains and notifiers: their commands, and what can be read of them. */
+/* Agents, drains and notifiers: converts their commands for the lock table, and renders their state as text. */
 #include "contract_core_private.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* What contract_core's files share, with the simulator's audit as well, which has tables of its own. */
+/* Shared by the files of contract_core, and by the simulator's audit, which has its own lock tables. */
 #ifndef BATON_TESTS_CONTRACT_CORE_PRIVATE_H
 #define BATON_TESTS_CONTRACT_CORE_PRIVATE_H
 
@@ -12,13 +12,13 @@
 struct contract_core {
     struct lock_table *table;
     struct apply_context context;
-    struct contract_text *events;         /* of whoever is asking just now */
-    uint32_t n_events;                    /* of the entry */
+    struct contract_text *events;         /* where the current caller wants events written */
+    uint32_t n_events;                    /* events so far in the current entry */
     struct contract_promise *promise;     /* NULL: it is not checked */
-    struct contract_command last_acquire; /* asked again before each entry; its name is "": there was none */
+    struct contract_command last_acquire; /* tried again before each entry; an empty name means none yet */
 };
 
-/* The model's command as the table takes it. It points into `from` and `parts`. */
+/* core_command converts the model's command to the table's form. The result points into `from` and `parts`. */
 struct core_command_parts {
     struct renew_command renewals[CONTRACT_RENEWALS];
     struct declaration declaration;
@@ -30,15 +30,15 @@ struct constraints core_constraints(const struct contract_constraints *from);
 void core_resolve_parents(struct lock_table *table, const struct contract_parent_facts *from, struct command *command);
 struct slice core_slice(const char *text); /* "" is absent */
 void core_take_text(char to[CONTRACT_TEXT], struct slice from);
-/* The other way, for what a leader adds. */
+/* These convert the leader's facts, ticks and agent timeouts from the table's form to the model's. */
 struct contract_facts core_facts(const struct firing_facts *facts);
 struct contract_command core_tick(const struct tick_command *tick);
 struct contract_command core_agent_timeout(const struct agent_timeout_command *timeout);
 
-/* Writes an event to whoever is asking just now. `arg` is the core. */
+/* The table's event callback: appends the event to core->events. `arg` is the contract_core. */
 void core_hear_event(void *arg, const struct event *event);
 
-/* The table's values in the words of contract_show. */
+/* These convert or render the table's values in the format of contract_show.h. */
 struct contract_piece core_piece(struct slice slice);
 const char *core_late_name(int late_outcome); /* NULL: none */
 void core_show_grant(const struct grant_view *view, const char *title, struct contract_text *text);
@@ -46,7 +46,7 @@ void core_show_run(const struct run_view *view, const char *title, struct contra
 void core_show_policy(const struct policy_view *view, struct contract_text *text);
 void core_show_group(const struct group_view *view, struct contract_text *text);
 void core_show_freeze(const struct freeze_view *view, struct contract_text *text);
-/* All of an answer, with what became of each renewal of a batch. */
+/* Renders a whole outcome, including the result of each renewal in a batch. */
 void core_show_outcome(const struct outcome *outcome, struct contract_text *text);
 void core_show_holders(const struct grant_view *holders, size_t n_holders, struct contract_text *text);
 const char *core_reason_name(enum firing_reason reason); /* NULL: none */

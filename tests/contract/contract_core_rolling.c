@@ -1,4 +1,4 @@
-/* The lock table's constraints and halts, from and to the model's values. */
+/* Converts constraints and halts between the types of the lock table and of the model. */
 #include "contract_core_private.h"
 
 #include "core/store/draft.h"

@@ -116,7 +116,8 @@ static int compare_by_end(const void *a, const void *b)
     return left->token < right->token ? -1 : left->token > right->token;
 }
 
-/* Only the first of them has a place of its own, so they are shown in the order of their ends. */
+/* The table only guarantees that the first holder is the one that ends first. Checks that, and sorts the holders so
+ * that the text can be compared. */
 void core_show_holders(const struct grant_view *holders, size_t n_holders, struct contract_text *text)
 {
     struct grant_view sorted[LIMIT_SLOTS];

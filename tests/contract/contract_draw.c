@@ -10,10 +10,10 @@ static const char *const SCOPES[] = {"*", "db-*", "web.*", "etl*", "etl", "db-ma
 static const char *const GROUPS[] = {"disk", "net", "g:1"};
 static const char *const PREFIXES[] = {"", "db-", "web", "e", "etl2", "zz"};
 
-#define FIRST_HOUR_S  1772330400 /* of the occurrences of schedules without a timetable */
+#define FIRST_HOUR_S  1772330400 /* base time for the occurrences of schedules without a timetable */
 #define IDLE_COMMANDS 4u
 
-/* ---- chance ---- */
+/* ---- random numbers ---- */
 
 static uint64_t next_random(struct contract_draw *draw) /* splitmix64 */
 {
@@ -52,7 +52,7 @@ void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contra
     draw->busy = (int)below(draw, CONTRACT_DRAW_SCHEDULES);
     draw->wall_offset_ms = (FIRST_HOUR_S + 30 * 86400) * (int64_t)1000;
     draw->has_timetables = rules >= 4 && seed % 2 == 0;
-    /* Runs with timetables rarely raise the floor, so the others make up for them. */
+    /* Seeds with timetables rarely raise the floor, so the other seeds do it more often. */
     draw->fills_memory = !profile.is_rolling && seed % 2 == 1;
     if (profile.is_rolling) {
         draw->is_rolling = true;
@@ -61,7 +61,7 @@ void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contra
         draw->dissent_percent = seed % 2 == 0 ? 2 : 20;
         draw->parallel = seed % 3 == 0 ? 2 : 1;
     } else if (rules >= 5 && draw->has_timetables) {
-        draw->holders = seed % 6 == 2 ? 20 : draw->holders; /* more than a timetable lists */
+        draw->holders = seed % 6 == 2 ? 20 : draw->holders; /* more than CONTRACT_DECLARERS */
         draw->fleet_percent = seed % 10 == 0 ? 0 : 12;
     } else if (rules >= 5) {
         draw->fleet_percent = seed % 4 == 3 ? 4 : 0;
@@ -114,7 +114,8 @@ static uint64_t draw_pause_ms(struct contract_draw *draw)
     return below(draw, (dice < 9995 ? 20 : 60) * CONTRACT_DAY_MS);
 }
 
-/* The wall clock gains on cluster time while there is no leader, and is set now and then. */
+/* Moves the wall clock relative to cluster time: forward at a change of leader, and occasionally by a step in either
+ * direction. */
 static void draw_wall_offset(struct contract_draw *draw)
 {
     draw->has_new_leader = below(draw, 200) == 0;
@@ -126,7 +127,8 @@ static void draw_wall_offset(struct contract_draw *draw)
     }
 }
 
-/* Often to the very moment at which something ends, or just before it; now and then the clock of the proposer is behind. */
+/* Draws the next entry's time. It is often exactly the next deadline, or 1 ms before it. Occasionally it goes
+ * backwards, as if the proposer's clock were behind. */
 static struct contract_entry draw_entry(struct contract_draw *draw, const struct contract_model *model)
 {
     struct contract_counts counts;
@@ -140,7 +142,7 @@ static struct contract_entry draw_entry(struct contract_draw *draw, const struct
         now_ms -= now_ms > 5000 ? below(draw, 5000) : 0;
     }
     draw_wall_offset(draw);
-    if (percent(draw, 2)) { /* far more often than leaders change */
+    if (percent(draw, 2)) { /* tzdata changes far more often here than the leader does */
         static const int64_t shifts_s[] = {0, 0, 20, -20, 90};
         draw->zone_shift_s = PICK(draw, shifts_s);
     }
@@ -157,7 +159,7 @@ static struct contract_entry draw_entry(struct contract_draw *draw, const struct
 void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEXT])
 {
     static const struct form {
-        int ahead_minutes; /* of the offset that is written */
+        int ahead_minutes; /* the UTC offset that `rest` denotes */
         const char *format;
         const char *rest;
     } forms[] = {
@@ -174,14 +176,14 @@ void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEX
         {0, "%Y-%m-%dT%H:%M:%S", ".5Z"},
         {60, "%Y-%m-%dT%H:%M:%S", ".500000000+01:00"},
         {0, "%Y-%m-%dT%H:%M:%S", ".000000001Z"},
-        {0, "%Y-%m-%dT%H:%M:%S", ",0000000000Z"}, /* from here on: ISO 8601 only */
+        {0, "%Y-%m-%dT%H:%M:%S", ",0000000000Z"}, /* from here on: ISO 8601, but not RFC 3339 */
         {60, "%Y-%m-%dT%H:%M:%S", "+0100"},
         {60, "%Y-%m-%dT%H:%M", "+01[Europe/Berlin]"},
         {0, "%Y%m%dT%H%M%S", "Z"},
         {330, "%Y-%jT%H", ".5+05:30"},
         {-300, "%G-W%V-%uT%H", "-05"},
         {0, "%Y-%m-%dT24:%M:%S", "Z"},
-        {0, "%Y-%m-%dT%H:%M:%S", ""}, /* from here on: no instants */
+        {0, "%Y-%m-%dT%H:%M:%S", ""}, /* from here on: not valid instants */
         {0, "%Y-%m-%dT%H:%M", "[UTC]"},
         {0, "%G-W54-%uT%H", "Z"},
         {0, "%Y-%m-%dT%H:%M:%S", ".Z"},
@@ -213,10 +215,10 @@ static void draw_occurrence(struct contract_draw *draw, int schedule, char text[
     }
     draw->hour[schedule] += percent(draw, draw->fills_memory ? 70 : 30) ? 1 : 0;
     int64_t hour = draw->hour[schedule] - (int64_t)below(draw, percent(draw, 10) ? 120 : 3);
-    if (percent(draw, schedule % 4 == 1 ? 40 : 2)) { /* a clock that is far ahead */
+    if (percent(draw, schedule % 4 == 1 ? 40 : 2)) { /* a client whose clock is far ahead */
         hour += 2 * 365 * 24;
     } else if (percent(draw, draw->fills_memory ? 45 : 15)) {
-        /* a backfill, which fills the memory and then hits the floor */
+        /* A backfill of old instants, which fills the occurrence memory and then hits the floor. */
         hour -= 100 + (int64_t)below(draw, 400);
     }
     write_instant(draw, FIRST_HOUR_S + hour * 3600, text);
@@ -267,7 +269,7 @@ static void change_a_bit(struct contract_draw *draw, struct contract_body *body)
     }
 }
 
-/* The newest expired run, of `occurrence` unless that is NULL; NULL: none is kept. */
+/* Returns the newest kept run that expired, or NULL. If `occurrence` is not NULL, the run must be for it. */
 static const struct contract_run *expired_run(const struct contract_model *model, const char *schedule,
                                               const char *occurrence)
 {
@@ -282,7 +284,7 @@ static const struct contract_run *expired_run(const struct contract_model *model
     return NULL;
 }
 
-/* A standby asks for the occurrence of a holder that was lost. */
+/* Makes the acquire a standby's: a provisional request for the occurrence of an expired run. */
 static void draw_takeover(const struct contract_model *model, struct contract_command *acquire)
 {
     const struct contract_run *lost = expired_run(model, acquire->name, NULL);
@@ -293,7 +295,8 @@ static void draw_takeover(const struct contract_model *model, struct contract_co
     }
 }
 
-/* Keys such as a node makes are stored as half as many bytes. Others only look like them. */
+/* Writes an idempotency key. The table packs the keys that a node generates, 32 hex digits, into 16 bytes, so the
+ * forms include such keys and near misses. */
 static void write_key(char key[CONTRACT_TEXT], unsigned number)
 {
     static const struct {
@@ -320,7 +323,7 @@ static void draw_new_acquire(struct contract_draw *draw, const struct contract_m
     if (command->body.is_endless) {
         return;
     }
-    if (draw->is_crowded && percent(draw, 50)) { /* which little but the slots can refuse */
+    if (draw->is_crowded && percent(draw, 50)) { /* a plain request, so that the slots fill up */
         command->body.has_ttl = true;
         command->body.ttl_ms = 95000;
         return;
@@ -345,7 +348,7 @@ static void draw_acquire(struct contract_draw *draw, const struct contract_model
 {
     int schedule = draw_schedule(draw);
     unsigned *n_asked = &draw->n_asked[schedule];
-    if (*n_asked > 0 && percent(draw, 15)) { /* once more, or the same key for something else */
+    if (*n_asked > 0 && percent(draw, 15)) { /* repeat an earlier acquire, or reuse its key with another body */
         *command = draw->asked[schedule][below(draw, *n_asked < CONTRACT_DRAW_ASKED ? *n_asked : CONTRACT_DRAW_ASKED)];
         if (command->body.is_endless) {
             return;
@@ -359,9 +362,9 @@ static void draw_acquire(struct contract_draw *draw, const struct contract_model
     draw->asked[schedule][(*n_asked)++ % CONTRACT_DRAW_ASKED] = *command;
 }
 
-/* ---- what is about a token ---- */
+/* ---- commands that take a fencing token ---- */
 
-/* Mostly one with a lock that lives. */
+/* Draws a schedule, preferring one that has a live grant. */
 static const char *draw_held(struct contract_draw *draw, const struct contract_model *model)
 {
     const char *schedule = draw_schedule_name(draw);
@@ -407,7 +410,7 @@ static void draw_renewals(struct contract_draw *draw, const struct contract_mode
         renewal->token = draw_token(draw, model, renewal->schedule);
         renewal->has_ttl = percent(draw, 60);
         renewal->ttl_ms = renewal->has_ttl ? ttls[below(draw, percent(draw, 80) ? 4 : COUNT(ttls))] : 0;
-        bool is_twice = false; /* the contract has no pair twice */
+        bool is_twice = false; /* a batch must not name the same grant twice */
         for (int j = 0; j < command->n_renewals; j++) {
             is_twice |= command->renewals[j].token == renewal->token;
         }
@@ -445,7 +448,7 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
     }
 }
 
-/* Mostly by somebody who has such a grant. */
+/* Draws the release of an endless grant, usually by a current holder of the schedule. */
 static void draw_endless_release(struct contract_draw *draw, const struct contract_model *model,
                                  struct contract_command *command)
 {
@@ -553,7 +556,7 @@ static void draw_freeze(struct contract_draw *draw, struct contract_command *com
     }
 }
 
-/* ---- all of them ---- */
+/* ---- choosing the command ---- */
 
 static enum contract_kind draw_kind(struct contract_draw *draw)
 {
@@ -675,7 +678,7 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
     if (draw->has_new_leader) {
         draw->has_new_leader = false;
         step->command.kind = CONTRACT_LEADER;
-    } else if (dice == 0) { /* images are taken between entries */
+    } else if (dice == 0) { /* snapshots are only taken between entries */
         step->kind = CONTRACT_STEP_RELOAD;
     } else if (dice < 120) {
         step->kind = CONTRACT_STEP_LOOK;

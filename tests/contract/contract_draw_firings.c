@@ -1,5 +1,5 @@
-/* Commands about timetables, and the leader's part in them. An expression here is only a name for a period, and a zone for an
- * offset: neither the table nor the model evaluates them. */
+/* Draws commands about timetables, and the facts that a leader adds. Here a cron expression only stands for a
+ * period, and a time zone for an offset, because neither the table nor the model evaluates them. */
 #include "contract_draw_private.h"
 
 #include <stdio.h>
@@ -72,7 +72,8 @@ static void toggle_marker(struct contract_definition *definition)
     definition->rule = contract_core_rule(definition);
 }
 
-/* Mostly what is in force. With a full disk always: a change may drop records, and the model counts no bytes. */
+/* Draws a declaration, usually of the definition in force. With a full disk it never changes the expression: that
+ * may drop ledger records, and the model does not track the bytes that this frees. */
 void draw_declaration(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command,
                       unsigned changes_percent)
 {
@@ -136,7 +137,7 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
         body->wants_firing = dice < 15;
     } else if (dice < 35 && has_timetable && timetable.n_triggers > 0) {
         contract_firing_name(&timetable.triggers[below(draw, timetable.n_triggers)].firing, body->occurrence);
-    } else if (dice < 38) { /* the name of a trigger that may come */
+    } else if (dice < 38) { /* the name of a trigger that doesn't exist yet */
         struct contract_counts counts;
         contract_model_count(model, &counts);
         write_text(body->occurrence, "trigger-", counts.next_token + 1 + below(draw, 8));
@@ -208,7 +209,8 @@ void draw_report(struct contract_draw *draw, struct contract_command *release)
 
 /* ---- ticks ---- */
 
-/* Opens what is due, after a gap if that is more than a tick holds; or places the cursor, or moves it back. */
+/* Plans a tick as a leader would. The tick opens the due instants, usually after a gap if there are more than it can
+ * hold. If nothing is due, it only places the cursor or moves it back. */
 static void plan_tick(struct contract_draw *draw, const struct contract_timetable_answer *timetable,
                       struct contract_tick *tick)
 {

@@ -1,11 +1,12 @@
-/* Commands about agents, drains and notifiers. Most agents list the schedules that have timetables, so that declarers follow them. */
+/* Draws commands about agents, drains and notifiers. Most agents list the schedules that have timetables, so that
+ * the agents' state affects those schedules' declarers. */
 #include "contract_draw_private.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define HOSTS           20u /* at most, each with two agents */
+#define HOSTS           20u /* the most hosts; each can have two agents */
 #define CANARY_COMMANDS 4u
 
 static void draw_host(struct contract_draw *draw, char host[CONTRACT_TEXT])
@@ -18,7 +19,7 @@ void draw_agent_name(struct contract_draw *draw, char name[CONTRACT_TEXT])
     copy_text(name, percent(draw, 75) ? "main" : "team.b");
 }
 
-/* NULL: there is none. */
+/* Returns a random agent of the model, or NULL if it has none. */
 static const struct contract_agent *draw_agent(struct contract_draw *draw, const struct contract_model *model)
 {
     const struct contract_agent *agents;
@@ -112,7 +113,8 @@ static void draw_drain(struct contract_draw *draw, struct contract_command *comm
     write_text(command->reason, "because ", below(draw, 20));
 }
 
-/* The third schedule after the busy one is purged now and then, so that it can become a notifier's. */
+/* Draws a notifier's command, mostly for the third schedule after the busy one. That schedule is occasionally
+ * purged, so that it can become a notifier's. */
 static void draw_notifier(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                           struct contract_step *step)
 {
@@ -131,7 +133,8 @@ static void draw_notifier(struct contract_draw *draw, const struct contract_mode
     }
 }
 
-/* One host declares another timetable and withdraws it. Then the remaining agents declare theirs without replacing. */
+/* Draws the next command of a canary trial: one host declares another timetable and withdraws it, and then agents
+ * declare theirs with keeps_existing. */
 static void draw_canary(struct contract_draw *draw, const struct contract_model *model,
                         struct contract_command *command)
 {

@@ -11,16 +11,18 @@ uint64_t below(struct contract_draw *draw, uint64_t bound);
 bool percent(struct contract_draw *draw, unsigned chance);
 void write_text(char to[CONTRACT_TEXT], const char *prefix, uint64_t number);
 void copy_text(char to[CONTRACT_TEXT], const char *from);
-/* An instant in one of the ways to write it, and some that look like one. `s` is of 1970. */
+/* Writes the Unix time `s` in a random ISO 8601 notation. Occasionally writes a malformed instant instead. */
 void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEXT]);
 
-/* Of the schedules in a fixed circle; 0 is the busy one. */
+/* Returns the id of the schedule `distance` places after the busy one, wrapping around. */
 const char *draw_schedule_after_busy(const struct contract_draw *draw, int distance);
-/* Mostly of a grant that lives, else of one of the last; rarely another schedule's, or nobody's. */
+/* Draws a fencing token: usually that of a live grant of the schedule, sometimes that of an ended run, and rarely
+ * one of another schedule or one that was never issued. */
 uint64_t draw_token(struct contract_draw *draw, const struct contract_model *model, const char *schedule);
 uint32_t step_of(const struct contract_model *model, const uint32_t *granted_by, uint64_t token);
 
-/* Fills in a command of the kind that the step has: one about a lock, a policy, a group or a freeze. */
+/* Fills in the step's command, whose kind is already set. Handles commands about locks, policies, groups and
+ * freezes. */
 void draw_common_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                          struct contract_step *step);
 
@@ -28,13 +30,13 @@ void draw_common_command(struct contract_draw *draw, const struct contract_model
 
 /* Turns an acquire into one for a firing of its schedule, perhaps with a declaration. */
 void draw_firing(struct contract_draw *draw, const struct contract_model *model, struct contract_command *acquire);
-/* Fills in the facts as a leader does, now and then from an outdated timetable. */
+/* Fills in the facts as a leader does, occasionally from an outdated timetable. */
 void draw_facts(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command);
 void draw_report(struct contract_draw *draw, struct contract_command *release);
 void draw_tick(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command);
 void draw_declaration(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command,
                       unsigned changes_percent);
-/* One of the commands about timetables, for command->name. */
+/* Draws a command about the timetable of the schedule command->name. */
 void draw_timetable_command(struct contract_draw *draw, const struct contract_model *model,
                             struct contract_command *command);
 
@@ -47,10 +49,10 @@ void draw_job_info(struct contract_draw *draw, struct contract_declaration *decl
 
 /* ---- contract_draw_rolling.c ---- */
 
-#define PERIOD_S 10 /* of most timetables, so that the members of a job have the same instants */
+#define PERIOD_S 10 /* period of most timetables, so that a job's participants have the same instants */
 
 const char *draw_rolling_schedule(struct contract_draw *draw);
-/* Both are for command->name. */
+/* These draw an acquire and a declaration for the schedule command->name, which the caller has set. */
 void draw_rolling_acquire(struct contract_draw *draw, const struct contract_model *model,
                           struct contract_command *command);
 void draw_rolling_put(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command);
@@ -62,10 +64,10 @@ void draw_rolling_command(struct contract_draw *draw, const struct contract_mode
 
 /* ---- contract_draw_rounds.c: from feature version 6 on ---- */
 
-/* Both add to a member's command. */
+/* These add the fields of feature version 6 to a participant's command. */
 void draw_round_constraints(struct contract_draw *draw, struct contract_command *command);
 void draw_round_request(struct contract_draw *draw, struct contract_command *acquire);
-/* For a schedule in step->command.name. */
+/* Draws a command that advances a round. The caller has put a schedule id into step->command.name. */
 void draw_round_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                         struct contract_step *step);
 

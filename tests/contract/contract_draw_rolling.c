@@ -1,5 +1,6 @@
-/* The commands of a rolling run. Three hosts have the rolling jobs `roll` and `fix`, and now and then ask for the plain ids. `solo` and
- * `child` run on one host. `child` comes after one or two of the others. */
+/* Draws the commands of a rolling test. Three hosts share the rolling jobs `roll` and `fix`, and occasionally
+ * acquire their plain ids. `solo` and `child` are ordinary jobs, and `child` has one or two of the other jobs as
+ * parents. */
 #include "contract_draw_private.h"
 
 #include <stdio.h>
@@ -16,17 +17,17 @@ static const char *const DECLINES[] = {"skipped", "skipped", "declined", "hosts_
 const char *draw_rolling_schedule(struct contract_draw *draw)
 {
     const char *id = SCHEDULES[below(draw, percent(draw, 25) ? 3 : COUNT(SCHEDULES))];
-    bool has_one_host = draw->n_steps / 1000 % 2 == 1; /* at times, so that `fix` can lose its last member */
+    bool has_one_host = draw->n_steps / 1000 % 2 == 1; /* in phases, so that `fix` can lose its last member */
     return has_one_host && strcmp(id, "fix@host-1") == 0 ? "child" : id;
 }
 
-/* What an operator names: mostly a whole job. */
+/* Draws the target of an operator's command, usually a whole job. */
 static const char *draw_target(struct contract_draw *draw)
 {
     return percent(draw, 70) ? PICK(draw, JOBS) : draw_rolling_schedule(draw);
 }
 
-/* ---- what hosts state ---- */
+/* ---- the hosts' constraints ---- */
 
 static void draw_holder(struct contract_draw *draw, struct contract_command *command)
 {
@@ -56,7 +57,8 @@ static void draw_dissent(struct contract_draw *draw, struct contract_command *co
     }
 }
 
-/* With a full disk no enforced timetable is copied, because the model counts no bytes. */
+/* Draws the command's constraints. With a full disk, it omits them if they would copy an enforced timetable to a
+ * member, because the model does not track the size of the copy. */
 static void draw_constraints(struct contract_draw *draw, const struct contract_model *model,
                              struct contract_command *command)
 {
@@ -102,7 +104,7 @@ static void use_common_timetable(struct contract_definition *definition)
 
 /* ---- acquires and releases ---- */
 
-/* The instant that parents are judged at, unless the service names a trigger. */
+/* Returns the instant for which the acquire's parents are checked. It does not apply if the service picks a trigger. */
 static int64_t reference_of(const struct contract_draw *draw, const struct contract_model *model,
                             const struct contract_command *acquire)
 {
@@ -149,7 +151,7 @@ void draw_rolling_acquire(struct contract_draw *draw, const struct contract_mode
     command->knows_reruns = percent(draw, 60);
     command->body.lets_expire =
         draw->rules >= 8 && !command->is_provisional && !command->has_constraints && draw->keys % 4 == 0;
-    command->may_overlap = draw->keys / 32 % 3 == 1; /* in stretches, so that such grants meet */
+    command->may_overlap = draw->keys / 32 % 3 == 1; /* for 32 keys in a row, so that such grants overlap */
     command->skips_overlap = draw->rules >= 8 && draw->keys % 3 == 0;
     draw_firing(draw, model, command);
     if (!draw->time.no_growth && !percent(draw, draw->dissent_percent)) {
@@ -165,7 +167,7 @@ void draw_rolling_acquire(struct contract_draw *draw, const struct contract_mode
     draw_rolling_facts(draw, model, command);
 }
 
-/* Mostly the success of a live grant, so that rounds advance. */
+/* Draws a release, usually a success of a live grant, so that rounds advance. */
 static void draw_release(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                          struct contract_step *step)
 {

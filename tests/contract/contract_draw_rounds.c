@@ -1,19 +1,20 @@
-/* What feature version 6 adds to a rolling run. The hosts' files change from one stretch of steps to the next, so that every seed has all
- * kinds of stages and limits. The commands here are those of well-behaved hosts, without which few rounds would reach a second stage. */
+/* Draws what feature version 6 adds to a rolling test. The hosts' job files change with every *stretch* of
+ * STRETCH_STEPS steps, so that each seed covers all kinds of stages and limits. The commands here are those of
+ * well-behaved hosts; without them, few rounds would reach a second stage. */
 #include "contract_draw_private.h"
 
 #include <string.h>
 
 #define STRETCH_STEPS 700u
-#define RELOAD_STEPS  60u  /* at its start, in which agents declare their new files */
-#define LEADER_STEPS  250u /* after which another host reports the highest stage */
+#define RELOAD_STEPS  60u  /* the first steps of a stretch, in which agents declare their new files */
+#define LEADER_STEPS  250u /* the host that reports the highest stage changes this often */
 
 static uint32_t stretch_of(const struct contract_draw *draw)
 {
     return draw->n_steps / STRETCH_STEPS + (uint32_t)draw->busy;
 }
 
-/* In these stretches `roll` and `fix` run side by side, so that their reboots meet. */
+/* Whether `roll` and `fix` run side by side in this stretch, so that their reboots overlap. */
 static bool runs_both_jobs(const struct contract_draw *draw)
 {
     return stretch_of(draw) % 4 == 1;
@@ -45,7 +46,7 @@ void draw_round_constraints(struct contract_draw *draw, struct contract_command 
     struct contract_constraints *constraints = &command->constraints;
     uint32_t stretch = stretch_of(draw);
     constraints->staging = (enum contract_staging)((stretch + strlen(constraints->job)) % 3);
-    if (constraints->staging == CONTRACT_STAGE_FIXED) { /* one canary, or two */
+    if (constraints->staging == CONTRACT_STAGE_FIXED) { /* one or two hosts are in the first stage */
         constraints->stage = host_number(command) > stretch % 2 ? 2 : 1;
     }
     if (constraints->halts && stretch % 5 >= 2) {
@@ -82,11 +83,11 @@ void draw_round_request(struct contract_draw *draw, struct contract_command *acq
 
 /* ---- commands ---- */
 
-/* An acquire for an open trigger, or else for the current round. */
+/* Draws an acquire for an open trigger or for the current round. */
 static void draw_turn(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
 {
     struct contract_timetable_answer timetable;
-    if (runs_both_jobs(draw)) { /* the host of each is a member of the other job */
+    if (runs_both_jobs(draw)) { /* two hosts, each of which is also a member of the other job */
         copy_text(command->name, percent(draw, 50) ? "fix@host-0" : "roll@host-1");
     }
     draw_rolling_acquire(draw, model, command);
@@ -102,7 +103,7 @@ static void draw_turn(struct contract_draw *draw, const struct contract_model *m
     draw_rolling_facts(draw, model, command);
 }
 
-/* The tick of a timetable that is due, if there is one. */
+/* Draws a tick, preferably for a timetable that is due. */
 static void draw_due_tick(struct contract_draw *draw, const struct contract_model *model,
                           struct contract_command *command)
 {
@@ -118,7 +119,7 @@ static void draw_due_tick(struct contract_draw *draw, const struct contract_mode
     draw_tick(draw, model, command);
 }
 
-/* As the schedule's agent sends it. */
+/* Draws a declaration as the schedule's agent would send it. */
 static void draw_put(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
 {
     const char *at = strchr(command->name, '@');
@@ -128,7 +129,8 @@ static void draw_put(struct contract_draw *draw, const struct contract_model *mo
     draw_rolling_put(draw, model, command);
 }
 
-/* NULL: none. While both jobs run, only that of a member, and only once there are two. */
+/* Returns a random live grant, or NULL. While both jobs run, only members' grants qualify, and there must be at
+ * least two. */
 static const struct contract_run *draw_live_grant(struct contract_draw *draw, const struct contract_model *model)
 {
     const char *ids[CONTRACT_SCHEDULES];
@@ -144,7 +146,7 @@ static const struct contract_run *draw_live_grant(struct contract_draw *draw, co
     return n < (runs_both_jobs(draw) ? 2 : 1) ? NULL : grants[below(draw, n)];
 }
 
-/* A new phase, a success, or a resume of the holder. */
+/* Advances a live grant: draws a renewal with a new phase, a successful release, or a resume of its holder. */
 static void draw_progress(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                           struct contract_step *step)
 {
@@ -175,7 +177,7 @@ static void draw_progress(struct contract_draw *draw, const struct contract_mode
     copy_text(command->renewals[0].schedule, run->schedule);
 }
 
-/* An agent that is not up returns, or its host is forgotten. */
+/* Picks an agent that is not up, and draws its heartbeat or the removal of its host. */
 static void draw_repair(struct contract_draw *draw, const struct contract_model *model,
                         struct contract_command *command)
 {
@@ -192,7 +194,7 @@ static void draw_repair(struct contract_draw *draw, const struct contract_model 
     draw_turn(draw, model, command);
 }
 
-/* So that the child has an earlier trigger of its parent to follow. */
+/* Draws a trigger of `child` or of a parent, so that the child's triggers often follow one of the parent's. */
 static void draw_trigger(struct contract_draw *draw, struct contract_command *command)
 {
     static const char *const jobs[] = {"child", "child", "roll", "solo"};

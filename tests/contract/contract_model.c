@@ -167,7 +167,8 @@ static bool is_in_scope(const char *scope, const char *schedule)
     return model_text_equal(scope, schedule);
 }
 
-/* Of two scopes that hold the same schedule: an exact one is the narrowest, and each further letter narrows. */
+/* Whether scope `a` is wider than `b`, given that both cover one schedule. A prefix is wider than an exact id, and a
+ * shorter prefix is wider than a longer one. */
 static bool is_wider(const char *a, const char *b)
 {
     bool is_prefix = a[strlen(a) - 1] == '*';
@@ -219,7 +220,7 @@ const struct contract_freeze *model_freeze_of(const struct contract_model *model
     return own != NULL ? own : freeze_over(model, model_job_of(model, schedule));
 }
 
-/* ---- what happens ---- */
+/* ---- events ---- */
 
 struct contract_event *model_tell(struct contract_model *model, enum contract_event_kind kind, const char *name)
 {
@@ -250,7 +251,7 @@ size_t contract_model_events(const struct contract_model *model, const struct co
     return model->n_events;
 }
 
-/* ---- ends and memory ---- */
+/* ---- ending runs, and the occurrence memory ---- */
 
 void model_end(const struct contract_model *model, struct contract_run *run, enum contract_result outcome)
 {
@@ -268,7 +269,8 @@ void model_free_slot(struct contract_model *model, struct contract_schedule *sch
     schedule->unused_since_ms = model->now_ms;
 }
 
-/* A run from before the memory was cleared can't give back the attempt of a newer run, or that of a success. */
+/* Gives back one attempt of the occurrence. One attempt remains if the occurrence has succeeded or its newest run
+ * counts, which matters when a run from before the memory was cleared is given back. */
 void model_give_back(struct contract_model *model, struct contract_schedule *schedule,
                      struct contract_occurrence *occurrence)
 {
@@ -376,7 +378,8 @@ bool model_is_below_floor(const struct contract_model *model, struct contract_sc
            model_occurrence(schedule, text) == NULL;
 }
 
-/* Each is bounded apart. Before rules 4 all occurrences share the first. */
+/* The parts of the occurrence memory, each with its own limit. Before feature version 4, all occurrences are in
+ * MEMORY_PAST. */
 enum memory { MEMORY_PAST, MEMORY_FUTURE, MEMORY_NAMES, MEMORIES };
 
 static enum memory memory_of(const struct contract_model *model, const struct contract_occurrence *occurrence)
@@ -393,7 +396,8 @@ static void remove_occurrence(struct contract_schedule *schedule, struct contrac
     memmove(occurrence, occurrence + 1, behind * sizeof *occurrence);
 }
 
-/* The earliest past instant, or else the oldest. */
+/* Evicts one occurrence that is not running: the earliest past instant, which raises the floor, or else the oldest
+ * entry. */
 static void forget_occurrence(struct contract_model *model, struct contract_schedule *schedule, enum memory memory)
 {
     struct contract_occurrence *oldest = NULL;
@@ -420,8 +424,8 @@ static void forget_occurrence(struct contract_model *model, struct contract_sche
     remove_occurrence(schedule, earliest != NULL ? earliest : oldest);
 }
 
-/* Beyond the bound are remembered those that run now, and aren't among the last so many; by the first rules all that run but
- * one. */
+/* Whether this part of the memory is over its limit. Running occurrences that are not among the newest
+ * CONTRACT_OCCURRENCES don't count towards it. In feature version 1, only one running occurrence counts. */
 static bool is_overfull(const struct contract_model *model, struct contract_schedule *schedule, enum memory memory)
 {
     size_t n = 0;
@@ -452,7 +456,7 @@ void model_clear_occurrences(struct contract_model *model, const struct contract
     }
 }
 
-/* So many are remembered; or one fewer, and all that run now. */
+/* Returns how many runs are kept: `usual`, plus one for each running one after the first. */
 static size_t allowed(size_t usual, size_t running)
 {
     return running > 1 ? usual - 1 + running : usual;
@@ -524,7 +528,8 @@ static void expire(struct contract_model *model)
     }
 }
 
-/* Those whose deadline is reached go first, by deadline; then the others, by their end on the wall clock. */
+/* Orders expired freezes: first those past their deadline, by deadline, and then the others, by their end on the
+ * wall clock. The scope breaks ties. */
 static bool ends_before(const struct contract_model *model, const struct contract_freeze *a,
                         const struct contract_freeze *b)
 {

@@ -1,9 +1,23 @@
-/* contract_model: the contract once more, as simply as it can be written, to hold the lock table against.
+/* contract_model: a reference implementation of the lock table, as simple as possible. Tests compare the two.
  *
- * It is made from the contract's page alone and shares nothing with the server, not even names: tests/checks/includes.py
- * sees to it that none of its files includes a header of server/. Every name is text, every search is linear, every
- * answer is worked out from the whole state. It is slow, and that doesn't matter. The counted bytes of the state aren't
- * modelled, but for what a full disk refuses. The simulator's audit has it for a model, too. */
+ * The model is written from the specification (the *contract*) alone, and shares no code or names with the server:
+ * tests/checks/includes.py ensures that it includes no header of server/. Names are plain strings, searches are
+ * linear, and every response is computed from the whole state. Speed doesn't matter. The size of the state is
+ * modelled only as far as it decides what a full disk refuses. The simulator's audit uses this model too.
+ *
+ * The model's own terms:
+ * - answer: the outcome of a command.
+ * - member: a participant of a rolling job, not a node.
+ * - rule: the hash of a timetable's expression and zone. `rules` is the feature version.
+ * - kept run: a run that is still in its schedule's bounded history.
+ * - occurrence memory: a schedule's bounded list of occurrences, with their attempts.
+ * - a run *counts* if it uses up an attempt, and *closes* its occurrence if it succeeded or has the outcome `ended`.
+ * - endless grant: a grant without a TTL.
+ * - planned expiry: the expiry of a lock that was acquired with "release": false.
+ * - ahead: of an instant, over an hour later than the wall clock.
+ * - twin: the record of the same local time at another instant, after the rules of the time zone have changed.
+ * - unlisted declarer: a declarer for which the timetable's list has no room. Only its name and a day are stored.
+ * - private constraints: constraints that apply to one command, and are not stored. */
 #ifndef BATON_TESTS_CONTRACT_MODEL_H
 #define BATON_TESTS_CONTRACT_MODEL_H
 
@@ -12,8 +26,8 @@
 #include "contract_model_rolling.h"
 
 enum {
-    CONTRACT_SCHEDULES = 16, /* that a model can have at once */
-    CONTRACT_SLOTS = 26,     /* grants that a schedule can have at once in a test */
+    CONTRACT_SCHEDULES = 16, /* the most schedules that a model can hold */
+    CONTRACT_SLOTS = 26,     /* the most live grants of one schedule in a test */
     CONTRACT_KEPT_RUNS = 16,
     CONTRACT_RULES = 10, /* the newest feature version; a new model starts with it */
     CONTRACT_OCCURRENCES = 64,
@@ -27,7 +41,7 @@ enum {
 #define CONTRACT_DST_MARKER "DST=cron "
 #define CONTRACT_DAY_MS     (24ull * 3600u * 1000u)
 
-/* ---- what is asked ---- */
+/* ---- commands ---- */
 
 enum contract_kind {
     CONTRACT_NOOP,
@@ -54,14 +68,14 @@ enum contract_kind {
     CONTRACT_FORGET_HOST,
     CONTRACT_PUT_DRAIN,
     CONTRACT_DELETE_DRAIN,
-    CONTRACT_PUT_NOTIFIER, /* its state is body.metadata, and body.holder is who its API token is bound to */
+    CONTRACT_PUT_NOTIFIER, /* body.metadata is the state; body.holder is the host that the API token is bound to */
     CONTRACT_STOP,
-    CONTRACT_RESUME, /* of the host body.holder, or of all */
+    CONTRACT_RESUME, /* for the host body.holder; "": for all hosts */
 };
 
-/* How a run ended, and what is reported of it late. */
+/* A run's outcome or late outcome. */
 enum contract_result {
-    CONTRACT_NOTHING, /* reported */
+    CONTRACT_NOTHING, /* no outcome was reported */
     CONTRACT_RUNNING,
     CONTRACT_SUCCEEDED,
     CONTRACT_FAILED,
@@ -78,9 +92,9 @@ struct contract_body {
     char metadata[CONTRACT_TEXT];
     bool has_ttl;
     bool has_estimate;
-    bool wants_firing; /* "@firing" */
+    bool wants_firing; /* the occurrence is "@firing": the service picks it */
     bool lets_expire;  /* "release": false */
-    bool is_endless;   /* also of a release, which then is of what the holder has without an end */
+    bool is_endless;   /* the grant has no TTL; in a release: release the holder's endless grant */
     uint64_t ttl_ms;
     uint64_t estimate_ms;
 };
@@ -112,7 +126,7 @@ struct contract_command {
     struct contract_body body;
     struct contract_renewal renewals[CONTRACT_RENEWALS];
     int n_renewals;               /* a single renewal is [0] */
-    uint64_t token;               /* of a release; of a revoke, 0: all */
+    uint64_t token;               /* for a release or a revoke; 0 in a revoke means all grants */
     enum contract_result outcome; /* of a release; CONTRACT_NOTHING: none was sent */
     char actor[CONTRACT_TEXT];
     char reason[CONTRACT_TEXT];
@@ -127,7 +141,7 @@ struct contract_command {
     bool skips_overlap;
     bool is_standby;
     bool has_declaration;                    /* of an acquire */
-    struct contract_declaration declaration; /* by body.holder; of a delete only is_admin */
+    struct contract_declaration declaration; /* declared by body.holder; a delete uses only is_admin */
     struct contract_facts facts;
     struct contract_report report;
     struct contract_tick tick;
@@ -136,28 +150,28 @@ struct contract_command {
     struct contract_parent_facts parents;
     const char *decline; /* NULL: none. Its message is report.message */
     int64_t rerun_of_s;
-    bool is_for_remaining; /* of a trigger */
+    bool is_for_remaining; /* the trigger is only for the hosts that remain of a round */
     bool has_stage;
     uint32_t stage;
     enum contract_wait_age wait_age;
 };
 
-/* What is true of a whole entry. */
+/* The values that all commands of a log entry share. */
 struct contract_entry {
     uint64_t index;
     uint64_t now_ms;
     int64_t wall_ms;
-    bool no_growth; /* a disk is full: what would grow is refused */
+    bool no_growth; /* a disk is full, so commands that would enlarge the state are refused */
     bool wall_is_agreed;
 };
 
-/* ---- what is answered ---- */
+/* ---- responses ---- */
 
 struct contract_run {
     char schedule[CONTRACT_TEXT];
     char key[CONTRACT_TEXT];
     struct contract_body body;
-    char asked[CONTRACT_TEXT]; /* the occurrence as it was sent; the body has the one that was granted */
+    char asked[CONTRACT_TEXT]; /* the occurrence as requested; the body has the one that was granted */
     char group[CONTRACT_TEXT];
     char actor[CONTRACT_TEXT];
     char reason[CONTRACT_TEXT];
@@ -166,7 +180,7 @@ struct contract_run {
     uint64_t ended_ms;
     uint64_t deadline_ms;    /* UINT64_MAX: never */
     uint64_t ttl_ms;         /* of the grant or its last renewal */
-    uint64_t granted_ttl_ms; /* of the grant */
+    uint64_t granted_ttl_ms; /* the TTL at the time of the grant */
     uint64_t estimate_ms;
     uint64_t margin_ms;
     uint64_t max_ttl_ms;
@@ -176,19 +190,19 @@ struct contract_run {
     enum contract_result late_outcome;
     uint32_t attempt; /* 0: it has no occurrence */
     bool has_slot;
-    bool is_released; /* by its holder while it had its slot */
+    bool is_released; /* the holder released it while it still had its slot */
     bool is_unconfirmed;
     bool may_overlap;
     bool has_expired_as_planned;
-    bool is_named;    /* the service put the occurrence into its body … */
-    bool is_enforced; /* … by an enforced timetable */
+    bool is_named;    /* the service chose the occurrence in `body` */
+    bool is_enforced; /* the service chose it because the timetable is enforced */
     struct contract_report report;
     const char *phase; /* NULL: none */
     int64_t phase_wall_ms;
     bool has_reboot;
 };
 
-/* Its lock has expired as the holder announced, and the holder has reported nothing since. It counts as a success. */
+/* Whether the run had a planned expiry, and its holder has reported no outcome since. Such a run is a success. */
 static inline bool contract_run_is_unreported(const struct contract_run *run)
 {
     return run->has_expired_as_planned && run->late_outcome == CONTRACT_NOTHING;
@@ -208,11 +222,11 @@ struct contract_freeze {
     uint64_t ttl_ms;
     uint64_t deadline_ms;
     int64_t created_wall_ms;
-    bool has_wall_end;   /* the agreed wall clock ends it too … */
-    int64_t end_wall_ms; /* … at this time */
+    bool has_wall_end; /* it also ends when the agreed time reaches end_wall_ms */
+    int64_t end_wall_ms;
 };
 
-/* A policy and what is remembered beside it. */
+/* A policy, with the schedule's last success and the cluster time at which it becomes overdue. */
 struct contract_policy_answer {
     struct contract_policy policy;
     bool has_success;
@@ -226,10 +240,10 @@ struct contract_group_answer {
     uint64_t schedules;
 };
 
-/* Codes are the contract's words, and "done" for a 2xx. */
+/* The response to a command. `code` is the API's error code, or "done" for a 2xx. */
 struct contract_answer {
     const char *code;
-    const char *field; /* invalid_field */
+    const char *field; /* the field at fault, with invalid_field */
     bool repeated;
     bool has_grant;
     bool has_run;
@@ -243,13 +257,13 @@ struct contract_answer {
     struct contract_policy_answer policy;
     const struct contract_run *holders[CONTRACT_GRANTS]; /* valid until the next command */
     size_t n_holders;
-    const struct contract_run *revoked[CONTRACT_SLOTS]; /* the same */
-    bool is_newly_revoked[CONTRACT_SLOTS];              /* by this very command */
+    const struct contract_run *revoked[CONTRACT_SLOTS]; /* valid until the next command */
+    bool is_newly_revoked[CONTRACT_SLOTS];              /* revoked by this command, not by an earlier one */
     bool is_newly_freed[CONTRACT_SLOTS];
     size_t n_revoked;
-    bool awaits_locks;   /* the reboot of a renewal does */
-    uint64_t cool_ms;    /* cooling_down */
-    uint32_t n_affected; /* by a trigger, a stop or a resume */
+    bool awaits_locks;   /* the reboot that a renewal announces must wait for the host's other locks */
+    uint64_t cool_ms;    /* time left, with cooling_down */
+    uint32_t n_affected; /* the count that a command for a whole job reports, such as a stop */
     uint64_t minimum_ms;
     uint64_t maximum_ms;
     uint64_t estimate_ms;
@@ -288,15 +302,15 @@ struct contract_event {
     enum contract_event_kind kind;
     char name[CONTRACT_TEXT]; /* schedule, group, scope or host */
     uint64_t token;
-    char group[CONTRACT_TEXT]; /* that the grant takes a slot of, or took until now */
+    char group[CONTRACT_TEXT]; /* the group in which the grant has, or just gave up, a slot */
     enum contract_result outcome;
     enum contract_result late_outcome;
     bool is_gone;
     bool is_unused; /* the timetable has lapsed */
     bool is_newly_revoked;
     bool is_newly_freed;
-    char holder[CONTRACT_TEXT]; /* of a mismatch */
-    char job[CONTRACT_TEXT];    /* of a host or a drain */
+    char holder[CONTRACT_TEXT]; /* set in conflict and unplanned events */
+    char job[CONTRACT_TEXT];    /* set in host and drain events */
     char agent[CONTRACT_TEXT];
     const char *state; /* of the agent */
     struct contract_halt halt;
@@ -305,25 +319,26 @@ struct contract_event {
 
 /* ---- the model ---- */
 
-/* Empty, time 0, next token 1. `rule_of` gives the `rule` of a definition, which is opaque to the model. */
+/* Returns an empty model at time 0, whose next token is 1. `rule_of` computes a definition's `rule`, which is opaque
+ * to the model. */
 struct contract_model *contract_model_open(uint64_t (*rule_of)(const struct contract_definition *));
 struct contract_model *contract_model_copy(const struct contract_model *model);
 void contract_model_close(struct contract_model *model);
 
-/* Rules 1 are those of the first version; a new model has the newest. */
+/* Sets the feature version, from 1 on. A new model has the newest. */
 void contract_model_set_rules(struct contract_model *model, uint32_t version);
 
-/* Both forget the events of the call before. */
+/* advance begins an entry, and apply executes one of its commands. Each discards the events of the previous call. */
 void contract_model_advance(struct contract_model *model, const struct contract_entry *entry);
 void contract_model_apply(struct contract_model *model, const struct contract_command *command,
                           struct contract_answer *answer);
-/* One renewal, of a batch or alone. */
+/* Applies one renewal, which may be part of a batch. */
 void contract_model_renew(struct contract_model *model, const struct contract_renewal *renewal,
                           struct contract_answer *answer);
-/* The code that this acquire would be answered with now, without its declaration and whatever room there is. Changes nothing. */
+/* Returns the code that this acquire would get now, ignoring its declaration and capacity limits. Changes nothing. */
 const char *contract_model_probe(struct contract_model *model, const struct contract_command *command,
                                  struct contract_answer *answer);
-/* What the last advance or apply made happen, in order. Gives how many. */
+/* Gets the events of the last advance or apply, in order. Returns their number. */
 size_t contract_model_events(const struct contract_model *model, const struct contract_event **events);
 
 /* ---- reading ---- */
@@ -341,20 +356,20 @@ struct contract_counts {
     size_t agents;
     size_t agents_up;
     size_t drains;
-    uint64_t next_end_ms;    /* of a grant, a freeze or a drain; UINT64_MAX: none */
-    uint64_t next_change_ms; /* the same, or when a schedule is forgotten */
-    uint64_t expired;        /* grants, so far, and so on below */
-    uint64_t thawed;         /* freezes whose time was over */
+    uint64_t next_end_ms;    /* the next end of a grant, a freeze or a drain; UINT64_MAX: none */
+    uint64_t next_change_ms; /* next_end_ms, or the next time a schedule is forgotten if that is earlier */
+    uint64_t expired;        /* grants that expired; this and the fields below are totals since the start */
+    uint64_t thawed;         /* freezes that expired */
     uint64_t forgotten;      /* schedules */
-    uint64_t floors_raised;  /* by a forgotten instant */
+    uint64_t floors_raised;  /* past instants evicted from the occurrence memory */
     uint64_t strings_forgotten;
     uint64_t given_back;    /* abandoned grants of an occurrence */
-    uint64_t late_outcomes; /* reported of what had expired, or had been revoked */
+    uint64_t late_outcomes; /* outcomes reported for expired or revoked grants */
     uint64_t late_successes;
     uint64_t planned_expiries;
     uint64_t refuted_successes;
-    uint64_t outdated_successes; /* … whose occurrence had been granted again */
-    uint64_t unkept_successes;   /* of runs that were kept no longer */
+    uint64_t outdated_successes; /* late successes whose occurrence had been granted again */
+    uint64_t unkept_successes;   /* successes reported for runs that were no longer kept */
     uint64_t unconfirmed;        /* grants that lapsed */
     uint64_t superseded;         /* unconfirmed grants that a late success ended */
     uint64_t futures_forgotten;
@@ -366,15 +381,15 @@ struct contract_counts {
     uint64_t gaps;
     uint64_t rewinds;
     uint64_t lapsed;           /* idle timetables */
-    uint64_t respelled;        /* declarations */
-    uint64_t ticks_superseded; /* instants that got no record */
+    uint64_t respelled;        /* declarations whose zone differed from the stored one only in case */
+    uint64_t ticks_superseded; /* instants for which a tick opened no record, because another record stood for them */
     uint64_t asked_elsewhere;  /* acquires for a firing that was granted as another instant */
     uint64_t twins_moved;
-    uint64_t names_skipped; /* by triggers */
+    uint64_t names_skipped; /* trigger numbers skipped because the name was in use */
     uint64_t agents_down;
     uint64_t agents_forgotten;
     uint64_t drains_over;
-    uint64_t refusals_drained; /* recorded in the ledger */
+    uint64_t refusals_drained; /* refusals that the ledger recorded as `drained` */
     uint64_t unlisted;
     uint64_t declarers_superseded;
     uint64_t orphans_replaced;
@@ -382,20 +397,20 @@ struct contract_counts {
     uint64_t recoveries; /* halts that a success ended */
     uint64_t members_forgotten;
     uint64_t placeholders;
-    uint64_t groups_dropped; /* implicit ones */
+    uint64_t groups_dropped; /* implicit groups that were removed */
     uint64_t followed;       /* copies of an enforced timetable */
-    uint64_t staged_grants;  /* to members that followed a lower stage */
-    uint64_t stage_changes;  /* reports that began an epoch */
-    uint64_t held_by_stage;  /* acquires, likewise the next two */
+    uint64_t staged_grants;  /* grants to members that came after a lower stage */
+    uint64_t stage_changes;  /* reports that changed a member's stage */
+    uint64_t held_by_stage;  /* acquires refused for a lower stage; the next two also count refusals */
     uint64_t held_by_report;
     uint64_t held_by_fault;
     uint64_t tolerated_grants; /* while another host had failed or was absent */
     uint64_t retry_grants;
-    uint64_t private_grants; /* under constraints that were not stored */
+    uint64_t private_grants; /* grants under private constraints */
     uint64_t reboots;
     uint64_t reboots_expired;
     uint64_t waivers;            /* failures that caused no halt because of a resume */
-    uint64_t parents_by_trigger; /* judgements of a parent's schedule, likewise the next three */
+    uint64_t parents_by_trigger; /* this and the next three count how a parent's schedule was judged */
     uint64_t parents_locked;
     uint64_t parents_joined;
     uint64_t parents_unrecorded;
@@ -412,15 +427,15 @@ struct contract_durations {
 };
 void contract_model_durations(const struct contract_model *model, const char *schedule,
                               struct contract_durations *durations);
-/* What there is, by name in the order of bytes. Gives how many. */
+/* These list all names, sorted bytewise, and return their number. */
 size_t contract_model_schedules(const struct contract_model *model, const char *ids[CONTRACT_SCHEDULES]);
 size_t contract_model_groups(const struct contract_model *model, const char *names[CONTRACT_GROUPS]);
 size_t contract_model_freezes(const struct contract_model *model, const char *scopes[CONTRACT_FREEZES]);
-/* Kept runs, oldest first. Gives how many; valid until the next change. */
+/* Gets the schedule's kept runs, oldest first, and returns their number. They are valid until the next change. */
 size_t contract_model_runs(const struct contract_model *model, const char *schedule, const struct contract_run **runs);
-/* Of two that have ended; at the same moment, the one with the smaller token. */
+/* Orders two ended runs by their end time, and then by token. */
 bool contract_run_ended_before(const struct contract_run *a, const struct contract_run *b);
-/* Of a schedule, who ends first at [0]. */
+/* Gets the schedule's live grants, starting with the one that ends first, and returns their number. */
 size_t contract_model_holders(const struct contract_model *model, const char *schedule,
                               const struct contract_run *holders[CONTRACT_SLOTS]);
 bool contract_model_policy(const struct contract_model *model, const char *schedule,
@@ -430,14 +445,14 @@ uint64_t contract_model_time_left_ms(const struct contract_model *model, const s
 bool contract_model_freeze(const struct contract_model *model, const char *scope, struct contract_freeze *freeze);
 bool contract_model_drain(const struct contract_model *model, const char *host, struct contract_freeze *drain);
 bool contract_model_is_frozen(const struct contract_model *model, const char *schedule);
-/* So many grants could follow one another now, by the slots of schedule, job and group. */
+/* Returns how many more grants the free slots of the schedule, its job and its group allow now. */
 uint64_t contract_model_free_slots(const struct contract_model *model, const char *schedule, bool may_overlap);
 uint64_t contract_model_own_slots(const struct contract_model *model, const char *schedule, bool may_overlap);
 
 /* ---- instants ---- */
 
-/* An ISO 8601 instant with an offset, in seconds since 1970 and nanoseconds. Earlier rules than 4 know only RFC 3339, so
- * whoever runs the model under those writes no other spelling. */
+/* An ISO 8601 instant with an offset, as Unix seconds and nanoseconds. Feature versions before 4 accept only RFC
+ * 3339, so tests of those versions must not use another notation. */
 struct contract_instant {
     bool is_valid;
     int64_t s;

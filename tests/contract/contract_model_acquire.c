@@ -7,7 +7,7 @@
 #define LONGEST_TTL_MS    (7 * CONTRACT_DAY_MS)
 #define PROVISIONAL_MS    5000u
 
-/* What a grant would be made of. */
+/* The values that an acquire's grant would have, worked out while the acquire is checked. */
 struct terms {
     struct contract_policy policy;
     uint64_t estimate_ms;
@@ -42,7 +42,7 @@ static bool is_same_body(const struct contract_run *run, const struct contract_b
            (!a->has_estimate || a->estimate_ms == b->estimate_ms);
 }
 
-/* Is the key known? Then this is the answer. */
+/* If a kept run has the command's idempotency key, fills in the response to the repeat and returns true. */
 static bool answer_repeat(struct contract_schedule *schedule, const struct contract_command *command,
                           struct contract_answer *answer)
 {
@@ -91,7 +91,8 @@ static const char *refuse_frozen(const struct contract_model *model, const struc
     return freeze != NULL ? "frozen" : NULL;
 }
 
-/* Who has a grant without an end is given it again, whatever the key, unless there is a freeze. NULL: the holder has none. */
+/* A holder that already has an endless grant gets it again, with any idempotency key, unless the lock is frozen.
+ * Returns the response code, or NULL if this case doesn't apply. */
 static const char *answer_endless(const struct contract_model *model, struct contract_schedule *schedule,
                                   const struct contract_command *command, struct contract_answer *answer)
 {
@@ -109,7 +110,8 @@ static const char *answer_endless(const struct contract_model *model, struct con
     return "done";
 }
 
-/* NULL: the TTL is right. */
+/* Works out the TTL and checks it. Like all refuse_ functions, returns the code of the refusal, or NULL if there is
+ * none. */
 static const char *refuse_ttl(const struct contract_body *body, bool is_limited, struct terms *terms,
                               struct contract_answer *answer)
 {
@@ -146,7 +148,7 @@ static const char *refuse_held(struct contract_model *model, const char *schedul
     return "lock_held";
 }
 
-/* The newest kept run of the occurrence, be this itself remembered or not. */
+/* Adds the occurrence's newest kept run to the response, even if the occurrence has been evicted from the memory. */
 static void show_run(const struct contract_schedule *schedule, const char *occurrence, bool must_have_closed,
                      struct contract_answer *answer)
 {
@@ -159,7 +161,7 @@ static void show_run(const struct contract_schedule *schedule, const char *occur
     }
 }
 
-/* NULL: the occurrence may be tried. */
+/* Returns why the occurrence can't have another attempt now, or NULL if it can. */
 static const char *refuse_occurrence(struct contract_model *model, struct contract_schedule *schedule, const char *text,
                                      struct contract_answer *answer)
 {
@@ -200,7 +202,8 @@ static const struct contract_firing *oldest_open_trigger(const struct contract_m
     return NULL;
 }
 
-/* The service names the firing. NULL: terms->occurrence may be tried. */
+/* Picks the firing for an acquire that leaves the choice to the service. Returns the code of a refusal, or NULL if
+ * terms->occurrence may be tried. */
 static const char *name_firing(struct contract_model *model, struct contract_schedule *schedule,
                                const struct contract_command *command, struct terms *terms,
                                struct contract_answer *answer)
@@ -254,7 +257,8 @@ static uint64_t left_of(const struct contract_model *model, uint64_t duration_ms
     return passed_ms < duration_ms ? duration_ms - passed_ms : 0;
 }
 
-/* The delay lies between two attempts, so a first attempt has none, even if the occurrence ran before it was cleared. */
+/* Returns the retry delay for the occurrence. A first attempt has none, even if the occurrence ran before the memory
+ * was cleared. */
 static uint64_t retry_delay_of(struct contract_schedule *schedule, const char *text)
 {
     const struct contract_occurrence *occurrence = text[0] == '\0' ? NULL : model_occurrence(schedule, text);
@@ -262,7 +266,8 @@ static uint64_t retry_delay_of(struct contract_schedule *schedule, const char *t
     return schedule->has_timetable && is_retry ? schedule->timetable.definition.retry_delay_ms : 0;
 }
 
-/* After the last start of the schedule, and after the last attempt at the occurrence. */
+/* Whether the acquire must wait: for min_hold_ms after the schedule's last start, or for the retry delay after the
+ * occurrence's last attempt. */
 static bool must_cool_down(const struct contract_model *model, struct contract_schedule *schedule,
                            const struct terms *terms, struct contract_answer *answer)
 {
@@ -292,7 +297,7 @@ static bool is_held(const struct contract_model *model, const struct contract_sc
             model_live(schedule) >= contract_model_own_slots(model, schedule->id, command->may_overlap));
 }
 
-/* Only the first attempt of a firing that is no trigger is skipped. */
+/* Whether the firing is skipped because an earlier run still holds the lock. Retries and triggers are never skipped. */
 static bool is_overlap_skip(struct contract_model *model, const struct terms *terms)
 {
     const struct contract_command *command = terms->turn.command;
@@ -305,7 +310,7 @@ static bool is_overlap_skip(struct contract_model *model, const struct terms *te
            (occurrence == NULL || occurrence->attempts == 0);
 }
 
-/* What does not matter to a host that skips the firing. */
+/* The checks that don't apply to a host that declines the firing as `skipped`. */
 static const char *refuse_unless_skipped(struct contract_model *model, struct terms *terms,
                                          struct contract_answer *answer)
 {
@@ -326,7 +331,7 @@ static const char *refuse_unless_skipped(struct contract_model *model, struct te
     return refusal != NULL || turn->is_retry ? refusal : model_refuse_for_parents(model, turn, answer);
 }
 
-/* NULL: nothing but a lack of slots stands in the way. */
+/* Checks all obstacles other than slots, such as freezes, drains, halts and parents. Returns a refusal or NULL. */
 static const char *refuse_blocked(struct contract_model *model, struct contract_schedule *schedule,
                                   const struct contract_command *command, struct terms *terms,
                                   struct contract_answer *answer)
@@ -348,7 +353,7 @@ static const char *refuse_blocked(struct contract_model *model, struct contract_
     return refusal;
 }
 
-/* NULL: there is a slot, and it may be taken now. */
+/* Returns a refusal, or NULL if a slot is free and the acquire may take it now. */
 static const char *refuse_slot(struct contract_model *model, struct contract_schedule *schedule,
                                const struct contract_command *command, struct terms *terms,
                                struct contract_answer *answer)
@@ -378,7 +383,7 @@ static uint32_t begin_attempt(struct contract_schedule *schedule, const char *te
 
 /* ---- the ledger's part ---- */
 
-/* Do the leader's facts speak of this occurrence, by the timetable in force? */
+/* Whether the leader's facts are for the occurrence `text`, and were computed from the timetable in force. */
 static bool is_resolved(const struct contract_schedule *schedule, const struct contract_facts *facts, const char *text)
 {
     struct contract_instant instant = contract_instant_read(text);
@@ -386,7 +391,7 @@ static bool is_resolved(const struct contract_schedule *schedule, const struct c
            instant.is_valid && instant.s == facts->instant_s;
 }
 
-/* NULL: there is none. */
+/* Returns the twin record of the occurrence `text`, or NULL. */
 static struct contract_firing *twin_of(struct contract_schedule *schedule, const struct contract_facts *facts,
                                        const char *text)
 {
@@ -473,7 +478,7 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
     model_ledger_settle_occurrence(model, schedule, text);
 }
 
-/* The record that a refusal is about, which it may have to open; NULL: none. */
+/* Returns the ledger record of a refused acquire, and opens it first if needed and allowed. May return NULL. */
 static struct contract_firing *refused_firing(struct contract_model *model, struct contract_schedule *schedule,
                                               const struct contract_facts *facts, const char *text,
                                               const struct contract_notes *notes)
@@ -495,7 +500,8 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
     return model_ledger_find(schedule, text);
 }
 
-/* NULL: the ledger does not record this refusal. */
+/* Maps the obstacle in blocked_by to the ledger's reason and message. Returns NULL if the ledger does not record
+ * this refusal. */
 static const char *reason_of_obstacle(const struct contract_model *model, const struct model_turn *turn,
                                       const struct contract_answer *answer, char message[CONTRACT_TEXT])
 {
@@ -535,7 +541,7 @@ static const char *reason_of_obstacle(const struct contract_model *model, const 
     return model_text_equal(obstacle, "rerun") || model_text_equal(obstacle, "stage_report") ? NULL : "group_full";
 }
 
-/* Likewise. */
+/* Like reason_of_obstacle, for a refusal that is identified by its code. */
 static const char *reason_of_code(const struct contract_answer *answer, char message[CONTRACT_TEXT])
 {
     if (model_text_equal(answer->code, "lock_held") && !answer->notes.is_same_occurrence) {
@@ -558,7 +564,8 @@ static bool replaces(const struct contract_model *model, const struct contract_s
         (model->rules >= 7 && model_text_equal(firing->reason, "rebooting"))) {
         return !model_text_equal(firing->reason, reason);
     }
-    if (model_text_equal(reason, "skipped") && notes->blocked_by == NULL) { /* for an earlier run */
+    if (model_text_equal(reason, "skipped") && notes->blocked_by == NULL) {
+        /* Skipped because an earlier run holds the lock. */
         return strstr("skipped could_not_start declined", firing->reason) == NULL;
     }
     if (model_text_equal(reason, "drained") || model_text_equal(reason, "skipped")) {
@@ -571,7 +578,8 @@ static bool replaces(const struct contract_model *model, const struct contract_s
            !(is_of_one_host && model_text_equal(firing->reason, "could_not_start"));
 }
 
-/* A member that reports its stage declines again, with another message than the record has. */
+/* Whether a member that reports its stage declines the firing again, with a message that differs from the stored
+ * note. */
 static bool rewords(const struct contract_schedule *schedule, const char *reason, const struct contract_firing *firing,
                     const char *message)
 {
@@ -682,7 +690,8 @@ static bool is_enforced(const struct contract_schedule *schedule)
     return schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced;
 }
 
-/* The client names the occurrence, or there is none. NULL: terms->occurrence may be tried. */
+/* Checks an acquire that names its own occurrence, or has none. Returns a refusal, or NULL if terms->occurrence may
+ * be tried. */
 static const char *refuse_asked(struct contract_model *model, struct contract_schedule *schedule,
                                 const struct contract_command *command, struct terms *terms,
                                 struct contract_answer *answer)
@@ -703,12 +712,12 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
     return refuse_occurrence(model, schedule, terms->occurrence, answer);
 }
 
-/* Changes nothing. NULL: it is granted. */
+/* Decides an acquire without changing the state. Returns the response code, or NULL for a new grant. */
 static const char *decide(struct contract_model *model, const struct contract_command *command, struct terms *terms,
                           struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    *terms = (struct terms){.policy = model_policy_in_force(model, schedule)}; /* no occurrence until it is looked at */
+    *terms = (struct terms){.policy = model_policy_in_force(model, schedule)}; /* the occurrence is set later */
     terms->turn = model_turn_begin(model, command);
     const char *again = answer_endless(model, schedule, command, answer);
     if (again != NULL) {

@@ -87,8 +87,8 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
 
 /* ---- release ---- */
 
-/* The run has changed: its attempt is given back, or counted again. One that counts is at least one attempt, even
- * if the memory was cleared since its grant. */
+/* Updates the occurrence's attempts after the run has changed. `counted` is whether the run counted before. A run
+ * that counts leaves at least one attempt, even if the memory was cleared since its grant. */
 static void recount(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run,
                     bool counted)
 {
@@ -134,7 +134,8 @@ void model_expire_as_planned(struct contract_model *model, struct contract_sched
     model->counts.planned_expiries++;
 }
 
-/* The run is no success after all, so the other kept runs decide about its occurrence and the last success. */
+/* A late report has shown that a run with a planned expiry did not succeed. Recomputes the occurrence's state and
+ * the schedule's last success from the kept runs. */
 static void refute_success(struct contract_model *model, struct contract_schedule *schedule,
                            const struct contract_run *run)
 {
@@ -159,7 +160,8 @@ static void refute_success(struct contract_model *model, struct contract_schedul
     model->counts.refuted_successes++;
 }
 
-/* Before rules 4 an occurrence that was granted again stays open. Since then that grant ends, unless it is confirmed. */
+/* Marks the occurrence as done by the run with `token`. If it has been granted again since, it stays open before
+ * feature version 4. From version 4 on it is closed, and the later grant is abandoned unless it is confirmed. */
 static void close_occurrence(struct contract_model *model, struct contract_schedule *schedule,
                              struct contract_occurrence *occurrence, uint64_t token)
 {
@@ -191,7 +193,7 @@ static void record_late(struct contract_model *model, struct contract_schedule *
     model->counts.late_successes += outcome == CONTRACT_SUCCEEDED;
 }
 
-/* The holder says how it went, of a grant that still had its slot. */
+/* Releases a grant that still has its slot, with the outcome that its holder reports. */
 static void release_slot(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
                          enum contract_result outcome)
 {
@@ -210,7 +212,7 @@ static void release_slot(struct contract_model *model, struct contract_schedule 
     run->is_released = true;
 }
 
-/* Of a run whose slot is gone. */
+/* Whether a late outcome is stored for a run that has already lost its slot. */
 static bool is_kept_late(const struct contract_model *model, const struct contract_run *run,
                          enum contract_result outcome)
 {
@@ -223,7 +225,8 @@ static bool is_kept_late(const struct contract_model *model, const struct contra
     return model->rules >= 4 && run->late_outcome == CONTRACT_NOTHING && !run->is_unconfirmed;
 }
 
-/* What follows from a result that was recorded, in time or late. */
+/* Applies the effects of a recorded outcome, timely or late, on the last success, halts, the occurrence and the
+ * ledger. */
 static void conclude(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run,
                      enum contract_result outcome)
 {
@@ -239,7 +242,8 @@ static void conclude(struct contract_model *model, struct contract_schedule *sch
     }
 }
 
-/* Of a run that is kept no longer: its occurrence is closed, unless it was granted again or never ran. */
+/* Handles a success reported for a run that is no longer kept. The run's occurrence is closed, unless it was granted
+ * again or has no attempt. */
 static void report_unkept(struct contract_model *model, struct contract_schedule *schedule,
                           const struct contract_command *command)
 {
@@ -309,7 +313,8 @@ void model_release(struct contract_model *model, const struct contract_command *
 
 /* ---- revoke ---- */
 
-/* Once more changes nothing, but that by force it frees the slot. A grant without an end loses it at once. */
+/* Revokes one run. The run keeps its slot unless the revoke is forced or the grant is endless. A second revoke
+ * changes nothing, except that a forced one frees the slot. */
 void model_revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
                       const struct contract_command *command, struct contract_answer *answer)
 {
@@ -328,7 +333,7 @@ void model_revoke_run(struct contract_model *model, struct contract_schedule *sc
     if (is_newly_freed) {
         model_free_slot(model, schedule, run);
     }
-    model_text(run->actor, command->actor); /* who frees the slot later says the more */
+    model_text(run->actor, command->actor); /* a later revoke that frees the slot overwrites these */
     model_text(run->reason, command->reason);
     struct contract_event *event = model_tell_run(model, CONTRACT_EVENT_REVOKED, run);
     event->is_newly_revoked = is_newly_revoked;
@@ -364,7 +369,7 @@ void model_revoke(struct contract_model *model, const struct contract_command *c
 static const char *field_out_of_range(const struct contract_policy *policy)
 {
     if (policy->max_ttl_ms < 1 || policy->max_ttl_ms > LONGEST_TTL_MS ||
-        policy->estimate_ms + policy->margin_ms > policy->max_ttl_ms) { /* else no TTL would do */
+        policy->estimate_ms + policy->margin_ms > policy->max_ttl_ms) { /* no TTL could be valid */
         return "max_ttl_ms";
     }
     if (policy->slots < 1 || policy->slots > 256) {
@@ -373,7 +378,7 @@ static const char *field_out_of_range(const struct contract_policy *policy)
     return policy->max_attempts < 1 ? "max_attempts" : NULL;
 }
 
-/* What a full disk lets through takes no more room than before. */
+/* Returns the size of a policy's strings. With a full disk, an update must not increase it. */
 static size_t length_of_texts(const struct contract_policy *policy)
 {
     return strlen(policy->group) + strlen(policy->description);
@@ -489,7 +494,7 @@ void model_put_freeze(struct contract_model *model, const struct contract_comman
         return;
     }
     struct contract_freeze *freeze = find_freeze(model, command->name);
-    bool is_counted = strcmp(command->name, "*") != 0; /* the texts of the one freeze of everything always have room */
+    bool is_counted = strcmp(command->name, "*") != 0; /* a full disk doesn't limit the texts of the `*` freeze */
     if (model->no_growth && (freeze == NULL || (is_counted && strlen(freeze->actor) + strlen(freeze->reason) <
                                                                   strlen(command->actor) + strlen(command->reason)))) {
         answer->code = "capacity";
@@ -524,7 +529,7 @@ void model_delete_freeze(struct contract_model *model, const struct contract_com
     model_tell(model, CONTRACT_EVENT_FREEZE, command->name)->is_gone = true;
 }
 
-/* ---- all of them ---- */
+/* ---- dispatch ---- */
 
 void contract_model_apply(struct contract_model *model, const struct contract_command *command,
                           struct contract_answer *answer)
@@ -563,7 +568,7 @@ void contract_model_apply(struct contract_model *model, const struct contract_co
         model_measure_downtime(model);
         break;
     case CONTRACT_NOOP:
-    case CONTRACT_RENEW_BATCH: /* whoever asks goes through its renewals */
+    case CONTRACT_RENEW_BATCH: /* the caller applies each renewal with contract_model_renew */
         break;
     case CONTRACT_RENEW:
         contract_model_renew(model, &command->renewals[0], answer);

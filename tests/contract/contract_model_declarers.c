@@ -33,7 +33,7 @@ static bool is_in_force(const struct contract_timetable *timetable, const struct
     return model_say_the_same(&declarer->definition, &timetable->definition);
 }
 
-/* … with or without the DST marker. */
+/* Whether the declarer has the definition in force, ignoring CONTRACT_DST_MARKER. */
 static bool agrees(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
 {
     return is_in_force(timetable, declarer) ||
@@ -105,7 +105,7 @@ static void remove_declarer(struct contract_timetable *timetable, struct contrac
     memmove(declarer, declarer + 1, behind * sizeof *declarer);
 }
 
-/* ---- the unlisted ---- */
+/* ---- unlisted declarers ---- */
 
 static struct contract_unlisted *find_unlisted(struct contract_timetable *timetable, const char *name)
 {
@@ -117,7 +117,7 @@ static struct contract_unlisted *find_unlisted(struct contract_timetable *timeta
     return NULL;
 }
 
-/* The stale ones go with it. */
+/* Removes the unlisted declarer `name`, and all stale ones. */
 static void drop_unlisted(struct contract_timetable *timetable, const char *name)
 {
     for (size_t i = timetable->n_unlisted; i > 0; i--) {
@@ -128,7 +128,7 @@ static void drop_unlisted(struct contract_timetable *timetable, const char *name
     }
 }
 
-/* False: nothing changed. */
+/* Records a declarer as unlisted. Returns whether anything changed. */
 static bool unlist(struct contract_model *model, struct contract_timetable *timetable,
                    const struct contract_declarer *declarer)
 {
@@ -168,7 +168,7 @@ static struct contract_declarer *longest_unseen(const struct contract_model *mod
     return oldest;
 }
 
-/* NULL: the list is full. */
+/* Returns an entry for a new declarer, evicting the longest unseen one if that is allowed. Otherwise returns NULL. */
 static struct contract_declarer *make_place(struct contract_model *model, struct contract_timetable *timetable,
                                             const struct contract_declarer *comer, bool is_author)
 {
@@ -194,7 +194,7 @@ static void supersede_others(struct contract_model *model, struct contract_timet
     }
 }
 
-/* As the server counts them. */
+/* Returns the size of the declarers as the server counts it, for refusals on a full disk. */
 static size_t bytes_of_declarers(const struct contract_timetable *timetable)
 {
     size_t bytes = 8 * timetable->n_unlisted;
@@ -309,7 +309,8 @@ void model_recall_if_orphaned(struct contract_model *model, const struct contrac
     }
 }
 
-/* Hosts that are gone don't keep its definition in force against an agent that is up. */
+/* Removes a declarer. If it was the last active one with the definition in force, and an active agent has another,
+ * the inactive declarers of that definition are removed too, so that they don't keep it in force. */
 static void withdraw_declarer(const struct contract_model *model, struct contract_schedule *schedule,
                               struct contract_declarer *declarer)
 {
@@ -378,7 +379,7 @@ void model_note_conflicts(const struct contract_model *model, const struct contr
     }
 }
 
-/* The admin who enforces a timetable is no host. */
+/* Whether all current declarers of the schedule are agents. The admin who enforced the timetable is not counted. */
 bool model_has_only_agents(const struct contract_model *model, const struct contract_schedule *schedule)
 {
     const struct contract_timetable *timetable = &schedule->timetable;

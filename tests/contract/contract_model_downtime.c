@@ -1,4 +1,5 @@
-/* Downtime: what the agreed wall clock gained over cluster time across a change of leader. */
+/* Measures the cluster's downtime: how much further agreed time advanced than cluster time across a change of
+ * leader. */
 #include "contract_model_private.h"
 
 #include <string.h>

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 enum {
-    CONTRACT_TEXT = 48, /* room for a name and its end; absent is "" */
+    CONTRACT_TEXT = 48, /* size of a name, including the NUL; "" means absent */
     CONTRACT_DECLARERS = 16,
     CONTRACT_TICK_INSTANTS = 16,
     CONTRACT_TRIGGERS = 8,
@@ -22,7 +22,7 @@ struct contract_definition {
     char cron[CONTRACT_TEXT];
     uint64_t every_ms;
     char timezone[CONTRACT_TEXT];
-    uint64_t rule; /* identifies the three above; never 0 */
+    uint64_t rule; /* hash of the three fields above; never 0 */
     uint64_t window_ms;
     uint64_t retry_delay_ms;
     uint32_t max_attempts;
@@ -39,7 +39,7 @@ struct contract_job_info {
 struct contract_declaration {
     struct contract_definition definition;
     struct contract_job_info info;
-    bool has_estimate; /* false: the stored one stays, and likewise below */
+    bool has_estimate; /* false: keep the stored value; the same for the next three */
     bool has_description;
     bool has_source;
     bool has_expected_every;
@@ -47,7 +47,7 @@ struct contract_declaration {
     bool is_admin;
 };
 
-/* What the leader resolved. A rule of 0 means nothing was. */
+/* The facts that the leader puts into a command. A rule of 0 means that it resolved no timetable. */
 struct contract_facts {
     uint64_t declared_rule;
     int64_t declared_next_s;
@@ -73,7 +73,8 @@ struct contract_tick {
     int64_t outage_to_ms;
 };
 
-/* States and reasons are the contract's words, as literals. No reason is NULL. */
+/* What a holder reports about its run. Here and below, states and reasons are string literals as the API spells
+ * them, and NULL means no reason. */
 struct contract_report {
     char message[CONTRACT_TEXT];
     bool has_exit_code;
@@ -87,7 +88,7 @@ struct contract_firing {
     uint64_t count;
     int64_t window_end_ms;
     int64_t local_s;  /* 0: none */
-    uint64_t trigger; /* its number; 0: a planned instant */
+    uint64_t trigger; /* the trigger's number; 0 for a planned firing */
     int64_t rerun_of_s;
     int64_t continues_s; /* the round whose remaining hosts a trigger is for; 0: none */
     char key[CONTRACT_TEXT];
@@ -99,12 +100,12 @@ struct contract_firing {
     bool is_claimed;
     bool is_forced;
     bool is_solo;       /* a trigger of this member alone */
-    bool is_unreported; /* its success is that of a run without a report */
-    bool was_missed;    /* the model's own: it has been announced as missed */
-    bool is_excused;    /* the model's own: a reboot held it back until the next firing */
-    bool is_given_up;   /* the model's own: a member with a stage has skipped it during a pause or drain */
-    bool has_moved;     /* the model's own: it was settled or closed since the ledger was tidied */
-    uint64_t token;     /* of the run that decided, like the rest */
+    bool is_unreported; /* it succeeded by a planned expiry, without a report */
+    bool was_missed;    /* model only: its `missed` event has been emitted */
+    bool is_excused;    /* model only: a reboot held it back until the next firing */
+    bool is_given_up;   /* model only: a member with a stage has skipped it during a pause or drain */
+    bool has_moved;     /* model only: settled, closed or passed by the cursor since model_ledger_tidy */
+    uint64_t token;     /* this and the fields below come from the run that decided the state */
     char holder[CONTRACT_TEXT];
     int64_t started_wall_ms;
     int64_t ended_wall_ms;
@@ -137,7 +138,7 @@ struct contract_timetable_answer {
     size_t n_triggers;
 };
 
-/* What the answer to an acquire says about its firing. */
+/* The details about the firing in the response to an acquire. */
 struct contract_notes {
     bool has_attempts_left;
     uint32_t attempts_left;
@@ -147,21 +148,21 @@ struct contract_notes {
     bool is_ahead;
     bool is_unplanned;
     int64_t next_s;
-    const char *declaration;                   /* its status; NULL: there was none */
+    const char *declaration;                   /* status of the request's declaration; NULL: it had none */
     const char *conflicts[CONTRACT_DECLARERS]; /* valid until the next command */
     size_t n_conflicts;
     const char *blocked_by; /* NULL: nothing */
-    int64_t planned_s;      /* of a trigger's grant, like the next */
+    int64_t planned_s;      /* this and is_rerun are set for the grant of a trigger */
     bool is_rerun;
 };
 
 struct contract_model;
 bool contract_model_timetable(const struct contract_model *model, const char *schedule,
                               struct contract_timetable_answer *timetable);
-/* The record at this position of the ledger, newest first; false past the last. */
+/* Gets the ledger's record at `position`, where 0 is the newest. Returns false past the last record. */
 bool contract_model_firing(const struct contract_model *model, const char *schedule, size_t position,
                            struct contract_firing_answer *firing);
-/* Its occurrence: the instant as RFC 3339 in UTC, or trigger-N. */
+/* Writes the firing's occurrence: its instant as RFC 3339 in UTC, or trigger-N. */
 void contract_firing_name(const struct contract_firing *firing, char name[CONTRACT_TEXT]);
 
 #endif

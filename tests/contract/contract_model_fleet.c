@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define LONGEST_MS (365 * CONTRACT_DAY_MS) /* of a drain, and of forget_after */
+#define LONGEST_MS (365 * CONTRACT_DAY_MS) /* the limit for a drain's TTL and for forget_after */
 
 /* ---- finding ---- */
 
@@ -28,7 +28,7 @@ bool contract_agent_lists(const struct contract_agent *agent, const char *schedu
     return has_job(agent->report.jobs, schedule);
 }
 
-/* An empty prefix stands for no token. */
+/* Counts the jobs that an API token's prefix covers. An empty prefix means no API token, and covers all. */
 static size_t count_lines(const char *jobs, const char *prefix)
 {
     size_t n = 0;
@@ -48,7 +48,7 @@ bool model_agent_is(const struct contract_agent *agent, const char *state)
     return model_text_equal(agent->state, state);
 }
 
-/* `name` NULL: the host's first. */
+/* Returns the agent, or NULL. If `name` is NULL, returns the host's first agent. */
 static struct contract_agent *find_agent(struct contract_model *model, const char *host, const char *name)
 {
     for (size_t i = 0; i < model->n_agents; i++) {
@@ -105,7 +105,8 @@ static bool is_available(const struct contract_model *model, const struct contra
     return model_agent_is(agent, "up") && model_drain(model, agent->host) == NULL;
 }
 
-/* Ends every change of an agent or a drain: each list in use is kept, and its loss is dated. */
+/* Call after every change of an agent or a drain. Stores exactly the job lists that are in use, and records when a
+ * list lost its last available agent. */
 static void settle_lists(struct contract_model *model)
 {
     for (size_t i = 0; i < model->n_agents; i++) {
@@ -144,7 +145,7 @@ void model_recall_agents(struct contract_model *model, const char *schedule)
 
 /* ---- agents ---- */
 
-/* `agent` gives the event its job, and may be NULL. */
+/* Emits an event about a host. The event's job is the first that `agent` lists; `agent` may be NULL. */
 static struct contract_event *tell_of_host(struct contract_model *model, enum contract_event_kind kind,
                                            const char *host, const struct contract_agent *agent)
 {
@@ -187,7 +188,7 @@ static bool is_same_report(const struct contract_agent_report *a, const struct c
            a->instance == b->instance && model_text_equal(a->cannot_start, b->cannot_start);
 }
 
-/* As the server counts them. Only the first agent of a job list pays for it. */
+/* Returns the size of a report as the server counts it. The job list is free if another agent has the same one. */
 static size_t bytes_of_report(const struct contract_model *model, const struct contract_agent *agent,
                               const struct contract_agent_report *report)
 {
@@ -229,7 +230,8 @@ static bool has_other_user(const struct contract_model *model, const struct cont
     return false;
 }
 
-/* `agent` may be NULL. A list that makes the count no higher is always taken. */
+/* Whether the heartbeat's job list would exceed max_listed_jobs. A list that doesn't raise the total is always
+ * accepted. `agent` may be NULL. */
 static bool lists_too_many(const struct contract_model *model, const struct contract_agent *agent,
                            const struct contract_presence *presence)
 {
@@ -242,7 +244,7 @@ static bool lists_too_many(const struct contract_model *model, const struct cont
     return presence->max_listed_jobs != 0 && added > freed && before + added - freed > presence->max_listed_jobs;
 }
 
-/* NULL: nothing speaks against it. */
+/* Returns the code with which the heartbeat is refused, or NULL. */
 static const char *refuse_heartbeat(struct contract_model *model, const char *host, const struct contract_agent *agent,
                                     const struct contract_presence *presence)
 {
@@ -278,7 +280,8 @@ static void move_agent(struct contract_model *model, struct contract_agent *agen
     (void)tell_of_agent(model, agent);
 }
 
-/* A process that returns after a later one has taken its place shows that both are alive. */
+/* Stores the agent's report. A heartbeat from an older process that a newer one has displaced shows that both are
+ * running, so the agent is marked as cloned. */
 static void adopt_report(const struct contract_model *model, struct contract_agent *agent,
                          const struct contract_presence *presence)
 {
@@ -341,7 +344,8 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
     }
 }
 
-/* The host's members that no agent of it lists; with `jobs`, only those among them. Returns how many there were. */
+/* Forgets the host's members that none of its agents lists, and returns their number. If `jobs` is not NULL, only
+ * members in that list are considered. */
 static size_t forget_members(struct contract_model *model, const char *host, const char *jobs, bool has_vanished)
 {
     const char *ids[CONTRACT_SCHEDULES];
@@ -614,7 +618,8 @@ static int64_t later(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
-/* A host that is still a declarer and no longer lists the job lost it with its last change. 1: that is unknown. */
+/* Returns the latest time at which a declaring host's agents stopped listing the job, taken from their last change.
+ * Returns 1 if that time is unknown, and 0 if no declarer is an agent. */
 static int64_t when_declarers_left(const struct contract_model *model, const struct contract_schedule *schedule)
 {
     int64_t wall_ms = 0;

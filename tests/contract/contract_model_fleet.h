@@ -5,7 +5,7 @@
 #include "contract_model_firings.h"
 
 enum {
-    CONTRACT_AGENTS = 48, /* that a model can have at once */
+    CONTRACT_AGENTS = 48, /* the most agents that a model can hold */
     CONTRACT_DRAINS = 32,
     CONTRACT_HOSTS = CONTRACT_AGENTS + CONTRACT_DRAINS,
 };
@@ -13,7 +13,7 @@ enum {
 struct contract_agent_report {
     char version[CONTRACT_TEXT];
     uint64_t forget_after_ms;
-    char jobs[CONTRACT_TEXT]; /* ids in ascending order, each with a '\n' behind it */
+    char jobs[CONTRACT_TEXT]; /* ids in ascending order, each followed by '\n' */
     char cannot_start[CONTRACT_TEXT];
     /* From feature version 6 on; "" and 0: none. */
     char definitions[CONTRACT_TEXT];
@@ -29,11 +29,11 @@ struct contract_presence {
     bool is_stopping;
     bool is_displaced;
     bool keeps_report;
-    char prefix[CONTRACT_TEXT]; /* of its API token, as in "db-*" */
+    char prefix[CONTRACT_TEXT]; /* the scope of the agent's API token, such as "db-*" */
     uint64_t max_agents;
     uint64_t max_host_agents;
     uint64_t max_listed_jobs;
-    bool forgets; /* a time-out's, like the next */
+    bool forgets; /* this and the next field are for timeouts only */
     int64_t last_seen_wall_ms;
 };
 
@@ -41,7 +41,7 @@ struct contract_agent {
     char host[CONTRACT_TEXT];
     char name[CONTRACT_TEXT];
     struct contract_agent_report report;
-    const char *state; /* the contract's word */
+    const char *state; /* as the API spells it */
     uint64_t up_index;
     int64_t since_wall_ms;
     int64_t seen_wall_ms;
@@ -60,14 +60,15 @@ struct contract_fleet_notes {
     bool has_more;
 };
 
-/* By host and name. Gives how many; valid until the next change. */
+/* Gets all agents, sorted by host and name, and returns their number. They are valid until the next change. */
 size_t contract_model_agents(const struct contract_model *model, const struct contract_agent **agents);
-/* Those with an agent or a drain, by name. */
+/* Lists the hosts that have an agent or a drain, sorted by name, and returns their number. */
 size_t contract_model_hosts(const struct contract_model *model, const char *names[CONTRACT_HOSTS]);
-/* False unless only agents declare the job. Then `since_wall_ms` says since when none has been up and undrained; 0: one is. */
+/* Returns whether only agents declare the job. If so, sets `since_wall_ms` to the time since which none of them has
+ * been up and undrained, or to 0 if one is now. */
 bool contract_model_hostless(const struct contract_model *model, const char *id, int64_t *since_wall_ms);
 bool contract_agent_lists(const struct contract_agent *agent, const char *schedule);
-/* The stored state, which may be ""; NULL: the schedule is no notifier's. */
+/* Returns the notifier's stored state, which may be "", or NULL if the schedule is not a notifier's. */
 const char *contract_model_notifier(const struct contract_model *model, const char *schedule);
 
 #endif

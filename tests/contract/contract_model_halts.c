@@ -6,8 +6,9 @@
 /* The hosts of a job or a group that keep `holder` from starting. */
 struct causes {
     const char *holder;
-    const struct contract_schedule *failed; /* the first by id; NULL: none */
-    const struct contract_schedule *absent; /* likewise, but one that is down goes before those that have stopped */
+    const struct contract_schedule *failed; /* the first failed schedule by id; NULL: none */
+    /* The first absent one, preferring a host that is down to one that stopped. */
+    const struct contract_schedule *absent;
     size_t n_failed;
     bool has_holder_failed;
 };
@@ -84,7 +85,8 @@ static struct causes causes_in_job(const struct contract_model *model, const str
     return causes;
 }
 
-/* From feature version 6 on, only another job that is halted halts a group. */
+/* Whether the schedule's failure or absence can halt the turn's group. From feature version 6 on, it must belong to
+ * another job, and that job must itself be halted. */
 static bool reaches_group(const struct contract_model *model, const struct contract_schedule *schedule,
                           const struct model_turn *turn)
 {
@@ -113,7 +115,8 @@ static struct causes causes_in_group(const struct contract_model *model, const s
     return causes;
 }
 
-/* Before feature version 6 an absent host also keeps the failed ones from starting. */
+/* Returns the refusal for these causes, or NULL. A host that has failed may retry, except that before feature
+ * version 6 an absent host blocks it too. */
 static const char *refuse_for(const struct contract_model *model, struct causes causes, struct contract_answer *answer)
 {
     if (causes.failed != NULL && !causes.has_holder_failed) {

@@ -25,7 +25,7 @@ static int64_t days_of_month(int64_t year, int64_t month)
     return days[month - 1] + (month == 2 && is_leap(year));
 }
 
-/* Counted one by one: it can't be wrong. */
+/* Counts year by year and month by month, which is slow but obviously correct. */
 static int64_t days_since_1970(int64_t year, int64_t month, int64_t day)
 {
     int64_t days = day - 1;
@@ -41,8 +41,8 @@ static int64_t days_since_1970(int64_t year, int64_t month, int64_t day)
     return days;
 }
 
-/* True when the text goes on in this form. 'a', 'b' and 'c' stand for the digits of three numbers; other letters match
- * either case. */
+/* Matches the text against `form`, and advances `at` on success. In `form`, 'a', 'b' and 'c' stand for the digits of
+ * numbers[0] to numbers[2], and other letters match either case. */
 static bool shape(const char **at, const char *form, int64_t numbers[3])
 {
     const char *next = *at;
@@ -61,7 +61,8 @@ static bool shape(const char **at, const char *form, int64_t numbers[3])
     return true;
 }
 
-/* Week 1 has the year's first Thursday, and every week belongs to the year of its Thursday. 1970 began with one. */
+/* Converts an ISO week date to days since 1970. Week 1 has the year's first Thursday, and each week belongs to the
+ * year of its Thursday. 1970-01-01 was a Thursday. */
 static bool week_date(const int64_t n[3], int64_t *day)
 {
     int64_t thursday = days_since_1970(n[0], 1, 1);
@@ -90,7 +91,7 @@ static bool read_date(const char **at, int64_t *day)
     return n[2] >= 1 && n[2] <= days_of_month(n[0], n[1]);
 }
 
-/* A time or an offset. `unit_s` is that of its last number. */
+/* Parses a time of day or a UTC offset into seconds. `unit_s` gets the unit of its last number: 1, 60 or 3600. */
 static bool read_clock(const char **at, int64_t *s, int64_t *unit_s)
 {
     static const struct {
@@ -108,7 +109,7 @@ static bool read_clock(const char **at, int64_t *s, int64_t *unit_s)
     return false;
 }
 
-/* In billionths; no test writes a digit beyond them that matters. */
+/* Parses an optional decimal fraction into billionths. Further digits are ignored; no test depends on them. */
 static bool read_fraction(const char **at, int64_t *billionths)
 {
     *billionths = 0;

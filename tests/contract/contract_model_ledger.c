@@ -119,7 +119,8 @@ struct contract_firing *model_ledger_find(struct contract_schedule *schedule, co
     return NULL;
 }
 
-/* The records with local times that an instant is compared with, newest first. Gives how many. */
+/* Lists the records whose local time is compared with that of the instant in `facts`, newest first, and returns
+ * their number. */
 static size_t list_comparable(struct contract_schedule *schedule, const struct contract_facts *facts,
                               struct contract_firing *list[MODEL_FIRINGS])
 {
@@ -292,7 +293,7 @@ static bool is_miss(const char *reason)
     return reason != NULL && !is_failure(reason);
 }
 
-/* The log spells `reason=returned` as nobody_asked. */
+/* Whether the holder released the run with `reason=returned`, which the Raft log encodes as nobody_asked. */
 bool model_run_was_returned(const struct contract_run *run)
 {
     return run != NULL && run->report.failure != NULL && model_text_equal(run->report.failure, "nobody_asked");
@@ -304,7 +305,8 @@ static bool is_any(const struct contract_run *run)
     return true;
 }
 
-/* Since rules 5, for a record with the reason of a miss whose newest run came in time. `run` NULL: it isn't kept. */
+/* Returns the new reason for a record that has a miss's reason, although its newest run was granted in time. Applies
+ * from feature version 5 on. `run` is NULL if that run is no longer kept. */
 static const char *reason_after(const struct contract_firing *firing, const struct contract_run *run)
 {
     if (run != NULL && (run->report.has_exit_code || run->report.message[0] != '\0')) {
@@ -391,7 +393,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     const struct contract_occurrence *occurrence = model_occurrence(schedule, name);
     const struct contract_run *presumed = firing->is_unreported ? model_run(schedule, firing->token) : NULL;
     if (presumed != NULL && presumed->late_outcome != CONTRACT_NOTHING && occurrence != NULL) {
-        firing->is_unreported = false; /* the report decides, as after any other expiry */
+        firing->is_unreported = false; /* a late report replaces the presumed success */
         firing->state = "open";
         firing->reason = "holder_lost";
         firing->was_missed = false;
@@ -411,7 +413,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     firing->attempts = occurrence == NULL ? firing->attempts : occurrence->attempts - is_claimed;
     firing->is_claimed = false;
     if (firing->attempts == 0 && (success != NULL || occurrence->has_succeeded || (running != NULL && !is_claimed))) {
-        firing->attempts = 1; /* the memory was cleared */
+        firing->attempts = 1; /* the occurrence memory was cleared since the grant */
     }
     if (success != NULL || occurrence->has_succeeded) {
         firing->reason = NULL;
@@ -484,7 +486,7 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
     }
 }
 
-/* The record to drop while more than `most` of those that are, or are not, ahead; NULL: there are not so many. */
+/* Returns the record to evict if more than `most` records have the given `is_ahead`, or else NULL. */
 static struct contract_firing *surplus(struct contract_schedule *schedule, bool is_ahead, size_t most)
 {
     struct contract_firing *next = NULL;
@@ -504,7 +506,8 @@ static struct contract_firing *surplus(struct contract_schedule *schedule, bool 
         return NULL;
     }
     struct contract_firing *last = &schedule->firings[schedule->n_firings - 1];
-    return !is_ahead && model_firing_is_closed(last) ? last : next; /* its mark keeps no record beyond all others */
+    /* The oldest record goes first, even if it is ahead. */
+    return !is_ahead && model_firing_is_closed(last) ? last : next;
 }
 
 void model_ledger_tidy(struct contract_model *model, struct contract_schedule *schedule)

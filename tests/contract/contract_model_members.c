@@ -1,4 +1,4 @@
-/* Constraints: how they are stated, which are in force, and who is a member of a rolling job. */
+/* Constraints: how hosts declare them, which are in force, and which schedules are members of a rolling job. */
 #include "contract_model_private.h"
 
 #include <stdio.h>
@@ -77,7 +77,7 @@ bool model_is_drained_member(const struct contract_model *model, const struct co
     return schedule->rolling.is_member && model_drain(model, model_host_of(schedule)) != NULL;
 }
 
-/* Before feature version 6 an agent that has stopped in good order is not missed. */
+/* Before feature version 6, only an agent that is down makes its member absent, not one that stopped cleanly. */
 bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member)
 {
     if (!member->rolling.is_member) {
@@ -135,7 +135,8 @@ static bool has_agent(const struct contract_model *model, const struct contract_
     return model_count_agents(model, (struct agent_filter){.job = member->id, .host = model_host_of(member)}) > 0;
 }
 
-/* Then the group and the parents of a member without an agent bind nobody else. */
+/* Whether an undrained member of the job has an agent that is up (from feature version 6 on). If so, the group and
+ * parents of a member without an agent don't apply to the other members. */
 static bool is_run_by_agents(const struct contract_model *model, const char *job)
 {
     const struct model_schedules members = model_members(model, job);

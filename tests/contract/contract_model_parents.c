@@ -4,15 +4,15 @@
 #include <string.h>
 
 #define PAUSE_SEARCH_JOBS 64u
-#define FIRINGS_ASSURED   16u /* a shorter ledger has dropped no record */
+#define FIRINGS_ASSURED   16u /* a ledger with fewer records than this has never dropped one */
 
-/* Of a parent's members, the greatest decides. */
+/* A parent's state for the child's firing. A rolling parent has the greatest verdict of its members. */
 enum verdict { DRAINED, SKIPPED, SUCCEEDED, FROZEN, PENDING };
 
 /* What a child's firing asks of one parent. */
 struct question {
-    int64_t instant_s;                   /* the parent's last planned one; 0: there has been none */
-    const struct contract_firing *child; /* its trigger, from feature version 6 on; NULL: none */
+    int64_t instant_s;                   /* the parent's last planned instant; 0: none */
+    const struct contract_firing *child; /* the child's trigger, from feature version 6 on; NULL: none */
 };
 
 static bool stands_in_for(const struct contract_firing *record, int64_t instant_s)
@@ -21,14 +21,15 @@ static bool stands_in_for(const struct contract_firing *record, int64_t instant_
            (record->rerun_of_s == 0 || record->rerun_of_s == instant_s);
 }
 
-/* A rerun of the child follows only a rerun of the parent. */
+/* Whether `record` is an earlier trigger of the parent that the child's trigger follows. A rerun of the child
+ * follows only a rerun of the parent. */
 static bool precedes_child(const struct contract_firing *record, struct question question)
 {
     return question.child != NULL && stands_in_for(record, question.instant_s) &&
            record->trigger < question.child->trigger && (question.child->rerun_of_s == 0 || record->rerun_of_s != 0);
 }
 
-/* The parent's last firing; NULL: it has no record. */
+/* Returns the record of the parent's firing that the child depends on, or NULL. */
 static const struct contract_firing *record_of(const struct contract_model *model, struct contract_schedule *schedule,
                                                struct question question)
 {
@@ -45,7 +46,8 @@ static const struct contract_firing *record_of(const struct contract_model *mode
     return record != NULL ? record : model_ledger_range_around(schedule, question.instant_s);
 }
 
-/* By a trigger that is newer than `record`, which may be NULL. */
+/* Whether a trigger that stands in for the instant has succeeded. If `record` is a trigger, only newer ones count.
+ * `record` may be NULL. */
 static bool was_made_up_for(const struct contract_schedule *schedule, const struct contract_firing *record,
                             int64_t instant_s)
 {
@@ -69,7 +71,7 @@ static bool has_later_success(const struct contract_schedule *schedule, int64_t 
     return false;
 }
 
-/* For a member without a record of the instant. */
+/* Whether a member without a record of the instant joined its job after that instant. */
 static bool has_joined_since(const struct contract_schedule *member, int64_t instant_s)
 {
     bool has_older_record = member->n_firings > 0 && member->firings[member->n_firings - 1].planned_s < instant_s;
@@ -101,7 +103,7 @@ static enum verdict verdict_of(const struct contract_firing *record)
                                                          : PENDING;
 }
 
-/* `is_excused`: it need not have run. */
+/* Returns the verdict for one schedule of a parent. `is_excused` means that the schedule need not have run. */
 static enum verdict judge_schedule(struct contract_model *model, struct contract_schedule *schedule,
                                    struct question question, bool is_excused)
 {
@@ -129,7 +131,7 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
 
 struct judgement {
     enum verdict verdict;
-    const char *id; /* of the first schedule that has it */
+    const char *id; /* the first schedule with this verdict */
 };
 
 /* From feature version 6 on, plain JOB and former members count while they hold a lock. */
@@ -161,7 +163,8 @@ static struct judgement judge_parent(struct contract_model *model, const char *i
                                           : (struct judgement){judge_schedule(model, plain, question, false), id};
 }
 
-/* From feature version 6 on, only that excuses the child. Once the pause is over, the child's own record tells. */
+/* Whether the child's firing came due during the parent's pause. From feature version 6 on, only such a firing is
+ * excused. After the pause has ended, the reason in the child's own record shows this. */
 static bool came_due_in_pause(struct contract_model *model, const struct model_turn *turn, const char *paused_id,
                               int64_t instant_s)
 {
@@ -215,12 +218,13 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
 /* ---- what a tick knows of paused parents ---- */
 
 struct pause_search {
-    const char *ticked_id; /* is left out if `after` has a cycle */
+    const char *ticked_id; /* skipped if a cycle in `after` leads back to it */
     int64_t at_s;
     unsigned n_visited;
 };
 
-/* The first member with a timetable, or else plain JOB; NULL: none has a timetable whose cursor is placed. */
+/* Returns the schedule whose timetable stands for the job: the first member that has one, or else plain JOB. Returns
+ * NULL if that schedule has no timetable with a placed cursor. */
 static struct contract_schedule *planner_of(struct contract_model *model, const char *job)
 {
     const struct model_schedules members = model_members(model, job);

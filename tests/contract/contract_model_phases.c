@@ -1,4 +1,5 @@
-/* The phases of a grant, and hosts that reboot. From feature version 6 on. The requests have no sequence numbers, and no node is on a host. */
+/* The phases of a grant, and hosts that reboot, from feature version 6 on. The model leaves out the sequence numbers
+ * of requests, and hosts that also run a node. */
 #include "contract_model_private.h"
 
 static bool host_has(const struct contract_model *model, const char *host,
@@ -33,7 +34,7 @@ static bool is_waiting(const struct contract_run *run)
     return run->phase != NULL && model_text_equal(run->phase, "waiting_to_reboot");
 }
 
-/* A lock that a reboot would cut short, and that ends by itself. */
+/* Whether a reboot should wait for this lock: the reboot would interrupt its run, and the lock ends by itself. */
 static bool is_work(const struct contract_model *model, const struct contract_schedule *schedule,
                     const struct contract_run *run)
 {

@@ -4,18 +4,18 @@
 
 #include "contract_model.h"
 
-/* For what would be a fault of the model itself, or of whoever asks more of it than it has room for; in every build. */
+/* An assertion that is active in every build. It catches bugs in the model, and tests that exceed its fixed sizes. */
 #define REQUIRE(condition) ((condition) ? (void)0 : model_fail(#condition))
 _Noreturn void model_fail(const char *condition);
 
 #define MODEL_FORGET_MS (40 * CONTRACT_DAY_MS)
 enum {
     MODEL_GRACE_MS = 2000,    /* between the end of a window and the close of its record */
-    MODEL_AHEAD_MS = 3600000, /* an instant more than this after the wall clock is marked */
+    MODEL_AHEAD_MS = 3600000, /* an instant more than this after the wall clock is marked as ahead */
     MODEL_CHANGE_MS = 60000,  /* an instant this long before a change of expression is still due */
     MODEL_OPEN_FIRINGS = 64,
     MODEL_OUTAGES = 16,
-    MODEL_UNLISTED = 64, /* that a model can have; the server's limit is higher */
+    MODEL_UNLISTED = 64, /* the most unlisted declarers in the model; the server's limit is higher */
     MODEL_SHORTEST_OUTAGE_MS = 100,
     MODEL_OCCURRENCES = 3 * CONTRACT_OCCURRENCES + CONTRACT_SLOTS + 1,
     MODEL_FIRINGS = CONTRACT_FIRINGS + CONTRACT_AHEAD_FIRINGS + MODEL_OCCURRENCES,
@@ -72,7 +72,7 @@ struct contract_outage {
 };
 
 struct contract_downtime {
-    bool has_anchor; /* the last entry with an agreed wall clock */
+    bool has_anchor; /* the anchor is the last entry that had an agreed time */
     uint64_t anchor_ms;
     int64_t anchor_wall_ms;
     bool has_new_leader;
@@ -83,26 +83,26 @@ struct contract_downtime {
 struct contract_occurrence {
     char text[CONTRACT_TEXT]; /* as first written */
     struct contract_instant instant;
-    uint32_t attempts; /* that count */
+    uint32_t attempts; /* excluding those that were given back */
     bool has_succeeded;
     bool is_stopped;
     uint64_t run_token; /* of the last grant for it */
 };
 
 struct contract_schedule {
-    char id[CONTRACT_TEXT]; /* "": this place is free */
+    char id[CONTRACT_TEXT]; /* "": this array element is unused */
     bool has_policy;
     struct contract_policy policy;
-    uint64_t created_ms; /* the policy */
+    uint64_t created_ms; /* when the policy was created */
     bool has_success;
     uint64_t last_success_ms;
     int64_t last_success_wall_ms;
-    uint64_t unused_since_ms;      /* its last lock, or its policy, went then */
+    uint64_t unused_since_ms;      /* when it lost its last lock or its policy */
     struct contract_instant floor; /* invalid: there is none */
     struct contract_run runs[CONTRACT_KEPT_RUNS + CONTRACT_SLOTS + 1];
-    size_t n_runs; /* by token */
+    size_t n_runs; /* `runs` is sorted by token */
     struct contract_occurrence occurrences[MODEL_OCCURRENCES];
-    size_t n_occurrences; /* the oldest first */
+    size_t n_occurrences; /* `occurrences` has the oldest first */
     bool is_notifier;
     char notifier_state[CONTRACT_TEXT];
     bool has_timetable;
@@ -123,7 +123,7 @@ struct contract_model {
     struct contract_downtime downtime;
     uint64_t next_token;
     struct contract_schedule schedules[CONTRACT_SCHEDULES];
-    struct contract_group groups[CONTRACT_GROUPS]; /* of a free place the name is "" */
+    struct contract_group groups[CONTRACT_GROUPS]; /* an unused element has the name "" */
     struct contract_freeze freezes[CONTRACT_FREEZES];
     struct contract_agent agents[CONTRACT_AGENTS]; /* by host and name */
     size_t n_agents;
@@ -135,59 +135,60 @@ struct contract_model {
     size_t n_removals;
     struct contract_event events[CONTRACT_EVENTS];
     size_t n_events;
-    struct contract_counts counts; /* only those of what happened so far */
+    struct contract_counts counts; /* only the totals are maintained here */
 };
 
 void model_text(char to[CONTRACT_TEXT], const char *from);
 bool model_text_equal(const char *a, const char *b);
 
-/* NULL: there is none. */
+/* These lookups return NULL if nothing matches. */
 struct contract_schedule *model_schedule(struct contract_model *model, const char *id);
 struct contract_schedule *model_schedule_make(struct contract_model *model, const char *id);
 struct contract_run *model_run(struct contract_schedule *schedule, uint64_t token);
-struct contract_run *model_endless_run(struct contract_schedule *schedule, const char *holder); /* with its slot */
+struct contract_run *model_endless_run(struct contract_schedule *schedule, const char *holder); /* only a live one */
 bool model_is_same_occurrence(const char *a, const char *b);
 struct contract_occurrence *model_occurrence(struct contract_schedule *schedule, const char *text);
-/* Likewise, but adds it if it is missing. */
+/* Like model_occurrence, but adds the occurrence if it is missing. */
 struct contract_occurrence *model_remember(struct contract_schedule *schedule, const char *text);
 struct contract_group *model_group(struct contract_model *model, const char *name);
 
 size_t model_live(const struct contract_schedule *schedule);
 size_t model_group_held(const struct contract_model *model, const char *name);
-/* No freeze or drain blocks it. `schedule` may be NULL. */
+/* Whether the schedule is a notifier's lock, which no freeze or drain blocks. `schedule` may be NULL. */
 bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule);
 bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule);
-uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms); /* since rules 6 */
-/* The freeze in scope that ends last, of several (the contract leaves it open) the widest; or else that of its job; NULL: none. */
-/* Gives a freeze or a drain its end by the wall clock, if the rules and the entry allow that. */
+uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms); /* since feature version 6 */
+/* Gives a freeze or a drain its end by the wall clock, if the feature version and the entry allow that. */
 void model_set_wall_end(const struct contract_model *model, struct contract_freeze *freeze);
-/* Of these freezes or drains, the next that the current entry ends; NULL: none. */
+/* Returns the first of these freezes or drains that has expired by the current entry, or NULL. */
 struct contract_freeze *model_next_over(const struct contract_model *model, struct contract_freeze *freezes, size_t n);
+/* Returns the freeze that covers the schedule, else the one that covers its job, else NULL. Of several, it picks the
+ * one that ends last, and then the widest (the contract leaves that open). */
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule);
 
-/* The run stops running; its slot is another matter. */
+/* Records the run's outcome and end time. Does not free its slot. */
 void model_end(const struct contract_model *model, struct contract_run *run, enum contract_result outcome);
 void model_give_back(struct contract_model *model, struct contract_schedule *schedule,
                      struct contract_occurrence *occurrence);
-/* The run stops running and never started: its attempt is given back. */
+/* Ends a run whose job never started, and gives its attempt back. */
 void model_abandon(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run);
-/* Succeeded and `ended` close an occurrence. */
+/* Whether the result closes an occurrence, as `succeeded` and `ended` do. */
 bool model_closes(enum contract_result result);
 bool model_is_in_rolling_job(const struct contract_model *model, const char *id); /* as a member, or as plain JOB */
 void model_expire_as_planned(struct contract_model *model, struct contract_schedule *schedule,
                              struct contract_run *run);
-/* It succeeded or `ended`, in time or late. */
+/* Whether the run's outcome or late outcome is `succeeded` or `ended`. */
 bool model_run_has_closed(const struct contract_run *run);
-/* As an attempt, and for a cool-down. One that is running does. */
+/* Whether the run counts as an attempt, and for a cool-down. A run in progress always counts. */
 bool model_run_counts(const struct contract_run *run);
-bool model_run_was_returned(const struct contract_run *run); /* it may be NULL */
+bool model_run_was_returned(const struct contract_run *run); /* `run` may be NULL */
 bool model_runs_now(struct contract_schedule *schedule, const struct contract_occurrence *occurrence);
 bool model_floor_reaches(const struct contract_model *model, const struct contract_schedule *schedule,
                          struct contract_instant instant);
-/* … and it is not remembered. */
+/* Whether `text` is an instant at or below the floor that is not in the occurrence memory. */
 bool model_is_below_floor(const struct contract_model *model, struct contract_schedule *schedule, const char *text);
 uint32_t model_attempts_allowed(const struct contract_model *model, const struct contract_schedule *schedule);
-uint64_t model_forget_ms(const struct contract_schedule *schedule); /* UINT64_MAX: it stays */
+uint64_t model_forget_ms(const struct contract_schedule *schedule); /* UINT64_MAX: never */
 void model_forget_if_empty(struct contract_schedule *schedule);
 void model_purge(struct contract_model *model, struct contract_schedule *schedule);
 
@@ -196,52 +197,53 @@ void model_measure_downtime(struct contract_model *model);
 int64_t model_estimated_wall_ms(const struct contract_model *model);
 uint64_t model_downtime_since(const struct contract_model *model, uint64_t since_ms);
 
-/* The agents that list `job`. NULL matches all, in each field. */
+/* Selects the agents that list `job`. A NULL field matches every agent. */
 struct agent_filter {
     const char *job;
     const char *host;
     const char *state;
-    const char *except; /* the name of one that doesn't count */
+    const char *except; /* the name of an agent to leave out */
 };
 size_t model_count_agents(const struct contract_model *model, struct agent_filter filter);
 bool model_agent_is(const struct contract_agent *agent, const char *state);
-/* The schedule's agents get a new declare_epoch. */
+/* Gives the agents that list the schedule a new declare_epoch, which makes them declare again. */
 void model_recall_agents(struct contract_model *model, const char *schedule);
 void model_recall_if_orphaned(struct contract_model *model, const struct contract_schedule *schedule);
-/* NULL: there is none. */
+/* Returns the host's drain, or NULL. */
 struct contract_freeze *model_drain(const struct contract_model *model, const char *host);
 struct contract_freeze *model_next_drain_to_end(const struct contract_model *model);
 void model_end_drains(struct contract_model *model);
 
-/* Whether they are enforced aside. */
+/* Whether two definitions are equal, ignoring is_enforced. */
 bool model_say_the_same(const struct contract_definition *a, const struct contract_definition *b);
 bool model_differ_only_in_marker(const struct contract_definition *a, const struct contract_definition *b);
-/* An agent of that host is up and lists the schedule. */
 bool model_has_only_agents(const struct contract_model *model, const struct contract_schedule *schedule);
+/* Whether an agent of the host `holder` is up and lists the schedule. */
 bool model_is_agent(const struct contract_model *model, const char *schedule, const char *holder);
 bool model_is_orphaned(const struct contract_timetable *timetable);
-/* Another host has, or may have, the definition in force. */
+/* Whether a host other than `holder` has declared the definition in force, or may have because the list of declarers
+ * is full. */
 bool model_keeps_marker(const struct contract_timetable *timetable, const char *holder);
 enum model_news { NEWS_NONE, NEWS_SEEN, NEWS_DEFINITION };
 struct model_declared {
-    bool is_in_force;   /* by this very declaration */
-    size_t freed_bytes; /* by it, which leaves room for a declarer on a full disk */
+    bool is_in_force;   /* this declaration set the definition in force */
+    size_t freed_bytes; /* freed by the declaration; on a full disk, a new declarer may use them */
 };
 enum model_news model_record_declarer(struct contract_model *model, struct contract_schedule *schedule,
                                       const struct contract_command *command, struct model_declared declared);
-/* Leaves it to the caller to delete the timetable if the answer says that it is gone. */
+/* Withdraws a declaration. If the answer has is_timetable_gone, the caller must delete the timetable. */
 void model_withdraw(struct contract_model *model, struct contract_schedule *schedule,
                     const struct contract_command *command, struct contract_answer *answer);
 void model_forget_declarer(struct contract_model *model, struct contract_schedule *schedule, const char *host);
-/* A conflict is about the definition, and not only about constraints. */
+/* Whether a declarer conflicts in its definition, and not only in its constraints. */
 bool model_has_mismatch(const struct contract_model *model, const struct contract_schedule *schedule);
 void model_note_conflicts(const struct contract_model *model, const struct contract_schedule *schedule,
                           struct contract_notes *notes);
 void model_show_declarers(const struct contract_model *model, const struct contract_schedule *schedule,
                           struct contract_timetable_answer *answer);
-/* Stores what the declaration says about the job. False: nothing changed. */
+/* Stores the declaration's job info, such as the description. Returns whether anything changed. */
 bool model_inform(struct contract_model *model, const struct contract_command *command, const char *status);
-/* False: nothing changed. */
+/* Applies the command's declaration. Returns whether anything changed. */
 bool model_declare(struct contract_model *model, const struct contract_command *command, struct contract_notes *notes);
 
 bool model_firing_is(const struct contract_firing *firing, const char *state);
@@ -249,16 +251,16 @@ bool model_firing_is_closed(const struct contract_firing *firing);
 bool model_firing_is_range(const struct contract_firing *firing);
 struct contract_firing_answer model_ledger_answer(const struct contract_schedule *schedule,
                                                   const struct contract_firing *firing);
-/* NULL: there is none. Adding or removing a record moves the others. */
+/* These find a ledger record, or return NULL. Adding or removing a record invalidates the pointers. */
 struct contract_firing *model_ledger_at(struct contract_schedule *schedule, int64_t planned_s);
 struct contract_firing *model_ledger_range_around(struct contract_schedule *schedule, int64_t planned_s);
 struct contract_firing *model_ledger_find(struct contract_schedule *schedule, const char *occurrence);
-/* Records of the instant's firing under other rules of the zone. */
+/* These find a record that stands for the instant's firing, but was made under other rules of the time zone. */
 struct contract_firing *model_ledger_superseding(struct contract_schedule *schedule, const struct contract_facts *facts,
                                                  bool must_be_granted);
 struct contract_firing *model_ledger_twin(struct contract_schedule *schedule, const struct contract_facts *facts);
 bool model_firing_is_granted(const struct contract_firing *firing);
-/* A new open record, not in the ledger yet. */
+/* Returns a new open record, which is not in the ledger yet. */
 struct contract_firing model_ledger_planned(const struct contract_schedule *schedule, int64_t planned_s,
                                             int64_t next_s);
 struct contract_firing *model_ledger_add(struct contract_schedule *schedule, const struct contract_firing *firing);
@@ -274,24 +276,25 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
 void model_ledger_settle_occurrence(struct contract_model *model, struct contract_schedule *schedule,
                                     const char *occurrence);
 void model_ledger_drop_unasked(const struct contract_model *model, struct contract_schedule *schedule);
-/* Also corrects what was recorded while the wall clock was ahead. */
+/* Sets the cursor, and corrects the records that were made while the wall clock was ahead. */
 void model_ledger_place_cursor(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s);
 void model_ledger_close_all(struct contract_model *model, struct contract_schedule *schedule);
-/* Ends every change: collapses rows of misses, and drops what is beyond the bounds. */
+/* Call after every change of the ledger. Merges consecutive misses into ranges, and drops records over the limits. */
 void model_ledger_tidy(struct contract_model *model, struct contract_schedule *schedule);
 
 void model_free_slot(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run);
-/* Forgets runs and occurrences beyond what is remembered, but neither the newest run nor this one, which an answer is about. */
+/* Evicts the runs and occurrences that exceed the limits. Keeps the newest run, and the run with `token`, which the
+ * response refers to. */
 void model_trim(struct contract_model *model, struct contract_schedule *schedule, uint64_t token);
 void model_trim_occurrences(struct contract_model *model, struct contract_schedule *schedule);
-/* Why a counted run failed. `run` NULL: it isn't kept. */
+/* Returns the reason why a counted run failed. `run` is NULL if the run is no longer kept. */
 const char *model_reason_of(const struct contract_run *run);
-/* A refusal or a decline has given the record its reason. `message` may be "". */
+/* Call after a refusal or a decline has set the record's reason, to store `message` as the note. It may be "". */
 void model_ledger_explain(struct contract_schedule *schedule, const struct contract_firing *firing,
                           const char *message);
 void model_plan_trigger_now(const struct contract_model *model, const struct contract_schedule *schedule,
                             struct contract_firing *firing);
-/* `schedule` may be NULL. NULL: the occurrence is no trigger of its ledger. */
+/* Returns the record of the trigger that `occurrence` names, or NULL. `schedule` may be NULL. */
 const struct contract_firing *model_trigger_named(struct contract_schedule *schedule, const char *occurrence);
 void model_remove_timetable(struct contract_model *model, struct contract_schedule *schedule);
 void model_revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
@@ -304,39 +307,39 @@ struct model_schedules { /* in the order of their ids */
     size_t n;
 };
 struct model_schedules model_members(const struct contract_model *model, const char *job);
-/* Plain JOB, its members and its former members. */
+/* Returns plain JOB, its members and its former members. */
 struct model_schedules model_schedules_of(const struct contract_model *model, const char *job);
 const char *model_job_of(const struct contract_model *model, const char *id);
 const char *model_host_of(const struct contract_schedule *member);
 bool model_has_constraints(const struct contract_schedule *schedule);
 bool model_has_timetabled_member(const struct contract_model *model, const char *job);
 bool model_is_idle_job(const struct contract_model *model, const char *id);
-/* The reason is a skip, and the member declares a stage. Then it replaces any other reason. */
+/* Whether the reason is a skip and the member declares a stage. Such a skip replaces any other reason. */
 bool model_is_skip_in_stage(const struct contract_schedule *schedule, const char *reason);
 bool model_ledger_skip_closes(const struct contract_schedule *schedule, const struct contract_firing *firing);
 bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule);
-/* With the defaults in place of none. `schedule` may be NULL. */
+/* Like model_policy_of, but returns the defaults if there is no policy. `schedule` may be NULL. */
 struct contract_policy model_policy_in_force(const struct contract_model *model,
                                              const struct contract_schedule *schedule);
-/* That of its job, or else its own. `schedule` may be NULL. NULL: none. */
+/* Returns the policy of the schedule's job, else the schedule's own, else NULL. `schedule` may be NULL. */
 const struct contract_policy *model_policy_of(const struct contract_model *model,
                                               const struct contract_schedule *schedule);
 
-/* False: nothing changed. A refusal is in the answer. */
+/* Stores the command's constraints, or puts a refusal into `answer`. Returns whether anything changed. */
 bool model_state_constraints(struct contract_model *model, const struct contract_command *command,
                              struct contract_answer *answer);
 struct model_statement model_statement_of(const struct contract_constraints *constraints);
-/* Another active declarer has stated a group or parents, and not those of the command. */
+/* Whether another active declarer has stated a group or parents that differ from the command's. */
 bool model_others_state_otherwise(const struct contract_model *model, const struct contract_schedule *schedule,
                                   const struct contract_command *command);
-/* In the holder's declarer entry. False: nothing changed. */
+/* Stores the command's group and parents in the holder's declarer entry. Returns whether anything changed. */
 bool model_record_statement(struct contract_model *model, const struct contract_command *command);
-/* Copies the job's timetable if that is enforced. False: nothing changed. */
+/* Copies the job's timetable to the member if it is enforced. Returns whether anything changed. */
 bool model_follow(struct contract_model *model, struct contract_schedule *member);
 void model_forget_member(struct contract_model *model, struct contract_schedule *member);
 bool model_drop_removal(struct contract_model *model, const char *job);     /* false: it has none */
 bool model_drop_placeholder(struct contract_model *model, const char *job); /* false: it has none */
-void model_provide_group(struct contract_model *model, const char *name);   /* "": none */
+void model_provide_group(struct contract_model *model, const char *name);   /* creates an implicit group if needed */
 void model_drop_unused_groups(struct contract_model *model);
 
 /* Whether the command's constraints bind only the command itself. */
@@ -344,46 +347,47 @@ bool model_is_private(const struct contract_model *model, const struct contract_
 bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member);
 bool model_is_rebooting(const struct contract_model *model, const char *host);
 void model_date_reboot(const struct contract_model *model, struct contract_schedule *member, bool begins);
-/* For a firing that a tick opens, and one that it closes. */
+/* These set a firing's reason if a reboot held it back. A tick calls the first when it opens the firing, and the
+ * second when it closes it. */
 void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
                                struct contract_firing *firing);
 void model_blame_reboot(struct contract_model *model, const struct contract_schedule *schedule,
                         struct contract_firing *firing);
-/* Members whose host reboots for another job, and that are not drained. */
+/* Counts the job's undrained members whose host is rebooting for another job. */
 size_t model_count_reboots(const struct contract_model *model, const char *job);
-/* False: it is refused, and the answer says why. `phase` may be NULL. */
+/* Moves the run into `phase`, which may be NULL. Returns false if that is refused, with the reason in `answer`. */
 bool model_enter_phase(struct contract_model *model, struct contract_run *run, const char *phase,
                        struct contract_answer *answer);
 
 enum model_hold { HOLD_NONE, HOLD_STAGE, HOLD_REPORT, HOLD_TICK, HOLD_FAULT };
 
-/* An acquire, as far as its job is concerned. */
+/* The working data for deciding an acquire under its job's constraints. */
 struct model_turn {
     const struct contract_command *command;
     struct contract_constraints in_force;
     char group[CONTRACT_TEXT]; /* that of the policy, or else of the constraints */
     const char *occurrence;
-    struct contract_firing round; /* its planned_s is 0: there is none */
+    struct contract_firing round; /* planned_s is 0 if the acquire belongs to no round */
     bool is_solo;
-    bool is_retry; /* of a failed host */
+    bool is_retry; /* a failed host tries again, during a halt or by a solo trigger */
     bool follows_stages;
-    struct contract_stage_report report; /* that the member has afterwards */
+    struct contract_stage_report report; /* the member's stage report after this acquire */
     enum model_hold hold;
 };
-/* Finds the constraints and the group. */
+/* Begins a turn: fills in the constraints in force and the group. */
 struct model_turn model_turn_begin(const struct contract_model *model, const struct contract_command *command);
-/* Finds the rest, once the occurrence is known. */
+/* Fills in the rest of the turn, once the occurrence is known. */
 void model_turn_place(struct contract_model *model, struct model_turn *turn, const char *occurrence);
-/* Stores the report, and counts what has become of the turn. */
+/* Stores the member's stage report, and updates the model's counters for the turn. */
 void model_turn_record(struct contract_model *model, const struct model_turn *turn, bool is_granted);
 uint64_t model_free_group_slots(const struct contract_model *model, const char *group);
 uint64_t model_free_job_slots(const struct contract_model *model, const struct model_turn *turn);
-/* The schedules of the job that have failed or, if `halts` is in force, are absent. The absence of `holder` does not count.
- * 0 for a job that continues on error. */
+/* Counts the job's schedules that have failed or, if `halts` is in force, are absent. The absence of `holder` is
+ * ignored. Returns 0 for a job that continues on error. */
 size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
                        const char *holder);
 bool model_last_attempt_failed(const struct contract_schedule *schedule);
-/* It has a stage, and its last attempt has failed. */
+/* Whether the schedule has a stage and its last attempt failed. */
 bool model_fails_its_stage(const struct contract_schedule *schedule);
 
 struct model_obstacle {
@@ -407,14 +411,16 @@ const char *model_refuse_slots(const struct contract_model *model, const struct 
                                struct contract_answer *answer);
 const char *model_refuse_order(const struct contract_model *model, const struct model_turn *turn,
                                struct contract_answer *answer);
-/* Never NULL. Shows the job's slots and their holders. */
+/* Refuses the turn because of `obstacle`, and puts the job's slots and their holders into `answer`. Returns the code
+ * of the refusal, never NULL. */
 const char *model_wait_in_job(const struct contract_model *model, const struct model_turn *turn, const char *obstacle,
                               struct contract_answer *answer);
 void model_begin_halt(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
-/* The run has lost its slot, which may start a pause and a halt. */
+/* Call when the run has lost its slot. May start a turn pause and a halt. */
 void model_end_turn(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
 void model_end_halt(struct contract_model *model, struct contract_schedule *schedule);
-/* The run has closed its occurrence, which may end its holder's halt in one schedule, or in any of its job. */
+/* Call when the run has closed its occurrence. These may end the halt that its holder caused: the first in one
+ * schedule, the second in every schedule of the job. */
 void model_recover(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
 void model_recover_job(struct contract_model *model, const struct contract_run *run);
 
@@ -472,6 +478,6 @@ void model_put_notifier(struct contract_model *model, const struct contract_comm
 
 const char *model_refuse_rollout(const struct contract_model *model, const struct model_turn *turn,
                                  struct contract_answer *answer);
-void model_join_triggers(struct contract_model *model, const char *id); /* after a declaration has changed something */
+void model_join_triggers(struct contract_model *model, const char *id); /* call after a declaration changed something */
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "contract_model_firings.h"
 
-enum { CONTRACT_PARENTS = 2 }; /* that a schedule can have in a test */
+enum { CONTRACT_PARENTS = 2 }; /* the most parents of one schedule in a test */
 #define CONTRACT_PARALLEL_ALL UINT32_MAX
 
 #define CONTRACT_STAGE_MAX 1000000u
@@ -31,14 +31,14 @@ struct contract_constraints {
 };
 
 struct contract_stage_report {
-    uint64_t epoch;  /* 0: there has been none */
-    int64_t until_s; /* it counts for the rounds that are planned up to then */
+    uint64_t epoch;  /* 0: the member has never reported a stage */
+    int64_t until_s; /* the report is valid for rounds planned up to this time */
     uint32_t stage;
 };
 
 /* What the leader resolved for an acquire with parents. */
 struct contract_parent_facts {
-    bool is_current; /* resolved by the timetables in force */
+    bool is_current; /* the leader used the timetables that are now in force */
     int64_t at_s;
     int64_t instants_s[CONTRACT_PARENTS];
 };
@@ -51,11 +51,11 @@ struct contract_halt {
     int64_t since_wall_ms;
 };
 
-/* What a schedule stores of all this. */
+/* A schedule's stored constraints, and its state as part of a rolling job. */
 struct contract_rolling {
     struct contract_constraints constraints;
     bool is_member;
-    bool is_placeholder; /* then it is a member, too */
+    bool is_placeholder; /* implies is_member */
     bool has_vanished;   /* its agent timed out, and no admin has removed the host since */
     struct contract_halt halt;
     uint64_t pause_end_ms;
@@ -69,7 +69,8 @@ struct contract_rolling {
 
 /* All zero for an unknown schedule. */
 struct contract_rolling contract_model_rolling(const struct contract_model *model, const char *id);
-/* `job` is never empty here, and `parallel` is CONTRACT_PARALLEL_ALL unless something limits it. Percentages are converted to hosts. */
+/* Returns the constraints in force for a schedule. `job` is never empty, `parallel` is CONTRACT_PARALLEL_ALL unless
+ * something limits it, and percentages are converted to numbers of hosts. */
 struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id);
 /* Whether the job tolerates all failures, also those from before it had `on_error: continue`. */
 bool contract_model_continues(const struct contract_model *model, const struct contract_constraints *in_force);

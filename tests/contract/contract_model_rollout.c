@@ -1,4 +1,5 @@
-/* The first 10 s of a job with stages. From feature version 7 on. */
+/* The special rules for the first 10 s of a job with stages, while its hosts are still joining. From feature version
+ * 7 on. */
 #include "contract_model_private.h"
 
 enum { ROLLOUT_MS = 10000 };

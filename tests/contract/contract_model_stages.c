@@ -1,9 +1,10 @@
-/* Whose turn it is within a round: stages, their reports, and the order within a stage. From feature version 6 on. */
+/* Decides which member goes next in a round: stages, stage reports, and the order within a stage. From feature
+ * version 6 on. */
 #include "contract_model_private.h"
 
 #include <string.h>
 
-#define STAGE_LAST UINT32_MAX /* of a member that has none */
+#define STAGE_LAST UINT32_MAX /* the stage of a member that has none */
 
 static uint32_t stage_by(const struct contract_constraints *constraints, const struct contract_stage_report *report)
 {
@@ -18,7 +19,7 @@ static uint32_t stage_of(const struct contract_schedule *member)
     return stage_by(&member->rolling.constraints, &member->rolling.report);
 }
 
-/* NULL: none is kept. */
+/* Returns the newest kept run that counts as an attempt, or NULL. */
 static const struct contract_run *last_attempt(const struct contract_schedule *schedule, bool may_be_live)
 {
     for (size_t i = schedule->n_runs; i > 0; i--) {
@@ -81,7 +82,8 @@ static uint64_t epoch_of_job(const struct contract_model *model, const struct mo
     return epoch;
 }
 
-/* False: the acquire may have waited since it got its stage, and that is outdated or has changed. */
+/* Takes the acquire's stage as the member's report. Returns false if the member must report again: the acquire may
+ * have been waiting since it computed the stage, and the report is outdated or the stage has changed. */
 static bool take_report(const struct contract_model *model, struct model_turn *turn)
 {
     struct contract_stage_report *report = &turn->report;
@@ -139,7 +141,7 @@ static bool is_paused(const struct contract_model *model, const struct contract_
     return model_freeze_of(model, member->id) != NULL && model_live(member) == 0 && !turn->round.is_forced;
 }
 
-/* NULL: it has none. */
+/* Returns the member's record for the round, or NULL. */
 static const struct contract_firing *record_in(struct contract_schedule *member, const struct contract_firing *round)
 {
     char name[CONTRACT_TEXT];
@@ -161,7 +163,7 @@ static bool is_unfinished(const struct contract_model *model, const struct contr
            (model_firing_is(record, "running") || record->is_claimed || is_to_come(model, member, record));
 }
 
-/* No tick has opened the planned round for it. */
+/* Whether the round is a planned one that no tick has opened yet for this member, although the member is present. */
 static bool is_unopened(const struct contract_model *model, const struct contract_schedule *member,
                         const struct model_turn *turn)
 {
@@ -325,7 +327,7 @@ const char *model_refuse_order(const struct contract_model *model, const struct 
     return has_room ? NULL : model_wait_in_job(model, turn, "order", answer);
 }
 
-/* ---- afterwards ---- */
+/* ---- after the decision ---- */
 
 static bool has_lower_stage(const struct contract_model *model, const struct model_turn *turn)
 {

@@ -1,4 +1,4 @@
-/* What opens and closes records: ticks, and the end of a timetable. */
+/* Opens and closes ledger records, on a tick and when a timetable ends. */
 #include "contract_model_private.h"
 
 #include <stdio.h>
@@ -23,7 +23,8 @@ void model_ledger_drop_unasked(const struct contract_model *model, struct contra
     }
 }
 
-/* True when the schedule has been idle for long enough to lapse. */
+/* Notes a missed firing that no host asked for. Returns whether the timetable has been idle for long enough to
+ * lapse. */
 static bool note_idle(struct contract_timetable *timetable, const struct contract_firing *miss)
 {
     if (miss->trigger != 0 || !model_text_equal(miss->reason, "nobody_asked")) {
@@ -131,7 +132,8 @@ static bool has_no_reason_yet(const struct contract_firing *firing)
            !model_firing_is(firing, "missed") && !firing->was_missed;
 }
 
-/* Since feature version 9, an outage costs plain JOB nothing if only its members run. */
+/* Whether an outage can be the reason for the schedule's misses. From feature version 9 on, it can't for a plain JOB
+ * of which only the members run. */
 static bool suffers_outages(const struct contract_model *model, const struct contract_schedule *schedule)
 {
     return model->rules < 9 || !model_is_idle_job(model, schedule->id);
@@ -148,7 +150,8 @@ static void blame_outage(const struct contract_model *model, const struct contra
     }
 }
 
-/* Since feature version 9. For a range, the pause must have begun before its first instant. */
+/* Gives the record the reason `frozen` if the schedule or a parent was paused (from feature version 9 on). For a
+ * range, the pause must have begun before its first instant. */
 static void blame_pause(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing)
 {
@@ -167,7 +170,7 @@ static void blame_pause(struct contract_model *model, struct contract_schedule *
     }
 }
 
-/* A request has made the record before the tick. */
+/* Updates a record that a request created before the tick reached its instant. */
 static void adopt(struct contract_model *model, struct contract_schedule *schedule, const struct contract_tick *tick,
                   struct contract_firing *firing)
 {
@@ -207,7 +210,8 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     model_ledger_settle(model, schedule, model_ledger_add(schedule, &firing));
 }
 
-/* Instants of the gap that were granted have a record of their own. */
+/* Returns how many instants in the tick's gap have their own record. First opens one for each instant in the
+ * occurrence memory. */
 static uint64_t count_accounted(struct contract_model *model, struct contract_schedule *schedule,
                                 const struct contract_tick *tick)
 {
@@ -230,7 +234,8 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
     return n;
 }
 
-/* True: the timetable may lapse, also if the silence is excused. */
+/* Closes a record with its final reason. Returns whether the timetable may lapse; a miss counts as idle even if a
+ * drain or a reboot explains it. */
 static bool close_by_tick(struct contract_model *model, struct contract_schedule *schedule,
                           struct contract_firing *firing)
 {
@@ -288,13 +293,13 @@ static bool close_due(struct contract_model *model, struct contract_schedule *sc
     return is_idle;
 }
 
-/* The misses that it passes may be merged from now on. */
+/* Moves the cursor. The misses that it passes may then be merged into ranges. */
 static void move_cursor(struct contract_schedule *schedule, int64_t next_s)
 {
     for (size_t i = 0; i < schedule->n_firings; i++) {
         struct contract_firing *firing = &schedule->firings[i];
         if (firing->planned_s >= schedule->timetable.next_s) {
-            REQUIRE(!model_firing_is_range(firing)); /* it would hide firings that are yet to come */
+            REQUIRE(!model_firing_is_range(firing)); /* a range ahead of the cursor would hide future firings */
             firing->has_moved = firing->has_moved || firing->planned_s < next_s;
         }
     }

@@ -60,7 +60,7 @@ static size_t length_of_texts(const struct contract_definition *definition)
     return strlen(definition->cron) + strlen(definition->timezone);
 }
 
-/* As the server counts what a declaration can free. */
+/* Returns the bytes that a declaration can free, as the server counts them. */
 static size_t bytes_of_timetable(const struct contract_schedule *schedule)
 {
     return length_of_texts(&schedule->timetable.definition) + 48 * schedule->n_firings;
@@ -147,7 +147,7 @@ bool model_follow(struct contract_model *model, struct contract_schedule *member
     return true;
 }
 
-/* The job's timetable has changed, or is gone. */
+/* Updates the members' copies of the job's timetable, after that has changed or was deleted. */
 static void update_copies(struct contract_model *model, const char *id, bool was_enforced)
 {
     const struct contract_schedule *job = model_schedule(model, id);
@@ -164,7 +164,7 @@ static void update_copies(struct contract_model *model, const char *id, bool was
     }
 }
 
-/* The command as if it spelled the zone like the timetable in force. */
+/* Returns a copy of the command whose zone is spelled as in the timetable in force, if the two differ only in case. */
 static struct contract_command respell(struct contract_model *model, const struct contract_command *command)
 {
     const struct contract_schedule *schedule = model_schedule(model, command->name);
@@ -276,7 +276,7 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
     has_changed = model_inform(model, command, status) || has_changed;
     if (model_text_equal(status, "invalid")) {
         answer->code = "invalid_field";
-        answer->field = "timezone"; /* which the leader lacks */
+        answer->field = "timezone"; /* the leader doesn't know the zone */
     } else if (model_text_equal(status, "capacity")) {
         answer->code = "capacity";
     } else if (model_text_equal(status, "enforced")) {
@@ -317,7 +317,8 @@ bool model_drop_removal(struct contract_model *model, const char *job)
     return false;
 }
 
-/* No test draws a generated id or `@at`, which are exempt. */
+/* Records that an agent has withdrawn the job's last timetable. The server exempts generated ids and `@at`; the
+ * model doesn't, because no test draws them. */
 static void record_removal(struct contract_model *model, const struct contract_command *command, const char *job)
 {
     const struct contract_schedule *plain = model_schedule(model, job);

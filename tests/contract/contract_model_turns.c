@@ -1,4 +1,4 @@
-/* Whose turn it is in a job or a group: slots and pauses. */
+/* The slots and turn pauses of rolling jobs and groups. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -9,7 +9,7 @@ struct pool {
     bool is_group;
 };
 
-/* Whether something that `schedule` has under `group` counts in the pool. */
+/* Whether a grant or a turn pause that `schedule` has in `group` uses a slot of the pool. */
 static bool counts_in(struct pool pool, const struct contract_schedule *schedule, const char *group)
 {
     const char *job = schedule->rolling.constraints.job[0] != '\0' ? schedule->rolling.constraints.job : schedule->id;
@@ -132,14 +132,15 @@ const char *model_wait_in_job(const struct contract_model *model, const struct m
     return show_full(model, (struct pool){.name = job}, &limit, answer);
 }
 
-/* Each host that reboots for another job takes one, or all if its absence could halt this job. */
+/* Returns the job's usable slots. Each host that reboots for another job takes one, or all of them if its absence
+ * could halt this job. */
 static uint64_t slots_of_job(const struct contract_model *model, const struct contract_constraints *in_force)
 {
     uint64_t n_reboots = model_count_reboots(model, in_force->job);
     return n_reboots >= in_force->parallel || (in_force->halts && n_reboots > 0) ? 0 : in_force->parallel - n_reboots;
 }
 
-/* One that does not exist comes with the grant. */
+/* Returns the group. A missing group is shown with one slot, because the grant would create it so. */
 static struct contract_group_answer group_named(const struct contract_model *model, const char *name)
 {
     struct contract_group_answer group = {.group = {.slots = 1}};

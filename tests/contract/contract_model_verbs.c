@@ -1,4 +1,4 @@
-/* Trigger, stop and resume, each for a schedule and all schedules that name it as their job. */
+/* The commands trigger, stop and resume. Each applies to a schedule, and to all schedules that name it as their job. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -27,7 +27,7 @@ static bool is_later(const struct contract_firing *a, const struct contract_firi
     return a->planned_s != b->planned_s ? a->planned_s > b->planned_s : a->trigger > b->trigger;
 }
 
-/* The newest firing that was for all hosts. Its planned_s is 0: there is none. */
+/* Returns the newest firing that was for all hosts. Its planned_s is 0 if there is none. */
 static struct contract_firing newest_round(const struct model_schedules *all)
 {
     struct contract_firing newest = {.planned_s = 0};
@@ -69,7 +69,8 @@ static bool has_key(const struct contract_schedule *schedule, const char *key)
     return false;
 }
 
-/* Those that remain of the round; for a repeat, those that did at first. */
+/* Returns the schedules that still have to run the round. For a repeated request, returns those that the first
+ * request triggered. */
 static struct model_schedules remaining_of(const struct contract_model *model, const struct model_schedules *all,
                                            const struct contract_firing *round, const char *repeated_key)
 {
@@ -127,7 +128,8 @@ static const char *refuse_trigger(const struct contract_model *model, const stru
     return n_open >= CONTRACT_TRIGGERS || model->no_growth ? "capacity" : NULL;
 }
 
-/* Each schedule in turn skips the names that it remembers. */
+/* Takes a trigger number from the token counter. For each target in turn, skips the numbers whose names are in its
+ * occurrence memory. */
 static uint64_t unused_number(struct contract_model *model, const struct model_schedules *targets)
 {
     for (size_t i = 0; i < targets->n && model->rules >= 5;) {
@@ -291,7 +293,8 @@ void model_stop(struct contract_model *model, const struct contract_command *com
 
 /* ---- resume ---- */
 
-/* The newest run that the resume is about; 0: none. That is a failure which holds later stages, or a live grant of the named host. */
+/* Returns the token of the newest run that a resume waives, or 0. That run is a failure that blocks later stages, or
+ * a live grant of the named host. */
 static uint64_t token_to_waive(const struct contract_schedule *schedule, const char *host)
 {
     uint64_t token = 0;

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* For those who only read. */
+/* model_schedule for a const model. */
 static const struct contract_schedule *schedule_of(const struct contract_model *model, const char *id)
 {
     return model_schedule((struct contract_model *)model, id);
@@ -204,7 +204,7 @@ static int compare_numbers(const void *a, const void *b)
     return *left < *right ? -1 : *left > *right;
 }
 
-/* The smallest one that `percent` of all are not above. */
+/* Returns the percentile by the nearest-rank method. */
 static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
 {
     size_t rank = 1;

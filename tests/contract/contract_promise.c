@@ -13,7 +13,7 @@ struct turn { /* one grant */
     bool is_confirmed;
     bool may_be_superseded; /* a late success ends an unconfirmed grant of its occurrence */
     bool has_succeeded;
-    bool halts; /* it has failed, and nothing has lifted that */
+    bool halts; /* the run failed, and its halt has not been lifted */
     char schedule[CONTRACT_TEXT];
     char group[CONTRACT_TEXT];
     char host[CONTRACT_TEXT];
@@ -22,9 +22,9 @@ struct turn { /* one grant */
 struct contract_promise {
     const struct contract_model *model;
     uint64_t now_ms;
-    struct turn *turns; /* by token */
+    struct turn *turns; /* sorted by token */
     size_t n_turns;
-    size_t first; /* those before it neither live nor halt */
+    size_t first; /* the turns before this index are neither live nor halting */
     char complaint[8 * CONTRACT_TEXT];
 };
 
@@ -62,7 +62,8 @@ static bool is_of_job(const struct contract_promise *promise, const struct turn 
 
 /* ---- ends ---- */
 
-/* A schedule remembers the failure of one host. */
+/* Ends a turn as failed. A schedule stores only one halt: a newer failure of the same host replaces it, and a
+ * failure of another host does not. */
 static void end_in_failure(struct contract_promise *promise, struct turn *turn)
 {
     turn->is_live = false;
@@ -135,7 +136,8 @@ static void hear_renewal(struct contract_promise *promise, const struct outcome 
     }
 }
 
-/* The model no longer knows the job of a purged member. */
+/* Whether the turn is of a purged member of `job`. This goes by the id, because the model no longer knows such a
+ * member's job. */
 static bool was_purged_with(const struct contract_promise *promise, const struct turn *turn, const char *job)
 {
     const struct contract_run *runs;
@@ -187,7 +189,8 @@ static bool is_intolerable(const struct contract_promise *promise, const struct 
     return n_failed > job.max_failures && !contract_model_continues(promise->model, &job);
 }
 
-/* `job` NULL: the other jobs of the turn's group. */
+/* Complains if the turn starts although `job` has too many failures. If `job` is NULL, checks the other jobs of the
+ * turn's group. */
 static void check_failures(struct contract_promise *promise, const struct turn *turn, const char *job)
 {
     const struct contract_constraints own = contract_model_in_force(promise->model, turn->schedule);
@@ -221,7 +224,7 @@ static void hear_grant(struct contract_promise *promise, const struct grant_view
     core_take_text(turn.host, grant->holder);
     const struct contract_run *runs;
     size_t n_runs = contract_model_runs(promise->model, turn.schedule, &runs);
-    if (n_runs > 0) { /* or the model has refused it, and the responses differ anyway */
+    if (n_runs > 0) { /* otherwise the model refused the acquire, and the responses differ anyway */
         memcpy(turn.group, runs[n_runs - 1].group, sizeof turn.group);
     }
     const struct contract_constraints declared = contract_model_in_force(promise->model, turn.schedule);

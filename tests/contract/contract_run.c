@@ -10,20 +10,20 @@
 #include <string.h>
 
 #define TOKENS_PER_STEP (CONTRACT_TICK_INSTANTS + 1u) /* a stop may use one for each firing that a tick has opened */
-#define CHECK_EVERY     16u                           /* looks; a check costs as much as the state is large */
+#define CHECK_EVERY     16u /* check the table's invariants in every 16th look, because that reads the whole state */
 
-/* The two that are held against each other. */
+/* The model and the lock table that are being compared. */
 struct pair {
     struct contract_model *model;
     struct contract_core *core;
     uint32_t entry;
     uint64_t looks;
-    uint64_t *token_of_step; /* 0: it was granted none; of the model */
+    uint64_t *token_of_step; /* the token that the model granted in each step; 0: none */
     uint32_t *step_of_token;
     struct contract_tally tally;
-    struct contract_text expected; /* by the model; of the last step */
+    struct contract_text expected; /* the model's output for the last step */
     struct contract_text found;
-    struct contract_text events; /* that the table tells of, while it applies a command */
+    struct contract_text events; /* the table's events during the current command */
 };
 
 static struct pair *pair_open(struct contract_profile profile, size_t n_steps)
@@ -70,7 +70,8 @@ static void advance(struct pair *pair, const struct contract_step *step)
     contract_core_advance(pair->core, &step->time, &pair->found);
 }
 
-/* The number of a token for who got it. A step that was dropped, or is refused now, got one that nobody else has. */
+/* Returns the token that `step` was granted, or `otherwise` if `step` is 0. A step that was dropped, or is refused
+ * in this replay, gets a unique token that is never issued. */
 static uint64_t token_number(const struct pair *pair, uint32_t step, uint64_t otherwise)
 {
     if (step == 0) {
@@ -110,7 +111,7 @@ static void play_command(struct pair *pair, const struct contract_step *step)
     struct contract_text *events = &pair->events;
     if (command.kind == CONTRACT_ACQUIRE) {
         struct contract_command probed = command;
-        probed.has_constraints = false; /* the model probes with the stored ones */
+        probed.has_constraints = false; /* the model's probe uses the stored constraints */
         probed.constraints = (struct contract_constraints){.parallel = 0};
         (void)contract_model_probe(pair->model, &probed, &answer);
         contract_shown_probe(pair->model, &probed, &answer, &pair->expected);
@@ -126,7 +127,7 @@ static void play_command(struct pair *pair, const struct contract_step *step)
     text_add(&pair->found, events->text);
 }
 
-/* False: their answers differ. */
+/* Plays one step on the model and the table. Returns whether their output is equal. */
 static bool pair_play(struct pair *pair, const struct contract_step *step)
 {
     text_clear(&pair->expected);
@@ -164,8 +165,8 @@ static void on_abort(int signal_number)
     siglongjmp(abort_context, 1);
 }
 
-/* An abort inside the table is a difference as well: it is caught. The table may then be in any state, so it is left alone;
- * it is remembered, or it would be taken for a leak. */
+/* An abort inside the table is caught and counts as a difference. The table may then be in any state, so it is not
+ * freed. This list keeps it reachable, so that LeakSanitizer doesn't report it. */
 static struct left_alone {
     struct contract_core *core;
     struct left_alone *next;
@@ -186,7 +187,7 @@ static void catch_aborts(void (*handler)(int))
     (void)sigaction(SIGABRT, &action, NULL);
 }
 
-/* ---- many ---- */
+/* ---- lists of steps ---- */
 
 void contract_steps_close(struct contract_steps *steps)
 {

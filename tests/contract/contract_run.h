@@ -1,4 +1,4 @@
-/* contract_run: plays steps to the lock table and to the model, and says where their answers part. */
+/* contract_run: plays steps on both the lock table and the model, and finds the first step whose responses differ. */
 #ifndef BATON_TESTS_CONTRACT_RUN_H
 #define BATON_TESTS_CONTRACT_RUN_H
 
@@ -14,13 +14,14 @@ struct contract_steps {
 };
 void contract_steps_close(struct contract_steps *steps);
 
-/* Draws steps from the seed for a feature version from 3 on, records each, and plays it. False when the answers to the last one of `steps` differ, or the
- * table aborted in it. What happened is added to `tally`. */
+/* Draws steps from the seed, records them in `steps`, and plays them. The feature version must be at least 3.
+ * Returns false if the responses to the last recorded step differ, or if the table aborted in it. Adds the counts of
+ * what happened to `tally`. */
 bool contract_run_seed(uint64_t seed, struct contract_profile profile, size_t n_steps, struct contract_steps *steps,
                        struct contract_tally *tally);
 
-/* Plays recorded steps from the beginning, until answers differ. `print` gets each step with its answers (NULL: nobody).
- * Gives how many were played, the one that differs included; `are_equal` is set to false by that one. */
+/* Replays recorded steps until the responses differ, and then sets `are_equal` to false. Writes each step and its
+ * responses to `print` unless that is NULL. Returns the number of steps played, including the one that differs. */
 size_t contract_run_play(const struct contract_step *steps, size_t n_steps, FILE *print, bool *are_equal);
 
 #endif

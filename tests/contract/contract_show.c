@@ -20,7 +20,7 @@ void text_clear(struct contract_text *text)
 static void add_bytes(struct contract_text *text, struct contract_piece piece)
 {
     if (piece.len >= sizeof text->text - text->len) {
-        abort(); /* the universe outgrew its paper */
+        abort(); /* CONTRACT_SHOWN_BYTES is too small */
     }
     memcpy(text->text + text->len, piece.base, piece.len);
     text->len += piece.len;

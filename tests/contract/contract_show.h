@@ -1,7 +1,7 @@
-/* contract_show: what was answered, as text.
+/* contract_show: renders responses as text.
  *
- * The model and the lock table are shown in the same words, so that two texts are equal exactly when they say the same, and
- * a person can read where they don't. It knows neither of them. */
+ * The responses of the model and of the lock table use the same format, so the test compares them as strings, and a
+ * person can read the difference. This module depends on neither side. */
 #ifndef BATON_TESTS_CONTRACT_SHOW_H
 #define BATON_TESTS_CONTRACT_SHOW_H
 
@@ -13,15 +13,15 @@ enum { CONTRACT_SHOWN_BYTES = 256 * 1024 }; /* room for all grants, runs and lis
 
 struct contract_text {
     size_t len;
-    char text[CONTRACT_SHOWN_BYTES]; /* terminated */
+    char text[CONTRACT_SHOWN_BYTES]; /* NUL-terminated */
 };
 
-/* Bytes that end where `len` says; `base` is NULL when there are none. */
+/* A string with a length instead of a terminator. `base` is NULL if the value is absent. */
 struct contract_piece {
     const char *base;
     size_t len;
 };
-struct contract_piece piece_of(const char *text); /* "" is none */
+struct contract_piece piece_of(const char *text); /* "" becomes absent */
 
 void text_clear(struct contract_text *text);
 void text_add(struct contract_text *text, const char *words);
@@ -100,7 +100,7 @@ struct contract_shown_freeze {
     bool is_endless;
 };
 
-/* Each is a line, which begins with the title. */
+/* Each of these appends one line, which begins with `title`. */
 void show_lock(struct contract_text *text, const char *title, const struct contract_shown_lock *lock);
 void show_run(struct contract_text *text, const char *title, const struct contract_shown_run *run);
 void show_policy(struct contract_text *text, const char *title, const struct contract_shown_policy *policy);

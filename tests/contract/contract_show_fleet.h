@@ -13,11 +13,11 @@ struct contract_shown_fleet_notes {
     bool has_more;
 };
 
-/* These continue a line. */
+/* These append to the current line. */
 void show_presence(struct contract_text *text, const struct contract_presence *presence);
 void show_fleet_notes(struct contract_text *text, const struct contract_shown_fleet_notes *notes);
 
-/* These are whole lines. */
+/* These append whole lines. */
 void show_host(struct contract_text *text, struct contract_piece name);
 void show_agent(struct contract_text *text, const struct contract_agent *agent);
 void show_notifier(struct contract_text *text, struct contract_piece state);

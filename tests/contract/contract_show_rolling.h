@@ -5,10 +5,10 @@
 #include "contract_model.h"
 #include "contract_show.h"
 
-/* Parts of a line. */
+/* These append to the current line. */
 void show_halt(struct contract_text *text, const struct contract_halt *halt);
 void show_rolling_fields(struct contract_text *text, const struct contract_command *command);
-/* Whole lines. Of the freeze that stands for an obstacle, only scope and actor mean something. */
+/* These append whole lines. An obstacle is passed as a freeze, of which only `scope` and `actor` are used. */
 void show_obstacle(struct contract_text *text, const struct contract_shown_freeze *freeze);
 void show_rolling(struct contract_text *text, const struct contract_rolling *rolling);
 

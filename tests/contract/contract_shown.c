@@ -117,7 +117,7 @@ static void show_freeze_of(const struct contract_model *model, const struct cont
     show_freeze(text, "  freeze", &shown);
 }
 
-/* The objects that the answer holds. */
+/* Renders the grants, runs and other objects in a response. */
 static void show_objects(const struct contract_model *model, const struct contract_command *command,
                          const struct contract_answer *answer, struct contract_text *text)
 {

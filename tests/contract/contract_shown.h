@@ -1,4 +1,4 @@
-/* contract_shown: the model's answers as text; contract_core shows the lock table's. */
+/* contract_shown: renders the model's responses as text. contract_core does the same for the lock table. */
 #ifndef BATON_TESTS_CONTRACT_SHOWN_H
 #define BATON_TESTS_CONTRACT_SHOWN_H
 
@@ -13,7 +13,7 @@ void contract_shown_probe(const struct contract_model *model, const struct contr
 void contract_shown_look(const struct contract_model *model, const struct contract_command *look,
                          struct contract_text *text);
 
-/* A step as a person would write it. */
+/* Renders a step in readable form. */
 void contract_shown_step(const struct contract_step *step, struct contract_text *text);
 
 #endif

@@ -16,7 +16,7 @@ struct chunk {
     size_t len;
 };
 
-/* Does it still fail without the chunk? Then it is dropped. */
+/* Drops the chunk if the list still fails without it, and returns whether it did. */
 static bool drop(struct shrinking *shrinking, struct chunk chunk)
 {
     size_t size = sizeof shrinking->steps[0];
@@ -32,7 +32,7 @@ static bool drop(struct shrinking *shrinking, struct chunk chunk)
     return true;
 }
 
-/* From the end, since what is late depends on what is early. */
+/* Tries to drop each chunk of `len` steps. Starts at the end, because later steps depend on earlier ones. */
 static bool drop_chunks(struct shrinking *shrinking, size_t len)
 {
     bool has_dropped = false;

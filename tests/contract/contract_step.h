@@ -1,5 +1,5 @@
-/* contract_step: what a run is made of. A list of steps says all there is to a run: played again it gives the same, and so
- * does what is left of it when some are dropped. */
+/* contract_step: one step of a test run. The list of steps determines the run completely, so it can be replayed,
+ * also after some steps have been dropped. */
 #ifndef BATON_TESTS_CONTRACT_STEP_H
 #define BATON_TESTS_CONTRACT_STEP_H
 
@@ -7,29 +7,29 @@
 
 enum contract_step_kind {
     CONTRACT_STEP_COMMAND,
-    CONTRACT_STEP_LOOK,   /* at everything that can be read about one schedule, at groups, freezes, lists and numbers */
-    CONTRACT_STEP_RELOAD, /* the table goes on from an image of itself */
+    CONTRACT_STEP_LOOK,   /* reads everything about one schedule, and the groups, freezes, lists and counts */
+    CONTRACT_STEP_RELOAD, /* replaces the table with one loaded from its snapshot */
 };
 
-#define CONTRACT_NO_TOKEN (1ull << 50) /* was never given */
+#define CONTRACT_NO_TOKEN (1ull << 50) /* a fencing token that is never issued */
 
-/* The kind of a run. */
+/* The settings of a test run. */
 struct contract_profile {
     uint32_t rules;  /* the feature version */
-    bool is_rolling; /* it is about rolling jobs, with other schedules and another mix of commands */
+    bool is_rolling; /* test rolling jobs, with other schedules and another mix of commands */
 };
 
-/* Tokens are said by the acquire that got them: were they numbers, dropping one grant would change what all later steps are
- * about. Time is absolute for the same reason. */
+/* A step refers to a fencing token by the id of the acquire step that got it. With literal tokens, dropping one
+ * grant would change the meaning of all later steps. Times are absolute for the same reason. */
 struct contract_step {
     enum contract_step_kind kind;
     struct contract_profile profile; /* the same in all steps of a run */
-    uint32_t id;                     /* 1 … */
-    uint32_t entry;                  /* steps of one entry stand together; each entry begins at its time */
+    uint32_t id;                     /* counts from 1 */
+    uint32_t entry;                  /* the log entry; its steps are consecutive, and it begins at `time` */
     struct contract_entry time;
     struct contract_command
-        command; /* of a look: the schedule, as key a prefix, as holder a filter, as slots a page's limit */
-    uint32_t granted_by[CONTRACT_RENEWALS]; /* step whose grant's token is meant; 0: the command's own number */
+        command; /* in a look: name is the schedule, key a prefix, holder a filter, slots the page size */
+    uint32_t granted_by[CONTRACT_RENEWALS]; /* the step that got the token to use; 0: use the command's token */
 };
 
 #endif

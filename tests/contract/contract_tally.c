@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COUNTED_STEPS 100000u /* fewer don't say whether something happens often enough */
+#define COUNTED_STEPS 100000u /* the minimum counts apply per this many steps */
 
 static void add(struct contract_tally *tally, enum contract_tally_name name, uint64_t n)
 {

@@ -1,16 +1,17 @@
-/* contract_tally: how often what is meant to happen in a run has happened. A run that refuses everything, or grants
- * everything, agrees with any model. */
+/* contract_tally: counts how often each interesting case occurs, and fails the test if one is too rare. Without this
+ * check, a generator whose commands are all refused, or all granted, would pass with almost any model. */
 #ifndef BATON_TESTS_CONTRACT_TALLY_H
 #define BATON_TESTS_CONTRACT_TALLY_H
 
 #include "contract_step.h"
 
-/* In place of a feature version: only these counts apply to rolling runs, and only to them. */
+/* Special values for the table's last column. Rolling tests check only the rows with these values, and other tests
+ * check only the other rows. */
 #define CONTRACT_TALLY_ROLLING 0u
 #define CONTRACT_TALLY_ROUNDS  1u /* from feature version 6 on */
 
-/* X(name, text, least in 100,000 steps, from which feature version on). Keep each at about half of the average or below, or fresh
- * seeds fail by chance. */
+/* X(name, text, minimum per 100,000 steps, first feature version). Keep each minimum at or below about half of the
+ * average, or fresh seeds fail by chance. */
 #define CONTRACT_TALLY_TABLE(X)                                                                                        \
     X(GRANTED, "grants", 5000, 3)                                                                                      \
     X(REPEATED_KEY, "repeats of a key", 60, 3)                                                                         \
@@ -162,9 +163,9 @@ struct contract_tally {
 
 void contract_tally_answer(struct contract_tally *tally, const struct contract_command *command,
                            const struct contract_answer *answer);
-/* What the model counts itself; once, at the end of a run. */
+/* Adds the model's own counters to the tally. Call once, at the end of a test run. */
 void contract_tally_run(struct contract_tally *tally, const struct contract_model *model);
-/* Prints all, and says whether each happened often enough; fewer than 100,000 steps are always enough. */
+/* Prints all counts, and returns whether each reached its minimum. Below 100,000 steps no minimum applies. */
 bool contract_tally_is_enough(const struct contract_tally *tally, struct contract_profile profile);
 
 #endif

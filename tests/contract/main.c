@@ -1,11 +1,12 @@
-/* contract: random commands for the lock table and for a model of the contract, whose answers must be the same.
+/* contract: sends random commands to the lock table and to a reference model, and checks that their responses are
+ * equal.
  *
  *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling] [--no-shrink]
  *
- * VERSION is the cluster feature version: the newest, or an earlier one from 3 on, whose logs must replay as they were applied.
- * With --rolling the commands are about rolling jobs, groups, parents and the verbs, and VERSION is at least 5.
- * A seed whose answers differ is printed, and after it the shortest list of commands that still shows it.
- * Finding that list can take minutes; --no-shrink skips it. */
+ * VERSION is the feature version: the newest, or an earlier one from 3 on, whose logs must still replay unchanged.
+ * With --rolling the commands are about rolling jobs, groups, parents, trigger, stop and resume, and VERSION is at
+ * least 5. For a seed that fails, the program prints the seed and a minimal list of commands that shows the
+ * difference. Finding that list can take minutes; --no-shrink skips it. */
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,7 +17,7 @@
 #include "contract_run.h"
 #include "contract_shrink.h"
 
-#define FAILURES_MAX 3u /* then the run ends early */
+#define FAILURES_MAX 3u /* stop after this many failed seeds */
 
 struct options {
     uint64_t seed;
@@ -50,7 +51,7 @@ static uint64_t fresh_seed(void)
     if (getrandom(&seed, sizeof seed, 0) != (ssize_t)sizeof seed) {
         abort();
     }
-    return seed >> 16; /* easier to type */
+    return seed >> 16; /* a shorter seed is easier to type */
 }
 
 static struct options read_options(int argc, char **argv)
@@ -128,7 +129,7 @@ int main(int argc, char **argv)
     unsigned failures = 0;
     (void)printf("seeds from %" PRIu64 ", %" PRIu64 " of %" PRIu64 " steps\n", options.seed, options.seeds,
                  options.steps);
-    (void)fflush(stdout); /* whatever ends this process, its seeds are known */
+    (void)fflush(stdout); /* so that the seeds are known even if the process crashes */
     for (uint64_t i = 0; i < options.seeds && failures < FAILURES_MAX; i++) {
         struct contract_steps steps = {.steps = NULL};
         if (!contract_run_seed(options.seed + i, profile, options.steps, &steps, &tally)) {

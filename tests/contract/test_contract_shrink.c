@@ -1,5 +1,5 @@
-/* The shortest list is found, also for a table that lies and for one that aborts: a stand-in for lock_table_apply sees to
- * that. */
+/* Tests that shrinking finds a minimal list of steps. A wrapper around lock_table_apply injects a wrong response or
+ * an abort into the table. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -16,12 +16,12 @@
 
 enum { STEPS = 1000, RUN_STEPS = 20000 };
 
-/* ---- a table that isn't right ---- */
+/* ---- a table with an injected fault ---- */
 
 static enum fault {
     FAULT_NONE,
-    FAULT_LIE,   /* a renewal of a second attempt says that it is the first */
-    FAULT_ABORT, /* a freeze can't be deleted */
+    FAULT_LIE,   /* the renewal of a second attempt reports attempt 1 */
+    FAULT_ABORT, /* deleting a freeze aborts */
 } fault;
 
 void __real_lock_table_apply(struct lock_table *table, const struct apply_context *context,
@@ -41,7 +41,8 @@ void __wrap_lock_table_apply(struct lock_table *table, const struct apply_contex
     }
 }
 
-/* What a table that aborted leaves behind is no leak; it keeps some of its pointers packed, where no sanitizer sees them. */
+/* Suppresses leak reports for a table that aborted. It is still reachable, but LeakSanitizer can't follow its packed
+ * pointers. */
 const char *__lsan_default_suppressions(void);
 const char *__lsan_default_suppressions(void)
 {
@@ -57,7 +58,7 @@ static bool differs(void *arg, const struct contract_step *steps, size_t n_steps
     return !are_equal;
 }
 
-/* Runs seeds until one fails, and gives the shortest list of its steps. */
+/* Runs seeds until one fails, and shrinks that seed's steps. */
 static void find_shortest(struct contract_steps *steps)
 {
     struct contract_tally tally = {.steps = 0};
@@ -123,7 +124,7 @@ static void an_abort_is_shown_in_two_steps(void **state)
     contract_steps_close(&steps);
 }
 
-/* ---- lists that fail when some steps are in them ---- */
+/* ---- synthetic lists, which fail if they contain certain steps ---- */
 
 struct needed {
     uint32_t ids[3];
@@ -173,7 +174,7 @@ static void what_is_needed_is_left(void **state)
     }
 }
 
-/* That of two or three steps any one can go, but not all, is seen only when one is tried again. */
+/* Fails if step 1 or step 2 is present. The shrinker can drop either of them, but not both. */
 static bool has_one_of_the_first_two(void *arg, const struct contract_step *steps, size_t n_steps)
 {
     (void)arg;
