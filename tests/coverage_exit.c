@@ -1,4 +1,4 @@
-/* In a build for coverage _exit, by which guards and forked tools end, writes the counts as exit does. */
+/* In a coverage build, makes _exit write the coverage counters as exit does. Guards and forked tools end with _exit. */
 #include <unistd.h>
 
 void __gcov_dump(void);

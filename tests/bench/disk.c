@@ -1,7 +1,8 @@
-/* bench_disk DIRECTORY PROCESSES: what a durable write of 4 KiB takes at best: past the cache, into space that was written before.
+/* bench_disk DIRECTORY PROCESSES: measures the best-case latency of a durable 4 KiB write, with O_DIRECT into blocks
+ * that were written before.
  *
- * The processes meet before each write, and each has a file of its own. Of their times, each from its own call to its return, the
- * one counts that makes a majority: of three, the second fastest. */
+ * Each process has its own file, and all wait at a barrier before each write. The sample is the latency of the
+ * process that completes a majority: of three, the second fastest. */
 #include <err.h>
 #include <fcntl.h>
 #include <pthread.h>
@@ -32,7 +33,7 @@ static int file_prepare(const char *directory, const uint8_t *blocks)
 
 static void write_blocks(struct shared *shared, size_t process, int fd, const uint8_t *block)
 {
-    alarm(PATIENCE_S); /* should another one never come to the barrier */
+    alarm(PATIENCE_S); /* in case another process never reaches the barrier */
     for (off_t i = 0; i < WRITES; i++) {
         (void)pthread_barrier_wait(&shared->barrier);
         uint64_t began_ns = now_ns();

@@ -1,4 +1,5 @@
-/* bench_empty PORT: libmicrohttpd on one thread, which reads each request and answers 200 with nothing, until it is killed. */
+/* bench_empty PORT: a baseline HTTP server. It runs libmicrohttpd on one thread, and gives every request an empty
+ * 200 response until it is killed. */
 #include <arpa/inet.h>
 #include <err.h>
 #include <microhttpd.h>
@@ -11,7 +12,8 @@ static enum MHD_Result answer(void *response, struct MHD_Connection *connection,
                               const char *version, const char *upload, size_t *upload_len, void **context)
 {
     (void)url, (void)method, (void)version, (void)upload;
-    if (*context == NULL || *upload_len > 0) { /* an earlier answer would close the connection */
+    if (*context == NULL || *upload_len > 0) {
+        /* Responding before the whole request is read would close the connection. */
         *context = response;
         *upload_len = 0;
         return MHD_YES;
@@ -32,7 +34,7 @@ int main(int argc, char **argv)
     if (daemon == NULL) {
         err(1, "port %u", port);
     }
-    /* Its own waiting (0.9.75) hangs when a multiple of 128 connections is ready. */
+    /* Poll here, because libmicrohttpd's own loop (0.9.75) hangs when a multiple of 128 connections is ready. */
     struct pollfd ready = {.fd = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd, .events = POLLIN};
     for (;;) {
         MHD_UNSIGNED_LONG_LONG left_ms;

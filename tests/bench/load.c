@@ -1,11 +1,12 @@
-/* bench_load PROTOCOL PORT CONNECTIONS MILLISECONDS RATE [tls]: acquires and releases on 127.0.0.1, and prints what it took.
+/* bench_load PROTOCOL PORT CONNECTIONS MILLISECONDS RATE [tls]: acquires and releases locks on 127.0.0.1, and prints
+ * throughput and latency.
  *
- * RATE 0 is a closed loop: each connection asks again as soon as it has its answer. Else the loop is open: request i is due
- * i / RATE seconds after the start whatever became of the others, and its time counts from then, also while it waits for a free
- * connection. So a server that stands still is charged with every request that it kept from being sent.
+ * RATE 0 is a closed loop: each connection sends its next request as soon as it has a response. Otherwise the loop
+ * is open: request i is due i / RATE seconds after the start, and its latency counts from then, including any wait
+ * for a free connection. This avoids coordinated omission when the server stalls.
  *
- * Connecting isn't measured. The line `begin` is printed behind it and `end` behind the last answer; after each, a byte of
- * standard input or its end is waited for, so that the caller can read the servers' counters. */
+ * Connecting isn't measured. The program prints `begin` after connecting, and `end` after the last response. Each
+ * time it then waits for a byte or EOF on standard input, so that the caller can read the servers' counters. */
 #include "load.h"
 
 #include <arpa/inet.h>
@@ -69,7 +70,7 @@ void client_expect(const struct client *client, bool is_success)
     }
 }
 
-/* Whoever listens on this machine is believed. */
+/* Does the TLS handshake without verifying the certificate, because the server is on loopback. */
 static void client_shake_hands(struct client *client)
 {
     gnutls_certificate_credentials_t credentials;
@@ -90,7 +91,7 @@ static void client_ask(struct client *client, const struct protocol *protocol)
     client_send(client);
 }
 
-/* True when its answer is whole. */
+/* Reads more of the response, and returns whether it is complete. */
 static bool client_hear(struct client *client, const struct protocol *protocol)
 {
     client_receive(client);
@@ -127,7 +128,8 @@ static void load_connect(struct load *load, uint16_t port, bool is_tls)
     load->free[load->n_free++] = client;
 }
 
-/* Sends what is due and has a connection. Returns the nanoseconds until more could be sent; 0: not before an answer, or never. */
+/* Sends the due requests on free connections. Returns the nanoseconds until the next one is due, or 0 if no
+ * connection is free or no request is left. */
 static uint64_t load_ask(struct load *load)
 {
     while (load->n_free > 0) {
@@ -174,7 +176,7 @@ static void load_run(struct load *load)
     }
 }
 
-/* One request of each client that holds its lock, or of each that doesn't, without measuring it. */
+/* Sends one unmeasured request for each client whose `holds` has the given value, and waits for the responses. */
 static void load_turn_over(struct load *load, bool holds)
 {
     for (size_t i = 0; i < load->n_clients; i++) {
@@ -220,11 +222,11 @@ int main(int argc, char **argv)
     uint64_t duration_ns = argument_number(argv[4], MILLISECONDS_MAX) * NS_PER_MS;
     load.rate = argument_number(argv[5], 1000000);
     load.epoll = epoll_create1(0);
-    CHECK(load.epoll >= 0 && prctl(PR_SET_TIMERSLACK, 1) == 0); /* else each request of an open loop is 50 µs late */
+    CHECK(load.epoll >= 0 && prctl(PR_SET_TIMERSLACK, 1) == 0); /* the default slack delays each request by 50 µs */
     while (load.n_clients < connections) {
         load_connect(&load, port, is_tls);
     }
-    load_turn_over(&load, false); /* a connection's first request costs more */
+    load_turn_over(&load, false); /* warm up: a connection's first request is slower */
     meet_caller("begin");
     load.began_ns = now_ns();
     load.end_ns = load.began_ns + duration_ns;

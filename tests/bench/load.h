@@ -1,7 +1,7 @@
-/* load: what the generator (load.c) and the protocols (speak_*.c) know of each other.
+/* load: the interface between the load generator (load.c) and the protocols (speak_*.c).
  *
- * A client is one connection with a lock of its own, which it acquires and releases in turns, one request at a time. Each answer
- * is checked: one that isn't a success ends the program, so that no refusal is ever counted as work. */
+ * A client is one connection with its own lock, which it alternately acquires and releases, one request at a time.
+ * Any response other than a success ends the program, so that no refusal is counted as work. */
 #ifndef BATON_TESTS_BENCH_LOAD_H
 #define BATON_TESTS_BENCH_LOAD_H
 
@@ -10,35 +10,36 @@
 
 #include "base/slice.h"
 
-#define ETCD_LEASE 1 /* granted once, by whoever starts etcd */
+#define ETCD_LEASE 1 /* the lease id; the script that starts etcd grants this lease */
 
 struct client {
-    char name[16];     /* of its lock, and of itself as the holder */
-    bool holds;        /* so its next request releases */
-    uint64_t token;    /* for the protocol … */
-    void *session;     /* … likewise */
-    struct buffer in;  /* what came since the last whole answer, with a zero byte behind it */
-    struct buffer out; /* what `ask` wants sent */
+    char name[16];     /* both the lock's name and the holder's */
+    bool holds;        /* it holds its lock, so its next request is a release */
+    uint64_t token;    /* for the protocol's own use */
+    void *session;     /* for the protocol's own use */
+    struct buffer in;  /* bytes received since the last complete response, NUL-terminated */
+    struct buffer out; /* the bytes to send, written by `ask` */
     int fd;
     gnutls_session_t tls; /* NULL: none */
-    uint64_t due_ns;      /* when its request was to leave; 0: it has none */
+    uint64_t due_ns;      /* when its request was due; 0: no request is pending */
 };
 
 struct protocol {
     const char *name;
     void (*open)(struct client *client); /* may be NULL */
     void (*ask)(struct client *client);
-    bool (*hear)(struct client *client);  /* more is in `in`; true when the answer is whole */
+    bool (*hear)(struct client *client);  /* called when `in` has grown; true if the response is complete */
     void (*close)(struct client *client); /* may be NULL */
 };
 
 extern const struct protocol speak_baton, speak_baton_form, speak_empty, speak_etcd_json, speak_etcd_grpc,
     speak_zookeeper, speak_redis;
 
-/* For a protocol's `open` and `close`: sends `out`; waits for more in `in`. */
+/* Blocking I/O for a protocol's `open` and `close`: the first sends `out`, and the second waits for more bytes in
+ * `in`. */
 void client_send(struct client *client);
 void client_receive(struct client *client);
-/* Ends the program unless the answer `is_success`. */
+/* Ends the program unless `is_success` is true. */
 void client_expect(const struct client *client, bool is_success);
 
 #endif

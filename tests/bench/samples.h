@@ -1,4 +1,4 @@
-/* samples: what the programs that measure share. Every duration is kept, so that percentiles are exact. */
+/* samples: timing helpers for the benchmarks. Every duration is kept, so that percentiles are exact. */
 #ifndef BATON_TESTS_BENCH_SAMPLES_H
 #define BATON_TESTS_BENCH_SAMPLES_H
 
@@ -15,9 +15,10 @@ struct samples { /* zero-initialise */
 
 uint64_t now_ns(void); /* monotonic, and the same in all processes */
 void samples_add(struct samples *samples, uint64_t duration_ns);
-/* Prints a JSON object with count, per_s, p50_ms, p99_ms and max_ms of what took `elapsed_ns` in all, and frees. */
+/* Prints a JSON object with count, per_s, p50_ms, p99_ms and max_ms, and frees the samples. `elapsed_ns` is the
+ * length of the whole measurement. */
 void samples_print(struct samples *samples, uint64_t elapsed_ns);
-/* The number that an argument is; anything else, or a larger one, ends the program. */
+/* Parses a numeric argument. Ends the program if it is not a number, or greater than `most`. */
 uint64_t argument_number(const char *text, uint64_t most);
 
 #endif

@@ -1,5 +1,5 @@
-/* etcd's own protocol: gRPC over HTTP/2 (nghttp2). The two messages are those of its rpc.proto, and so short that each length and
- * each number is one byte. */
+/* etcd's native protocol: gRPC over HTTP/2 (nghttp2). The two request messages follow etcd's rpc.proto and are
+ * encoded by hand. They are so short that each length and each number fits in one byte. */
 #include <nghttp2/nghttp2.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +20,7 @@ enum {
     PUT_VALUE = 2,
     PUT_LEASE = 3,
     DELETE_KEY = 1,
-    ANSWER_COUNT = 2, /* behind the header: `succeeded` of a transaction, `deleted` of a deletion */
+    ANSWER_COUNT = 2, /* the field after the header: `succeeded` of a transaction, `deleted` of a deletion */
 };
 
 struct channel {
@@ -34,7 +34,7 @@ static void put_number(struct buffer *message, uint8_t field, uint8_t number)
     buffer_append(message, (uint8_t[]){field << 3, number}, 2);
 }
 
-/* Returns what end_part wants. */
+/* Begins a length-delimited field. Returns the offset to pass to end_part. */
 static size_t begin_part(struct buffer *message, uint8_t field)
 {
     buffer_append(message, (uint8_t[]){field << 3 | 2, 0}, 2);
@@ -162,7 +162,7 @@ static void grpc_ask(struct client *client)
     collect_frames(client);
 }
 
-/* What etcd's pings want to hear leaves with the next request, which spares both sides a packet. */
+/* Replies to etcd's pings are not sent here but with the next request, which saves a packet. */
 static bool grpc_hear(struct client *client)
 {
     struct channel *channel = client->session;

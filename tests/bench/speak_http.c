@@ -1,4 +1,5 @@
-/* HTTP/1.1: baton with JSON and with forms, the server that answers baton's requests with nothing, and etcd's gateway. */
+/* The HTTP/1.1 protocols: baton with JSON and with forms, bench_empty with baton's requests, and etcd's JSON
+ * gateway. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,7 @@ static void post(struct client *client, const char *folder, const char *name, co
                   strlen(body), body);
 }
 
-/* The body of an answer that is whole, and a success; NULL while some of it is to come. */
+/* Returns the response's body, or NULL if it is incomplete. Ends the program if the status is not a success. */
 static const char *whole_body(const struct client *client)
 {
     static const char stated[] = "\r\nContent-Length: ";
@@ -61,7 +62,7 @@ static bool baton_hear(struct client *client)
     return true;
 }
 
-/* The same requests, but the acquire is a form with the headers that curl sends. */
+/* Like baton_ask, but sends the acquire as a form, with the headers that curl sends. */
 static void form_ask(struct client *client)
 {
     if (client->holds) {

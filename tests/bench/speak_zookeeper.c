@@ -1,5 +1,5 @@
-/* ZooKeeper: a session for each connection, which creates an ephemeral node and deletes it. A packet is its length and then
- * big-endian numbers, and texts behind their lengths. */
+/* ZooKeeper: each connection has a session, which creates and deletes an ephemeral node. A packet consists of its
+ * length, big-endian numbers and length-prefixed strings. */
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,7 +14,7 @@ enum {
     ALL_PERMISSIONS = 31,
     EPHEMERAL = 1,
     ANY_VERSION = -1,
-    ERROR_AT = 16, /* of an answer: behind its length, the request's number and the transaction's */
+    ERROR_AT = 16, /* offset of a response's error code, after the length, request id and transaction id */
 };
 
 static void put_number(struct buffer *packet, int32_t number)
@@ -29,7 +29,7 @@ static void put_text(struct buffer *packet, const char *text)
     buffer_append_slice(packet, slice_of(text));
 }
 
-/* In the place of its first number. */
+/* Writes the packet's length into its first four bytes. */
 static void set_length(struct buffer *packet)
 {
     uint32_t bytes = htonl((uint32_t)(packet->len - sizeof bytes));
@@ -60,16 +60,17 @@ static void send_and_wait(struct client *client)
 
 static void zookeeper_open(struct client *client)
 {
-    /* Length, version, the last transaction seen (two numbers), time-out, no session (two), and its password of no bytes. */
+    /* The connect request: length, version, last transaction seen (64 bits), timeout, session id 0 (64 bits), and an
+     * empty password. */
     const int32_t hello[] = {0, 0, 0, 0, SESSION_MS, 0, 0, 0};
     for (size_t i = 0; i < sizeof hello / sizeof hello[0]; i++) {
         put_number(&client->out, hello[i]);
     }
-    buffer_append(&client->out, &(uint8_t){0}, 1); /* not only to read */
+    buffer_append(&client->out, &(uint8_t){0}, 1); /* readOnly = false */
     send_and_wait(client);
 }
 
-/* Else the session would expire, through the log, while another system is measured. */
+/* Closes the session. Otherwise its expiry would write to ZooKeeper's log while another system is being measured. */
 static void zookeeper_close(struct client *client)
 {
     put_number(&client->out, 0);
@@ -91,7 +92,7 @@ static void zookeeper_ask(struct client *client)
         put_number(packet, ANY_VERSION);
     } else {
         put_text(packet, client->name);
-        put_number(packet, 1); /* rules of access */
+        put_number(packet, 1); /* the number of ACL entries */
         put_number(packet, ALL_PERMISSIONS);
         put_text(packet, "world");
         put_text(packet, "anyone");

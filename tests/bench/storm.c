@@ -75,7 +75,7 @@ static bool response_is_complete(const char *text)
                           : last_chunk != NULL && strstr(last_chunk, "\r\n\r\n") != NULL;
 }
 
-/* False: the socket isn't ready. Any other failure ends the program. */
+/* Returns whether the I/O call succeeded, or false if the socket isn't ready. Any other failure ends the program. */
 static bool has_succeeded(const struct host *host, ssize_t result, const char *what)
 {
     if (result >= 0) {
@@ -148,7 +148,7 @@ static void host_step(struct storm *storm, struct host *host, uint32_t events)
     }
 }
 
-/* The server's certificate isn't verified: that is the hosts' work, and they have processors of their own. Like OpenSSL, a host
+/* The server's certificate isn't verified, because real hosts do that on their own CPUs. Like OpenSSL, each host
  * sends one key share, for X25519. */
 static void host_start_tls(const struct storm *storm, struct host *host)
 {
@@ -186,7 +186,7 @@ static void host_open(struct storm *storm)
     CHECK(epoll_ctl(storm->epoll, EPOLL_CTL_ADD, host->fd, &event) == 0);
 }
 
-/* ---- all of them ---- */
+/* ---- all hosts ---- */
 
 static bool may_open(const struct storm *storm)
 {

@@ -1,7 +1,7 @@
-/* bench_witness: tells when its processor stood still, as those of a virtual machine do while the host runs something else.
+/* bench_witness: reports stalls of its CPU, such as when a hypervisor runs another virtual machine.
  *
- * It sleeps a millisecond at a time, and is to be run with real-time priority, so that no other process can be why it wakes late.
- * Prints a line for each time that it did: when that began and ended, in seconds since 1970. Ends with its input. */
+ * The program sleeps for 1 ms at a time. Run it with real-time priority, so that no other process can delay it. For
+ * each late wake-up it prints the start and end of the stall in Unix seconds. It exits when standard input ends. */
 #include <poll.h>
 #include <stdio.h>
 #include <time.h>

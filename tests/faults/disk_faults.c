@@ -1,17 +1,17 @@
-/* A disk that fails once, at a chosen call: preloaded into a real batond (LD_PRELOAD), it stands before the system calls
- * that change the data directory, and counts them over all threads.
+/* Injects one disk failure at a chosen call. Loaded into a real batond with LD_PRELOAD, this library intercepts the
+ * system calls that change the data directory, and counts them across all threads.
  *
- * A call has a name: "OPERATION FILE NUMBER", say "sync log/highest 2": the second sync of that file. Operations are write,
- * sync, rename (FILE is the new name), unlink, and log, which is a durable write to the log, by threads or by kernel AIO.
- * Numbers in FILE are shown as #, so that a name means the same in every run.
+ * A call is named "OPERATION FILE NUMBER": "sync log/highest 2" is the second sync of that file. The operations are
+ * write, sync, rename (FILE is the new name), unlink, and log, which is a durable write to the log, by threads or by
+ * kernel AIO. Numbers in FILE are shown as #, so that a name means the same in every run.
  *
- *   DISK_FAULTS_DIR    the data directory, absolute; nothing else is looked at
- *   DISK_FAULTS_AT     the call that fails; without it none does
- *   DISK_FAULTS_ERRNO  how; 0: a log write is short; -9: the process is killed before it
- *   DISK_FAULTS_TRACE  a file that gets a line for each call, "! " before the one that failed
- *   DISK_FAULTS_DELAY  a file with a number: each sync, and each log write by threads, takes so many milliseconds longer
+ *   DISK_FAULTS_DIR    the absolute path of the data directory; other files are ignored
+ *   DISK_FAULTS_AT     the name of the call that fails; if unset, none fails
+ *   DISK_FAULTS_ERRNO  the errno; 0: a log write is short; -9: the process is killed before the call
+ *   DISK_FAULTS_TRACE  a file that gets a line for each call, with "! " before the one that failed
+ *   DISK_FAULTS_DELAY  a file with a delay in milliseconds for each sync, and each log write by threads
  *
- * With kernel AIO the write itself takes place, and its completion says that it failed. */
+ * With kernel AIO the write itself takes place, and only its completion reports the failure. */
 #include <ctype.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -158,7 +158,7 @@ static void delay(void)
     (void)nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, NULL);
 }
 
-/* ---- what stands before libc and libaio ---- */
+/* ---- the intercepted functions of libc and libaio ---- */
 
 ssize_t pwrite(int fd, const void *base, size_t len, off_t offset)
 {

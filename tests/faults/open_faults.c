@@ -1,5 +1,5 @@
-/* A file system that hangs, for LD_PRELOAD: opening OPEN_FAULTS_PATH blocks while the file OPEN_FAULTS_GATE exists. The gate
- * gets a byte when somebody waits at it. */
+/* Simulates a hung file system, for LD_PRELOAD: opening OPEN_FAULTS_PATH blocks while the file OPEN_FAULTS_GATE
+ * exists. A blocked call sets that file's size to one byte, so that a test can see it waiting. */
 #undef _FORTIFY_SOURCE /* it would define open */
 #include <fcntl.h>
 #include <poll.h>

@@ -1,5 +1,5 @@
-/* A backup's file (docs/internals/storage-format.md). It is refused with a place within it, or read to its end, and the backup of what was read
- * makes the same lock table again. */
+/* Fuzzes the reader of backup files (docs/internals/storage-format.md). The reader must either reject the input,
+ * with an offset inside it, or read it to the end. A backup of the resulting lock table must load to the same table. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* What a follower passes on in one turn of its loop, as the leader gets it: each operation that is taken fits into a log entry and
- * is applied, and the follower gets an outcome that answers it. */
+/* Fuzzes the batch of operations that a follower forwards to the leader. Each accepted operation must fit into a log
+ * entry, and applying it must give the follower an outcome that matches the command. */
 #include "base/limits.h"
 #include "codec/entry.h"
 #include "codec/frame.h"

@@ -1,4 +1,5 @@
-/* The file of `baton agent`, read as YAML and as a crontab, is refused, with one of its lines or as a whole, or taken; then every job has a command and a next firing. */
+/* Fuzzes the configuration file of `baton agent`, as YAML and as a crontab. A rejection must name the file, and may
+ * name one of its lines. In an accepted file, every job must have a command and a next firing. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,7 +30,8 @@ static void check_jobs(const struct config *config)
     }
 }
 
-/* "PATH:LINE: reason" or "PATH: reason"; a line has one byte at least. */
+/* Checks that the error is "PATH:LINE: reason" or "PATH: reason". LINE is bounded by the input's length, because
+ * each line takes at least one byte. */
 static void check_complaint(const char *why, const char *path, size_t len)
 {
     size_t path_len = strlen(path);
@@ -39,7 +41,7 @@ static void check_complaint(const char *why, const char *path, size_t len)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
-    static char path[64]; /* in memory; opened anew by each reader */
+    static char path[64]; /* of a memfd, which each config_load opens again */
     static int file = -1;
     char why[CONFIG_WHY_BYTES] = "";
     if (file < 0) {
@@ -52,7 +54,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         CHECK(file >= 0 && snprintf(path, sizeof path, "/proc/self/fd/%d", file) > 0);
     }
     if (len > 0 && memmem(bytes, len, "include", strlen("include")) != NULL) {
-        return 0; /* it would read this machine's files */
+        return 0; /* an include would read real files */
     }
     CHECK(ftruncate(file, 0) == 0 && pwrite(file, bytes, len, 0) == (ssize_t)len);
     for (enum config_format format = CONFIG_YAML; format <= CONFIG_SYSTEM_CRONTAB; format++) {

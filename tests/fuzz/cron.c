@@ -1,5 +1,5 @@
-/* A timetable's line is refused with a reason, or taken. Then its firings, in places whose clocks change, are the same from wherever
- * one looks for them, and in UTC they are the minutes that the calendar says. */
+/* Fuzzes the cron parser. An expression is rejected with a reason, or accepted. Its firings must then be the same
+ * from any starting point of the search, also in zones with DST. In UTC they must match a plain calendar check. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -28,7 +28,7 @@ static void check_firings(const struct cron *cron, const struct zone *zone)
     for (int i = 0; i < FIRINGS && cron_next(cron, zone, after_s, &next_s); i++) {
         int64_t again_s;
         bool is_clock_change =
-            zone_offset(zone, next_s - 1) != zone_offset(zone, next_s); /* a skipped time fires there */
+            zone_offset(zone, next_s - 1) != zone_offset(zone, next_s); /* a time that DST skips fires at the change */
         CHECK(next_s > after_s &&
               (is_clock_change || cron->kind != CRON_REPEATING || (cron->seconds >> next_s % MINUTE_S & 1)));
         CHECK(cron_next(cron, zone, next_s - 1, &again_s) && again_s == next_s);
@@ -49,7 +49,8 @@ static bool is_shown(const struct cron *cron, time_t at_s)
            (cron->either_day ? by_day || by_weekday : by_day && by_weekday);
 }
 
-/* tests/unit/client/shared/time/test_cron_grammar.c and test_cron_calendar.c have models of the others. */
+/* Whether the expression uses only classic cron syntax. The extensions are checked against models in
+ * tests/unit/client/shared/time/test_cron_grammar.c and test_cron_calendar.c. */
 static bool is_classic(const struct cron *cron)
 {
     return cron->seconds == 1 && !cron->has_offsets && !cron->last_workday &&

@@ -1,5 +1,5 @@
-/* A log entry is refused with a reason, or taken within its memory. Then it is encoded to an entry that is the same, and a lock
- * table applies it, with an outcome that answers each command. */
+/* Fuzzes the decoder of log entries. An entry is rejected with a reason, or decoded within its memory limit. It must
+ * then survive a round trip, and a lock table must apply each command with a matching outcome. */
 #include "fuzz.h"
 #include "logged.h"
 #include "newest.h"

@@ -1,5 +1,5 @@
-/* Any text is an environment file. Its variables are well-formed, a message never quotes it, and writing the variables out again
- * in quotes gives a file with the same values and no warning. */
+/* Fuzzes the parser of environment files. The variables must be well-formed, and no message may quote the file.
+ * Writing the variables out in quotes must give a file with the same values and no warning. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,11 +17,11 @@ static void check_variables(const struct words *variables)
         size_t len = strspn(variable, NAME_CHARACTERS);
         CHECK(len > 0 && variable[len] == '=' && strspn(variable, "0123456789") == 0);
         CHECK(strncmp(variable, "BATON_", strlen("BATON_")) != 0);
-        CHECK(words_get(variables, variable) == variable + len + 1); /* each name once */
+        CHECK(words_get(variables, variable) == variable + len + 1); /* no name occurs twice */
     }
 }
 
-/* No message has an @, so one that does has quoted the file. */
+/* The parser's own texts contain no @, so an @ in a message was quoted from the file. */
 static void check_warnings(const struct environment_file *file)
 {
     CHECK(file->warnings.count <= ENVIRONMENT_FILE_LINE_WARNINGS_MAX);
@@ -32,7 +32,7 @@ static void check_warnings(const struct environment_file *file)
     }
 }
 
-/* As a shell reads it: single quotes, and "'" for a single quote. */
+/* Writes the variable in shell syntax: in single quotes, with '"'"' for a single quote in the value. */
 static void write_exported(FILE *out, const char *variable)
 {
     const char *equals = strchr(variable, '=');

@@ -1,5 +1,5 @@
-/* A form, as the body of an acquire and of a renewal. It is refused with one line of text, or becomes a command that fits a
- * log entry. That command is applied twice, and each outcome is one line of text too. */
+/* Fuzzes form bodies of an acquire and of a renewal. A form is rejected with one line of text, or becomes a command
+ * that fits into a log entry. That command is applied twice, and each response must be one line of text too. */
 #include <string.h>
 
 #include "api/api.h"
@@ -71,7 +71,7 @@ static void check_form(const char *path, struct slice body)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
     const struct slice body = {.base = bytes, .len = len};
-    if (len <= LIMIT_BODY_BYTES && urlencoded_begins(body)) { /* request.c has the other bodies */
+    if (len <= LIMIT_BODY_BYTES && urlencoded_begins(body)) { /* request.c fuzzes the other bodies */
         check_form("/locks/a", body);
         check_form("/locks/a/renew", body);
     }

@@ -1,5 +1,5 @@
-/* The body of a frame; its kind is the first byte. It is refused with a reason, or taken within its memory, and then encoded to
- * a body that is taken, too, and is the same. */
+/* Fuzzes the frame decoder. The first byte is the frame's kind, and the rest is its body. The body is rejected with
+ * a reason, or decoded within its memory limit, and must then survive a round trip. */
 #include "codec/frame.h"
 #include "fuzz.h"
 
@@ -32,7 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     struct frame frame;
     struct error_text text = {{0}};
     if (len == 0 || frame_limit(bytes[0]) == 0 ||
-        len - 1 > frame_limit(bytes[0])) { /* peer lets none of these through */
+        len - 1 > frame_limit(bytes[0])) { /* the peer module rejects these before decoding */
         return 0;
     }
     enum error error = decode((enum frame_kind)bytes[0], (struct slice){bytes + 1, len - 1}, &arena, &frame, &text);

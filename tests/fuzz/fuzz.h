@@ -1,7 +1,8 @@
-/* fuzz: one target a file, each a function that libFuzzer calls with inputs that it makes up, and replay.c with those that are
- * kept here. A target hands them to the code that ships and CHECKs what must hold for any bytes.
+/* fuzz: each file is one fuzz target. libFuzzer calls it with generated inputs, and replay.c with the stored ones. A
+ * target passes the input to production code, and CHECKs what must hold for any bytes.
  *
- * Where the real bytes carry a checksum, a zero in its place stands for the right one: else no input would get past it. */
+ * Where a format has a checksum, the target replaces a zero there with the correct value. Otherwise almost no input
+ * would pass the checksum test. */
 #ifndef BATON_TESTS_FUZZ_FUZZ_H
 #define BATON_TESTS_FUZZ_FUZZ_H
 

@@ -1,6 +1,9 @@
-/* A stranger at the port of a member, or where a member dials. The first byte says which, and what the member knows; then come frames:
- * kind, length of the body in two bytes, body; with kind 0 the bytes as they are. Whatever is said, who hasn't the cluster key is never
- * taken for a member, and nobody keeps a connection without a handshake. */
+/* Fuzzes the peer handshake: the input is what a stranger sends to a member. The first byte selects which side
+ * dials, whether the member has a cluster key, and whether it is bootstrapping. Frames follow, each with a kind, a
+ * two-byte length and a body. Kind 0 sends the body as raw bytes.
+ *
+ * A peer without the cluster key must never be accepted as a member, and a connection without a handshake must be
+ * closed. */
 #include <string.h>
 
 #include "base/limits.h"
@@ -83,7 +86,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     if ((how & KEYED) != 0) {
         CHECK(raw.closed && !is_up && member.terms_seen == 0 && !was_told(&member, " asks\n"));
     } else {
-        /* No event tells that a founding handshake is done: the hello that answers it does. */
+        /* A completed bootstrap handshake emits no event. The only sign is the hello that the member sends back. */
         bool was_answered = (how & IS_DIALLED) == 0 && raw.received.len > 0;
         CHECK(is_up || raw.closed || was_answered || (how & IS_FOUNDING) != 0);
     }

@@ -1,5 +1,5 @@
-/* What a node that wants to join was answered: two bytes for the status, and the body. Whoever was asked may have said it, or anything
- * between. It is refused with a reason, or names a member. */
+/* Fuzzes the parser of the response to a node's join request, which the server or anything in between may have sent.
+ * The input is a two-byte status and the body. It must be rejected with a reason, or name a member. */
 #include "api/api.h"
 #include "fuzz.h"
 

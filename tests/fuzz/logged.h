@@ -1,10 +1,11 @@
-/* logged: an entry as it comes out of the log. */
+/* logged: the round trip of a log entry through its encoding. */
 #ifndef BATON_FUZZ_LOGGED_H
 #define BATON_FUZZ_LOGGED_H
 
 #include "codec/entry.h"
 
-/* It is the same: encoded again, it has the same bytes. What it points to is in `bytes` and `arena`. */
+/* Encodes and decodes the entry, and checks that the copy encodes to the same bytes. Returns the copy, which points
+ * into `bytes` and `arena`. */
 static inline struct entry entry_logged(const struct entry *entry, struct buffer *bytes, struct arena *arena)
 {
     struct entry logged;

@@ -1,11 +1,11 @@
-/* newest: a lock table that has the newest rules, for whatever commands there are. */
+/* newest: opens a lock table at the newest feature version, so that it accepts every kind of command. */
 #ifndef BATON_FUZZ_NEWEST_H
 #define BATON_FUZZ_NEWEST_H
 
 #include "core/lock_table.h"
 #include "core/model/feature_version.h"
 
-/* Its first entry is `context`'s. */
+/* `context` describes the table's first entry, which raises the feature version. */
 static inline struct lock_table *newest_table_open(const struct apply_context *context)
 {
     const struct command raise = {.kind = COMMAND_RULES, .rules = {.version = rules_version_newest()}};

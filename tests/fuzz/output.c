@@ -1,8 +1,9 @@
-/* A job's output leaves the same screen however it is split. Its excerpt is printable text that fits and never shows a secret,
- * also when the secret's end is overwritten.
+/* Fuzzes the handling of a job's output. The screen must be the same however the output is split into writes. The
+ * excerpt must be printable, fit its buffer and never show a secret, even if the secret's end is overwritten.
  *
- * The first byte of an input is the room for the excerpt. The second says how much of the secret is overwritten. If it is 0xff,
- * the screen is also nearly full before the output, so that a short input makes the ring wrap; that is slow, and therefore rare. */
+ * The input's first byte is the size of the excerpt's buffer. The second says how much of the secret is overwritten.
+ * If it is 0xff, the screen also starts nearly full, so that a short input makes the ring wrap; that is slow, and
+ * therefore rare. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -62,7 +63,7 @@ static void check_excerpt(const struct screen *screen, size_t size)
     free(text);
 }
 
-/* No earlier output may keep the next writer's secret from being masked. */
+/* Checks that a secret from the next writer is masked, whatever output came before it. */
 static void check_overwritten_secret(struct screen *screen, size_t backspaces)
 {
     char text[sizeof "***|"];

@@ -1,4 +1,5 @@
-/* In place of libFuzzer: runs the inputs of the folders that are named, each in memory of exactly its length. */
+/* A main function that replaces libFuzzer: runs the target on every file in the given folders. Each input gets a
+ * buffer of exactly its length, so that a sanitizer sees overruns. */
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +17,7 @@ static void replay(const char *folder, const char *name)
     uint8_t *bytes = malloc(len);
     rewind(file);
     CHECK((bytes != NULL || len == 0) && fread(bytes, 1, len, file) == len && fclose(file) == 0);
-    (void)fprintf(stderr, "%s\n", path); /* the last one is the one that fails */
+    (void)fprintf(stderr, "%s\n", path); /* after a crash, the last path printed is the cause */
     (void)LLVMFuzzerTestOneInput(bytes, len);
     free(bytes);
 }

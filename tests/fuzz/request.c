@@ -1,6 +1,8 @@
-/* A request: METHOD TARGET [KEY] on the first line, the body behind it; KEY stands for the headers Idempotency-Key and Last-Event-ID.
- * It is refused with a problem, or taken. What then is to be proposed fits a log entry, comes out of it the same, and is applied
- * twice; each outcome is answered in JSON. */
+/* Fuzzes the parser of API requests. The input's first line is METHOD TARGET [KEY], and the rest is the body. KEY is
+ * used for the headers Idempotency-Key and Last-Event-ID.
+ *
+ * A request is rejected with a 4xx response, or accepted. The command of a write must fit into a log entry and
+ * survive a round trip. It is applied twice, and each response must be valid JSON. */
 #include <jansson.h>
 #include <string.h>
 
@@ -12,7 +14,7 @@
 
 enum { PAIRS = 8 };
 
-/* Up to the next `end`, or all; `rest` goes on behind it. */
+/* Returns the bytes before the next `end`, or all of them, and advances `rest` past the delimiter. */
 static struct slice take(struct slice *rest, char end)
 {
     const uint8_t *at = memchr(rest->base, end, rest->len);
@@ -22,7 +24,7 @@ static struct slice take(struct slice *rest, char end)
     return taken;
 }
 
-/* `flags` are jansson's. */
+/* Checks the response's status and JSON body. `flags` are passed to json_loadb. */
 static void check_answer(const struct api_answer *answer, size_t flags)
 {
     json_t *body = json_loadb((const char *)answer->body.base, answer->body.len, JSON_REJECT_DUPLICATES | flags, NULL);
@@ -35,7 +37,7 @@ static void check_outcome(const struct api_request *request, const struct outcom
     struct api_answer answer;
     CHECK(outcome_answers(outcome, &request->command));
     if (request->route == API_MEMBER_ADD && outcome->code == OUTCOME_DONE) {
-        return; /* answered with the whole cluster */
+        return; /* this response shows the whole cluster, which the target lacks */
     }
     api_answer_init(&answer);
     if (request->route == API_HEARTBEAT && outcome->code == OUTCOME_DONE) {
@@ -122,14 +124,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         input.idempotency_key = input.last_event_id = line;
         input.n_idempotency_keys = 1;
     }
-    if (input.body.len > api_body_limit(input.method, input.path)) { /* http lets none of these through */
+    if (input.body.len > api_body_limit(input.method, input.path)) { /* the http module rejects these first */
         return 0;
     }
     arena_init(&arena, LIMIT_REQUEST_BYTES);
     api_answer_init(&answer);
     if (!api_parse(&input, &arena, &request, &answer)) {
         CHECK(answer.status >= 400 && answer.status < 500);
-        check_answer(&answer, JSON_ALLOW_NUL); /* it quotes what it refuses */
+        check_answer(&answer, JSON_ALLOW_NUL); /* the error may quote a NUL from the request */
     } else if (api_route_kind(request.route) == API_KIND_WRITE) {
         complete(&request, &arena);
         check_proposed(&request);

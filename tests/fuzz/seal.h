@@ -1,4 +1,4 @@
-/* seal: a checksum that the input left out, as fuzz.h says. */
+/* seal: fills in a checksum that the input left as zero. See fuzz.h. */
 #ifndef BATON_FUZZ_SEAL_H
 #define BATON_FUZZ_SEAL_H
 

@@ -1,5 +1,6 @@
-/* Records of the log, as docs/internals/storage-format.md has them but without their padding, in the segments 1 and 2 that they name. A start
- * refuses them with a reason and changes nothing, or goes on with a log that the next start finds again. */
+/* Fuzzes the loading of the WAL. The input is a series of records (docs/internals/storage-format.md) without
+ * padding, each written to the segment that it names, 1 or 2. Startup must either fail with a reason and change
+ * nothing, or succeed with a log that the next startup finds again. */
 #include <string.h>
 
 #include "../unit/server/storage/member.h"
@@ -19,7 +20,7 @@ enum {
 
 static struct world world;
 static struct member *member;
-static struct world_image *image; /* of a node that has started once */
+static struct world_image *image; /* the disk of a node that has started once */
 static struct storage_owner owner;
 
 static void make_image(void)
@@ -34,7 +35,7 @@ static void make_image(void)
     image = world_save(&world);
 }
 
-/* Returns the chain of the next record. */
+/* Fills in the record's missing checksums, and returns the chain value for the next record. */
 static uint64_t seal_record(uint8_t *record, size_t payload, uint64_t chain)
 {
     seal(record + AT_CHAIN, chain);
@@ -78,7 +79,7 @@ static void write_log(struct slice input)
     }
 }
 
-/* A checksum of the entries that a start has found, and of where they begin. */
+/* Returns a checksum of the entries that startup loaded, and of their first index. */
 static uint64_t found_log(void)
 {
     struct storage_loaded loaded;

@@ -1,10 +1,11 @@
-/* The chunks of a snapshot, each behind its length in two bytes. They are refused with a reason, or make a sound lock table, whose
- * own snapshot makes the same table again; and as time passes the two stay the same. */
+/* Fuzzes the snapshot loader. The input is a series of chunks, each with a two-byte length prefix. It is rejected
+ * with a reason, or gives a lock table whose invariants hold. That table's own snapshot must load to an equal table,
+ * and the two must stay equal as time advances. */
 #include "codec/snapshot.h"
 #include "base/limits.h"
 #include "fuzz.h"
 
-enum { DEADLINES = 4 }; /* that are waited for */
+enum { DEADLINES = 4 }; /* time is advanced to this many of the table's deadlines */
 
 static void check_same(struct lock_table *a, struct lock_table *b)
 {

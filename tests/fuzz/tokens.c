@@ -1,5 +1,5 @@
-/* The file of --tokens is refused with a reason, or taken; then its lines, read again, are the same tokens, so that reading the file
- * anew locks nobody out. */
+/* Fuzzes the parser of the --tokens file. A file is rejected with a reason, or accepted. Parsing its lines again
+ * must give the same API tokens, so that a reload locks no client out. */
 #include "auth/tokens.h"
 #include "fuzz.h"
 

@@ -1,5 +1,5 @@
-/* contract_dump: what the server's tables say of the contract, as JSON on standard output; compare.py holds it against
- * openapi/baton.yaml. Names in these tables hold nothing that JSON would have to escape. */
+/* contract_dump: prints the server's API tables as JSON, which compare.py checks against openapi/baton.yaml. No name
+ * in these tables needs JSON escaping. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -82,7 +82,7 @@ static void print_codes(void)
     printf("],\n");
 }
 
-/* The refusals of core: what a command can be answered, beside being done. */
+/* Prints the error codes that the lock table can return for a command. */
 static void print_outcomes(void)
 {
     static const char *const outcomes[] = {
@@ -97,7 +97,7 @@ static void print_outcomes(void)
     printf("]\n");
 }
 
-/* What is behind `before` in the next line of `text`; takes the line off. */
+/* Removes the next line from `text`, checks that it starts with `before`, and returns the rest of the line. */
 static struct slice take_line(struct slice *text, const char *before)
 {
     const uint8_t *end = memchr(text->base, '\n', text->len);
@@ -111,7 +111,8 @@ static struct slice take_line(struct slice *text, const char *before)
     return line;
 }
 
-/* `text` is one event: its kind, and its data with the members that every event of this kind has. */
+/* Prints the kind and the data of the server-sent event in `text`. The data has the fields that every event of this
+ * kind has. */
 static void print_event(struct slice text, bool has_id, const char *separator)
 {
     if (has_id) {

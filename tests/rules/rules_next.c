@@ -1,6 +1,7 @@
-/* Rules as a later version might have them, for a second build of batond that differs in nothing else: version 11 has a
- * longer default margin, and setting a policy needs it; 1 to 10 are as they ship. tests/e2e/test_rules.py runs both builds in one cluster. Linked
- * before the core library, whose own feature_version.c then isn't taken. */
+/* Simulates a future feature version 11, for a second build of batond that differs in nothing else. Version 11 has a
+ * longer default margin, and setting a policy requires it; versions 1 to 10 are unchanged. tests/e2e/test_rules.py
+ * runs both builds in one cluster. This file is linked before the core library, so it replaces that library's
+ * feature_version.c. */
 #include "core/model/feature_version.h"
 
 #include "base/limits.h"

@@ -1,8 +1,9 @@
-/* Holds a lock in the background, and tells what becomes of it, a line at a time:
+/* Holds a lock with background renewal, and prints one line for each change:
  *
  *   hold ENDPOINTS HOLDER SCHEDULE TTL_MS [observe|wait]
  *
- * wait: for the lock, up to a minute. "granted TOKEN", then "EVENT LEFT_MS" each; ends with "released STATUS CODE" when its standard input does. */
+ * With `wait`, it waits up to a minute for the lock. It prints "granted TOKEN", and then "EVENT LEFT_MS" for each
+ * event. When standard input ends, it releases the lock and prints "released STATUS CODE". */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

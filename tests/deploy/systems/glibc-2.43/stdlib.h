@@ -1,4 +1,4 @@
-/* The same as string.h, for bsearch. */
+/* Gives bsearch the const-preserving return type that it has from glibc 2.43 on. See string.h in this folder. */
 #pragma GCC system_header
 #include_next <stdlib.h>
 
