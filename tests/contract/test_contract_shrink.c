@@ -90,7 +90,7 @@ static size_t count_kind(const struct contract_steps *steps, enum contract_kind 
 
 /* A second attempt needs a policy that allows one, and a first attempt that is over. That makes four steps, with one more if
  * the first attempt does not expire by itself, and one more if the policy that was drawn names a group. */
-static void a_lie_is_shown_in_four_steps(void **state)
+static void a_wrong_response_shrinks_to_four_steps(void **state)
 {
     (void)state;
     struct contract_steps steps = {.steps = NULL};
@@ -111,7 +111,7 @@ static void a_lie_is_shown_in_four_steps(void **state)
     contract_steps_close(&steps);
 }
 
-static void an_abort_is_shown_in_two_steps(void **state)
+static void an_abort_shrinks_to_two_steps(void **state)
 {
     (void)state;
     struct contract_steps steps = {.steps = NULL};
@@ -152,7 +152,7 @@ static struct contract_step *make_steps(void)
     return steps;
 }
 
-static void what_is_needed_is_left(void **state)
+static void shrinking_keeps_only_the_needed_steps(void **state)
 {
     (void)state;
     static const struct needed cases[] = {
@@ -181,7 +181,7 @@ static bool has_one_of_the_first_two(void *arg, const struct contract_step *step
     return n_steps > 0 && steps[0].id <= 2;
 }
 
-static void one_of_several_is_enough(void **state)
+static void shrinking_keeps_one_of_two_sufficient_steps(void **state)
 {
     (void)state;
     struct contract_step *steps = make_steps();
@@ -193,10 +193,10 @@ static void one_of_several_is_enough(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_is_needed_is_left),
-        cmocka_unit_test(one_of_several_is_enough),
-        cmocka_unit_test(a_lie_is_shown_in_four_steps),
-        cmocka_unit_test(an_abort_is_shown_in_two_steps),
+        cmocka_unit_test(shrinking_keeps_only_the_needed_steps),
+        cmocka_unit_test(shrinking_keeps_one_of_two_sufficient_steps),
+        cmocka_unit_test(a_wrong_response_shrinks_to_four_steps),
+        cmocka_unit_test(an_abort_shrinks_to_two_steps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
