@@ -1,7 +1,7 @@
-/* calls: the functions that the `baton` program finds replaced. Its call of NAME goes to os_NAME.
+/* calls: the functions that are replaced in the `baton` program at link time. A call of NAME goes to os_NAME.
  *
- * CMakeLists.txt reads this list. A call that waits, reads a clock or reaches another process must be added here: otherwise it
- * acts on the real machine. */
+ * CMakeLists.txt reads this list. A call that waits, reads a clock or reaches another process must be added here:
+ * otherwise it acts on the real machine. */
 #ifndef BATON_FLEET_OS_CALLS_H
 #define BATON_FLEET_OS_CALLS_H
 
@@ -34,7 +34,7 @@
 #include "run/job/tree.h"
 #include "run/output/relay.h"
 
-/* What _FORTIFY_SOURCE may call instead. */
+/* With _FORTIFY_SOURCE, the compiler may call these in place of read, recv and poll. */
 ssize_t __read_chk(int fd, void *bytes, size_t len, size_t room);
 ssize_t __recv_chk(int fd, void *bytes, size_t len, size_t room, int flags);
 int __poll_chk(struct pollfd *fds, nfds_t count, int timeout_ms, size_t room);

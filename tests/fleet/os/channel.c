@@ -98,7 +98,8 @@ int os_timerfd_create(int clock, int flags)
     return descriptor_add(&alarm->file);
 }
 
-/* The only absolute timer waits for a step of the wall clock, which never comes. */
+/* The program's only absolute timer detects steps of the wall clock. The simulation never signals a step, so that timer
+ * never fires. */
 int os_timerfd_settime(int fd, int flags, const struct itimerspec *time, struct itimerspec *before)
 {
     struct alarm *alarm = (struct alarm *)descriptor_get(fd, &alarm_kind);
@@ -111,7 +112,7 @@ int os_timerfd_settime(int fd, int flags, const struct itimerspec *time, struct 
     return 0;
 }
 
-/* ---- signalfd: it gets all blocked signals ---- */
+/* ---- signalfd: the mask is ignored, and all blocked signals are delivered ---- */
 
 static short signals_events(const struct file *file, const struct os_process *process)
 {
@@ -147,14 +148,14 @@ static ssize_t signals_read(void *bytes)
 
 struct datagram {
     struct datagram *next;
-    int fd; /* a real descriptor that goes with it; -1: none */
+    int fd; /* a real descriptor that is passed with the data; -1: none */
     size_t len;
     char bytes[];
 };
 
 struct end {
     struct file file;
-    struct end *peer; /* NULL: it is closed */
+    struct end *peer; /* NULL: the other end is closed */
     struct datagram *received;
     bool is_at_end; /* the peer sends nothing more */
 };

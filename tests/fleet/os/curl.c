@@ -10,14 +10,14 @@
 
 /* A multi handle. */
 struct pool {
-    uint64_t kept[LISTENERS_MAX]; /* the node's `boots` if a connection to it is kept; else 0 */
+    uint64_t kept[LISTENERS_MAX]; /* by node: its `boots` if a connection to it is kept alive; else 0 */
     CURLMsg message;
 };
 
 /* An easy handle. */
 struct transfer {
     struct os_process *process;
-    struct transfer *next; /* of its process */
+    struct transfer *next; /* the next transfer of the same process */
     /* options */
     char *url;
     char *body;
@@ -146,7 +146,7 @@ static void transfer_read(struct transfer *transfer, struct packet *packet)
     }
 }
 
-/* When it has something to do without a packet. */
+/* Returns when the transfer must next be advanced even if no packet arrives: to connect, or to time out. */
 static uint64_t transfer_due_ns(const struct transfer *transfer)
 {
     uint64_t total_ns = transfer->total_ms != 0 ? transfer->began_ns + (uint64_t)transfer->total_ms * SIM_MS : FOREVER;
@@ -238,7 +238,7 @@ static void transfer_set_pointer(struct transfer *transfer, CURLoption option, v
     transfer->private_data = option == CURLOPT_PRIVATE ? pointer : transfer->private_data;
 }
 
-/* Options that make no difference here are accepted. */
+/* Options that don't matter to the simulation are accepted and ignored. */
 CURLcode os_curl_easy_setopt(CURL *easy, CURLoption option, ...)
 {
     struct transfer *transfer = easy;
@@ -280,7 +280,7 @@ CURLcode os_curl_easy_getinfo(CURL *easy, CURLINFO info, ...)
     return code;
 }
 
-/* The program uses it for webhooks, and to probe whether a node speaks TLS. */
+/* The program calls this only for webhooks, and to probe whether a node speaks TLS. */
 CURLcode os_curl_easy_perform(CURL *easy)
 {
     struct transfer *transfer = easy;

@@ -43,7 +43,7 @@ short descriptor_events(const struct os_process *process, int fd)
     return file != NULL ? file->kind->events(file, process) : 0;
 }
 
-/* NULL: the process has no such real descriptor. */
+/* Returns the slot that tracks the real descriptor `fd`, or NULL. */
 static int *real_find(struct os_process *process, int fd)
 {
     for (int i = 0; i < REAL_FDS_MAX; i++) {
@@ -72,11 +72,11 @@ struct interest {
 /* Edge-triggered interests behave as level-triggered ones, which only adds wake-ups. */
 struct epoll {
     struct file file;
-    int end; /* above the highest descriptor that was ever added */
+    int end; /* one more than the highest descriptor that was ever added */
     struct interest interests[SIMULATED_FDS];
 };
 
-/* EPOLLIN and its like have the values of POLLIN and its like. */
+/* The EPOLL* flags have the same values as the POLL* flags. */
 static uint32_t interest_events(const struct epoll *epoll, const struct os_process *process, int fd)
 {
     const struct interest *interest = &epoll->interests[fd];
@@ -228,7 +228,7 @@ int os_fcntl(int fd, int command, ...)
     return command == F_GETFL ? O_RDWR : 0;
 }
 
-/* Only a crontab line with standard input needs it. */
+/* Not simulated: the program calls dup2 only for a crontab line with standard input. */
 int os_dup2(int from, int to)
 {
     (void)from, (void)to;

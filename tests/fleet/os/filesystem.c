@@ -12,7 +12,8 @@ static int fail_as_missing(void)
     return -1;
 }
 
-/* Whether the path is /proc/PID or below it. `*process` is NULL if there is none; `*rest` is what follows the number. */
+/* Whether the path is /proc/PID or below it. Sets `*process`, to NULL if there is no such process, and `*rest` to the
+ * text after the number. */
 static bool is_process_path(const char *path, const struct os_process **process, char **rest)
 {
     static const char top[] = "/proc/";
@@ -34,7 +35,7 @@ static void await_disk(const char *path)
     }
 }
 
-/* Simulated processes run as root, so the files belong to root, whoever runs the tests. */
+/* Simulated processes run as root, so files are reported as root's, whichever user runs the tests. */
 static int give_to_root(int result, struct stat *status)
 {
     status->st_uid = 0;
@@ -63,14 +64,14 @@ int os_access(const char *path, int mode)
     return is_program_path(path) ? os_stat(path, &(struct stat){0}) : access(path, mode);
 }
 
-/* The standard streams are regular files, so the program writes its log without a thread. */
+/* The standard streams are reported as regular files, so that the program writes its log without a thread. */
 int os_fstat(int fd, struct stat *status)
 {
     *status = (struct stat){.st_mode = fd <= STDERR_FILENO ? S_IFREG : S_IFSOCK};
     return fd < SIMULATED_FDS ? 0 : give_to_root(fstat(fd, status), status);
 }
 
-/* NULL: that file has no id of the machine. */
+/* Returns the machine id or boot id that the file at `path` holds, or NULL for any other path. */
 static const char *machine_id_in(const char *path)
 {
     if (strcmp(path, "/etc/machine-id") == 0 || strcmp(path, "/sys/class/dmi/id/product_uuid") == 0) {

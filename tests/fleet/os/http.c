@@ -1,4 +1,5 @@
-/* http/http.h over the simulated network, in place of libmicrohttpd. It has no limits, and a client takes every byte at once. */
+/* Implements http/http.h over the simulated network, in place of libmicrohttpd. There are no limits, and clients never
+ * read slowly. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -10,7 +11,7 @@ enum { PAIRS_MAX = 16 };
 
 struct exchange {
     struct listener *listener;
-    struct exchange *next; /* of its listener */
+    struct exchange *next; /* the next exchange of the same listener */
     struct connection *connection;
     struct packet *request; /* the slices point into it */
     struct slice method;
@@ -23,7 +24,7 @@ struct exchange {
     uint64_t arrived_ns;
     bool is_gone;
     bool is_streaming;
-    struct sim_event *ending; /* frees it */
+    struct sim_event *ending; /* the scheduled event that frees the exchange */
     void (*gone)(void *arg);
     void *gone_arg;
     struct exchange_stream stream;
@@ -133,7 +134,7 @@ uint64_t exchange_deferred_ms(const struct exchange *exchange)
     return 0;
 }
 
-/* ---- life ---- */
+/* ---- opening and closing ---- */
 
 static void exchange_free(struct exchange *exchange)
 {
@@ -296,7 +297,7 @@ void exchange_answer_large(struct exchange *exchange, unsigned status, const str
     buffer_close(body);
 }
 
-/* ---- the server: the service is given none, and so never calls these ---- */
+/* ---- stubs: the service gets no http_server here, and so never calls these ---- */
 
 int64_t http_certificate_expiry_s(const struct http_server *server)
 {

@@ -1,5 +1,5 @@
-/* run/job/job.h without processes: a thread plays the guards, and the scenario says how long the command takes and how it ends.
- * A command dies at once with the process that started it. */
+/* Implements run/job/job.h without processes. A thread acts as the guards, and the scenario decides how long the
+ * command takes and how it ends. A command dies at once with the process that started it. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,17 +9,17 @@
 
 /* Times are on the machine's boot clock. */
 struct job {
-    struct job *next; /* of its process */
+    struct job *next; /* the next job of the same process */
     struct os_command command;
     pthread_t guard;
-    int fd; /* readable once it has ended */
+    int fd; /* becomes readable once the job has ended */
     uint64_t began_ns;
     uint64_t exit_ns;
     uint64_t deadline_ns;
     uint64_t kill_after_ns;
-    uint64_t grace_ns; /* the stop signal comes so long before the deadline */
-    uint64_t limit_ns; /* of max_runtime */
-    int signal;        /* that it was asked to die of; 0: none */
+    uint64_t grace_ns; /* the stop signal is sent this long before the deadline */
+    uint64_t limit_ns; /* when max_runtime is reached */
+    int signal;        /* the signal that was sent to the command; 0: none */
     bool is_stopped;
     bool is_changed;
     bool has_ended;
@@ -48,7 +48,8 @@ static void job_end(struct job *job, enum job_end end)
     os.options.hooks.command_end(&job->command, end == JOB_EXITED ? OS_COMMAND_EXITED : OS_COMMAND_STOPPED);
 }
 
-/* The command may take until its SIGKILL to die. After a freeze, that has passed. */
+/* Stops the command, which exits after its `stop_ms` or at its SIGKILL, whichever is first. If the machine was frozen,
+ * the time for SIGKILL may already have passed. */
 static void job_stop_as(struct job *job, enum job_end end)
 {
     uint64_t killed_ns = MIN(now_ns(), job_stop_ns(job)) + job->kill_after_ns;
@@ -59,7 +60,8 @@ static void job_stop_as(struct job *job, enum job_end end)
     job_end(job, end);
 }
 
-/* After a freeze, several may be due. The guards run first. */
+/* After the machine was frozen, several of these may be due at once. The guards' limits then win over the command's own
+ * exit. */
 static void job_check(struct job *job)
 {
     if (job->signal != 0) {

@@ -8,18 +8,18 @@
 
 #define FOREVER UINT64_MAX
 
-/* Descriptors below this are simulated, and each process has its own. The real ones of that range are kept open, so that regular
- * files get higher numbers. */
+/* Descriptors below SIMULATED_FDS are simulated, and each process has its own. The real descriptors in that range are
+ * kept open, so that regular files get higher numbers. */
 enum { SIMULATED_FDS = 256, REAL_FDS_MAX = 16 };
 
 struct os_thread;
 
 struct os_process {
     struct machine *machine;
-    struct os_process *next; /* on its machine */
+    struct os_process *next; /* the next process on the same machine */
     pid_t pid;
     pid_t parent; /* 0: the scenario started it, or the parent has exited */
-    bool is_run;  /* an agent started it */
+    bool is_run;  /* a `baton run` that an agent started */
     bool has_exited;
     int status;
     char **arguments;
@@ -27,7 +27,7 @@ struct os_process {
     struct os_program program;
     struct os_thread *threads;
     struct job *jobs;
-    const char *relayed; /* the output of its last command with a relay; NULL: the usual line */
+    const char *relayed; /* the output of its last command with a relay; NULL: a default line */
     struct transfer *transfers;
     struct web *web;
     void *globals;
@@ -43,7 +43,7 @@ struct os_process {
 struct os {
     struct os_options options;
     struct rng rng;
-    struct os_process *process; /* whose thread runs; NULL: the scenario's code */
+    struct os_process *process; /* the process whose thread is running; NULL while the scenario's code runs */
 };
 extern struct os os;
 
@@ -65,11 +65,12 @@ struct os_thread *thread_start(struct os_process *process, void *(*run)(void *co
  * clock ends. `is_ready` may be NULL, and is also called from outside the thread. */
 void thread_wait(bool (*is_ready)(void *context), void *context, uint64_t timeout_ns);
 
-/* Has the waiting threads check their conditions. Whoever changes what a condition depends on calls it. */
+/* Makes the machine's waiting threads recheck their conditions. Call it after changing anything that a condition
+ * depends on. */
 void machine_notify(struct machine *machine);
 
 void threads_thaw(struct os_process *process);
-void threads_end(struct os_process *process); /* not from one of them */
+void threads_end(struct os_process *process); /* must not be called from one of those threads */
 _Noreturn void thread_leave(void);            /* stops the calling thread for good */
 
 /* ---- process.c ---- */
@@ -93,9 +94,9 @@ struct file {
 
 void descriptors_open(void);
 int descriptor_add(struct file *file);
-struct file *descriptor_get(int fd, const struct file_kind *kind); /* NULL: it is not of that kind */
+struct file *descriptor_get(int fd, const struct file_kind *kind); /* NULL if `fd` is not of that kind */
 short descriptor_events(const struct os_process *process, int fd);
-int descriptor_track_real(int fd); /* returns it */
+int descriptor_track_real(int fd); /* returns `fd` */
 void descriptors_close(struct os_process *process);
 
 /* ---- job.c ---- */

@@ -9,7 +9,7 @@
 #define RETRANSMIT_NS (700 * SIM_MS)
 #define GIVE_UP_NS    (60 * SIM_S)
 
-/* What is under way to one side. */
+/* The packets in flight to one side of a connection. */
 struct direction {
     struct connection *connection;
     struct endpoint receiver; /* zero: closed, or the node has no request yet */
@@ -19,11 +19,11 @@ struct direction {
 
 struct connection {
     struct machine *machine;
-    uint64_t boots; /* of the machine when it was opened */
+    uint64_t boots; /* the machine's boot count when the connection was opened */
     struct listener *listener;
     struct direction to[2];
-    uint64_t blocked_ns; /* since when; 0: it is not */
-    bool is_broken;      /* all is lost, and each side gets a reset */
+    uint64_t blocked_ns; /* since when the route has been blocked; 0: it is open */
+    bool is_broken;      /* all packets are lost, and each side gets a reset */
     bool loses_response;
 };
 
@@ -95,7 +95,7 @@ static void connection_free_if_unused(struct connection *connection)
     free(connection);
 }
 
-/* What the node's kernel does with a packet while its process has no request on this connection. */
+/* Acts as the node's kernel, for a packet on a connection that has no request yet. */
 static void node_accept(struct connection *connection, struct packet *packet)
 {
     bool is_running = connection->listener->node->running;
@@ -123,7 +123,7 @@ bool connection_was_reset(const struct connection *connection)
     return packet != NULL && packet->kind == PACKET_RESET && !route_is_blocked(connection);
 }
 
-/* How long the first packet has to wait. 0: it arrives. */
+/* Returns how long the first packet has to wait, or 0 if it can be delivered now. */
 static uint64_t direction_delay_ns(const struct direction *direction)
 {
     struct connection *connection = direction->connection;
@@ -139,7 +139,8 @@ static uint64_t direction_delay_ns(const struct direction *direction)
     return is_paused ? MIN(node->busy_until - os_now_ns(), RETRANSMIT_NS) : 0; /* a pause may end early */
 }
 
-/* `event` stays set meanwhile, so that no receiver frees the connection. */
+/* Delivers the packets that are due. `event` stays set during the loop, so that a receiver can't free the
+ * connection. */
 static void direction_deliver(void *arg)
 {
     struct direction *direction = arg;

@@ -11,16 +11,16 @@ enum { LISTENERS_MAX = 3 };
 
 /* A node's HTTP port. It stands in for http/http.h's server. */
 struct listener {
-    struct sim_node *node; /* nothing arrives while it is paused, and connections are refused while it does not run */
+    struct sim_node *node; /* nothing arrives while the node is paused; connections are refused while it is down */
     void (*request)(void *arg, struct exchange *exchange);
     void *arg;
     struct exchange *exchanges; /* private */
 };
 
-/* Makes it reachable as http://NAME:PORT, by its node's name. */
+/* Makes the listener reachable as http://NAME:PORT, where NAME is its node's name. */
 void listener_add(struct listener *listener);
 
-/* Its process has died: resets its connections, and calls it back no more. */
+/* Call this when the node's process has died. Resets the listener's connections, without further callbacks for them. */
 void listener_reset(struct listener *listener);
 
 struct os_response {
@@ -50,7 +50,7 @@ struct packet {
     struct packet *next;
     enum packet_kind kind;
     unsigned status;
-    uint64_t arrived_ns; /* in the receiver's kernel, if the route is open */
+    uint64_t arrived_ns; /* when the packet reaches the receiver's kernel, if the route is open */
     size_t len;
     char bytes[]; /* NUL-terminated */
 };
@@ -69,11 +69,14 @@ struct listener *listener_find(const char *url); /* NULL: no node has that name 
 struct connection *connection_open(struct machine *machine, struct listener *listener, struct endpoint client);
 void connection_send(struct connection *connection, enum side from, enum packet_kind kind, unsigned status,
                      struct slice bytes);
-bool connection_was_reset(const struct connection *connection); /* by the client, which the node has yet to read */
-/* That side gets nothing more, and must not use the connection again. The other one is reset after what is under way. */
+/* Whether the client has sent a reset that the node has yet to read. */
+bool connection_was_reset(const struct connection *connection);
+/* Closes one side, which receives nothing more and must not use the connection again. The other side gets a reset after
+ * the packets in flight. */
 void connection_close(struct connection *connection, enum side side);
 
-/* http.c: a request has arrived. Owns it. Sets `*node` before it calls the listener. */
+/* In http.c. Handles a request that has arrived, and takes ownership of it. Sets `*node` before it calls the
+ * listener. */
 void exchange_open(struct listener *listener, struct connection *connection, struct packet *request,
                    struct endpoint *node);
 

@@ -7,7 +7,7 @@ enum { RNG_STREAM = 100 };
 
 struct os os;
 
-static FILE *log_file; /* `stdout` is a simulated process's while one runs */
+static FILE *log_file; /* the real stdout; `stdout` is redirected while a simulated process runs */
 
 void os_init(const struct os_options *options)
 {

@@ -19,9 +19,9 @@
 struct machine {
     char name[16];           /* in the log */
     char host[16];           /* its host name */
-    int64_t skew_ms;         /* of its wall clock */
-    unsigned loss_per_mille; /* of the responses that it should get */
-    const char *hung_path;   /* calls for paths that begin with it wait until it is NULL again */
+    int64_t skew_ms;         /* the offset of its wall clock from the true time */
+    unsigned loss_per_mille; /* the share of responses to this machine that are lost */
+    const char *hung_path;   /* file calls on paths with this prefix block until it is NULL again */
     bool is_on;
     bool is_frozen;
     bool is_cut_off;
@@ -37,20 +37,21 @@ struct machine {
 /* What a command that baton starts will do if nothing stops it. */
 struct os_command {
     uint64_t duration_ms;
-    uint64_t stop_ms; /* from a stop signal to its end */
+    uint64_t stop_ms; /* how long the command takes to exit after a stop signal */
     int exit_code;
     const char *output; /* a check's standard output; NULL: none */
-    uint64_t id;        /* the scenario's */
+    uint64_t id;        /* for the scenario's own use */
 };
 
 enum os_command_end { OS_COMMAND_EXITED, OS_COMMAND_STOPPED, OS_COMMAND_KILLED };
 
 struct os_hooks {
     bool (*has_program)(const struct machine *machine, const char *name);
-    /* False: there is no such program. */
+    /* Fills in `command` for a command that starts. Returns false if there is no such program. */
     bool (*command_begin)(struct machine *machine, char *const *words, char *const *environment,
                           struct os_command *command);
-    /* Called when its duration is over. It may change the command; false lets it run for that duration once more. */
+    /* Called when the command's duration is over. The hook may change the command. If it returns false, the command
+     * runs for `duration_ms` more. */
     bool (*command_may_exit)(struct os_command *command);
     void (*command_end)(const struct os_command *command, enum os_command_end end);
     /* A request to a URL that is not a node's. `body` is NULL for a GET. Returns the HTTP status. */
@@ -74,9 +75,10 @@ struct os_program {
     const char *const *arguments; /* NULL-terminated, beginning with "baton" */
     const char *const *environment;
     bool captures_output;
-    struct buffer *copies[2]; /* unless NULL, they get what it and its children write to stdout and stderr */
-    uint64_t slack_ms;        /* each time-out of poll lasts so much longer */
-    /* Called outside the process, unless NULL. `status` is as from waitpid. `output` is NUL-terminated. */
+    struct buffer *copies[2]; /* optional buffers for the stdout and stderr of the process and its children */
+    uint64_t slack_ms;        /* added to every timeout of poll */
+    /* Optional. Called outside the process when it has exited. `status` is as from waitpid. `output` is
+     * NUL-terminated. */
     void (*exited)(void *context, int status, const char *output);
     void *context;
 };
@@ -88,15 +90,16 @@ pid_t machine_spawn(struct machine *machine, const struct os_program *program);
 void machine_signal(struct machine *machine, pid_t pid, int number);
 void machine_signal_all(struct machine *machine, int number);
 
-/* One of the `baton run` processes that an agent has started, chosen by `draw`. 0: there is none. */
+/* Returns one of the `baton run` processes that an agent has started, picked by the random number `draw`, or 0 if there
+ * is none. */
 pid_t machine_find_run(const struct machine *machine, uint64_t draw);
 
-/* Asks a process for one of its monitoring pages. `*body` is set once it has responded, and is then the caller's. False: the
- * process serves no pages. */
+/* Requests a monitoring page from a process. `*body` is set once the process has responded, and the caller then owns
+ * it. Returns false if the process serves no pages. */
 bool machine_request_page(struct machine *machine, pid_t pid, const char *path, char **body);
 
 void machine_power_on(struct machine *machine);
-void machine_power_off(struct machine *machine);              /* its peers are not told */
-void machine_freeze(struct machine *machine, bool is_frozen); /* its clocks go on */
+void machine_power_off(struct machine *machine);              /* the other ends of its connections are not notified */
+void machine_freeze(struct machine *machine, bool is_frozen); /* the machine's clocks keep running */
 
 #endif

@@ -1,6 +1,7 @@
-/* Processes, their signals, and the power of their machines. A process runs the `baton` program, or plays an on_failure command.
+/* Processes, their signals, and the power of their machines. A process runs the `baton` program, or simulates an
+ * on_failure command.
  *
- * The memory of a process that is killed is not freed: a seed has its own real process. */
+ * The memory of a killed process is not freed, because each seed runs in a real process of its own. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -76,7 +77,7 @@ static void strings_free(char **strings)
     free((void *)strings);
 }
 
-/* The program may reorder its arguments. */
+/* main() gets a copy of the argument array, because the program may reorder it. */
 static void *process_main(void *context)
 {
     struct os_process *process = context;
@@ -157,7 +158,8 @@ void os_process_raise_file_limit(void)
 {
 }
 
-/* The agent goes on without its `baton-detached` process, which only logs and runs on_failure. */
+/* fork always fails. The agent then goes on without its `baton-detached` process, which only logs and runs
+ * on_failure. */
 pid_t os_fork(void)
 {
     errno = ENOSYS;
@@ -200,7 +202,8 @@ static void children_orphan(const struct os_process *parent)
     }
 }
 
-/* It stays a zombie until its parent has waited for it. Not from one of its threads. */
+/* Ends the process, which stays a zombie until its parent has waited for it. Must not be called from one of its
+ * threads. */
 static void process_end(struct os_process *process, int status)
 {
     struct machine *machine = process->machine;

@@ -1,7 +1,7 @@
-/* Threads as coroutines, and their clocks. A thread runs as one event of the world, and no time passes meanwhile.
+/* Threads as coroutines, and their clocks. A thread runs within one simulator event, so no time passes while it runs.
  *
- * A context starts a thread on its stack. Further switches use _longjmp, which needs no system call. */
-#undef _FORTIFY_SOURCE /* it rejects a jump to another stack */
+ * setcontext starts a thread on its own stack. Later switches use _longjmp, which needs no system call. */
+#undef _FORTIFY_SOURCE /* the fortified longjmp rejects a jump to another stack */
 
 #include <errno.h>
 #include <link.h>
@@ -25,7 +25,7 @@ enum { STACK_BYTES = 1 << 20, GUARD_BYTES = 64 << 10, LOCALS_BYTES = 256 };
 
 struct os_thread {
     struct os_process *process;
-    struct os_thread *next; /* of its process, or in the pool */
+    struct os_thread *next; /* the next thread of the same process, or in the pool */
     void *(*run)(void *context);
     void *context;
     jmp_buf registers;
@@ -33,10 +33,10 @@ struct os_thread {
     bool has_started;
     char *stack;
     char locals[LOCALS_BYTES]; /* its _Thread_local variables */
-    struct sim_event *event;   /* that resumes it */
+    struct sim_event *event;   /* the scheduled event that resumes the thread */
     bool (*is_ready)(void *context);
     void *wait_context;
-    bool is_due; /* but its machine is frozen */
+    bool is_due; /* the thread should run, but its machine is frozen */
     bool is_detached;
     bool has_ended;
 };
@@ -45,12 +45,12 @@ struct os_thread {
 extern char __start_process_data[], __stop_process_data[];
 
 static struct {
-    jmp_buf registers; /* of the world's loop */
+    jmp_buf registers; /* those of the simulator's event loop */
     void *fake_stack;
     const void *stack;
     size_t stack_bytes;
     struct os_thread *running;
-    struct os_thread *pool; /* ended threads, for their stacks */
+    struct os_thread *pool; /* ended threads, kept to reuse their stacks */
     void *first_globals;
     char *locals;
     size_t locals_bytes;
@@ -64,8 +64,8 @@ static size_t globals_bytes(void)
     return (size_t)((uintptr_t)__stop_process_data - (uintptr_t)__start_process_data);
 }
 
-/* Not memcpy, which AddressSanitizer would stop at the gaps between variables. It runs at each switch between processes, where
- * UBSan's checks of each word would dominate the run time. */
+/* This avoids memcpy, because AddressSanitizer would report the red zones between the variables. UBSan is off too: the
+ * copy runs at each switch between processes, and checking each word would dominate the run time. */
 __attribute__((no_sanitize("address", "undefined"))) static void globals_copy(volatile uint64_t *to,
                                                                               const uint64_t *from)
 {
@@ -74,7 +74,8 @@ __attribute__((no_sanitize("address", "undefined"))) static void globals_copy(vo
     }
 }
 
-/* The first object is the program. */
+/* Finds the program's thread-local storage. dl_iterate_phdr visits the main program first, so this stops after one
+ * object. */
 static int locals_find(struct dl_phdr_info *info, size_t size, void *context)
 {
     (void)size;
@@ -217,7 +218,7 @@ void machine_notify(struct machine *machine)
     }
 }
 
-/* ---- life ---- */
+/* ---- starting and ending ---- */
 
 _Noreturn void thread_leave(void)
 {
@@ -319,7 +320,8 @@ int os_pthread_join(pthread_t handle, void **result)
     return 0;
 }
 
-/* All coroutines are one real thread, for which a mutex that is not recursive is busy as well. */
+/* All coroutines share one real thread, so a blocking lock would deadlock. trylock fails on a held non-recursive mutex
+ * even in the same thread, so this polls with it. */
 int os_pthread_mutex_lock(pthread_mutex_t *mutex)
 {
     while (pthread_mutex_trylock(mutex) != 0) {
@@ -328,7 +330,7 @@ int os_pthread_mutex_lock(pthread_mutex_t *mutex)
     return 0;
 }
 
-/* Signals go to the process, whose mask is that of its first thread. */
+/* Does nothing. Signals are delivered to the process, which has only the mask of its first thread. */
 int os_pthread_sigmask(int how, const sigset_t *set, sigset_t *before)
 {
     (void)how;
@@ -336,7 +338,7 @@ int os_pthread_sigmask(int how, const sigset_t *set, sigset_t *before)
     return before != NULL ? sigemptyset(before) : 0;
 }
 
-/* ---- clocks and chance ---- */
+/* ---- clocks and random numbers ---- */
 
 uint64_t machine_boot_ns(const struct machine *machine)
 {

@@ -1,4 +1,4 @@
-/* agent/monitor/web.h without a socket: the scenario asks for one page at a time. */
+/* Implements agent/monitor/web.h without a socket. The scenario requests one page at a time. */
 #include <stdlib.h>
 
 #include "os/kernel.h"
@@ -8,7 +8,7 @@ struct web {
     int fd;
     web_answer *answer;
     void *context;
-    const char *path; /* of the request; NULL: none */
+    const char *path; /* the path of the waiting request; NULL: none */
     char **body;
 };
 
