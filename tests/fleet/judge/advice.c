@@ -1,19 +1,19 @@
-/* Promise 5, the way out. Once the fault is repaired, the command after "Next:" clears the problem as printed. And `resume
- * --halt` says so if a dead host's lock will halt the job later. */
+/* Promise 5, for the advice. Once the fault is repaired, the command after "Next:" clears the problem when run as
+ * printed. And `resume --halt` warns if a dead host's lock will halt the job later. */
 #include <string.h>
 
 #include "chances.h"
 #include "verdict.h"
 
-/* The text of a cause may have a duration, so it is no part of a problem's identity. */
+/* The cause's text is not compared, because it may contain a duration that changes between probes. */
 static bool finding_equals(const struct finding *a, const struct finding *b)
 {
     return b != NULL && strcmp(a->state, b->state) == 0 && strcmp(a->code, b->code) == 0 &&
            strcmp(a->next, b->next) == 0;
 }
 
-/* `trigger --remaining` opens no firing if its hosts are still going to run. It then relies on the newest one, and on all that
- * are open. */
+/* Whether the trigger command depends on this firing to clear the problem. `trigger --remaining` opens no firing if its
+ * hosts are still going to run. It then depends on the newest firing, and on all that are open. */
 static bool action_relies_on(const struct action *action, const struct firing *firing, bool is_newest)
 {
     return action->trigger != 0 ? firing->id.trigger == action->trigger
@@ -33,7 +33,8 @@ static bool advice_overtakes_parent(const struct history *history, const struct 
     return false;
 }
 
-/* A trigger obeys the job's keys, so other runs can fill its window. Excuse: crowded-out. */
+/* Whether other runs filled the trigger's window, which can happen because a trigger obeys the job's keys. That is no
+ * excuse if the advice started a parent without waiting for it. Excuse: crowded-out. */
 static bool turn_meets_runs(const struct history *history, const struct firing *firing, int turn, const char *advice)
 {
     return turn_is_crowded_out(history, firing, turn) && !advice_overtakes_parent(history, firing, advice);
@@ -58,7 +59,8 @@ static bool job_is_held_back(const struct history *history, int index, struct sp
     return false;
 }
 
-/* When the trigger has done what it can. NEVER if a fault or other runs may have spoiled it. Excuse: not-repaired. */
+/* Returns when all turns of the triggered firing have ended, or NEVER if a fault or other runs may have kept one from
+ * succeeding. Excuse: not-repaired. */
 static int64_t firing_find_effect(const struct history *history, const struct firing *firing, const char *advice,
                                   bool *has_run)
 {
@@ -125,7 +127,8 @@ static bool action_touches(const struct history *history, const struct action *a
     return action->machine == NONE || reach_has_machine(reach, history, action->machine);
 }
 
-/* A node that fails while the service stays up touches no job. Neither does a planned reboot. */
+/* Whether the entry may affect the jobs and hosts in `reach`. A node's failure doesn't while the service stays up, and
+ * neither does a planned reboot. */
 static bool entry_touches(const struct history *history, const struct journal_entry *entry, const struct reach *reach)
 {
     switch (entry->kind) {
@@ -141,8 +144,8 @@ static bool entry_touches(const struct history *history, const struct journal_en
     }
 }
 
-/* Whether a fault or a command has touched the subject of the finding between the entry and `until_ms`, and so may have caused the
- * same problem anew. Excuse: not-repaired. */
+/* Whether a fault or a command has affected the finding's job or host between the entry and `until_ms`, and so may have
+ * caused the same problem again. Excuse: not-repaired. */
 static bool finding_has_news(const struct history *history, const struct finding *finding,
                              const struct journal_entry *entry, int64_t until_ms)
 {
@@ -164,7 +167,8 @@ static bool finding_has_news(const struct history *history, const struct finding
     return false;
 }
 
-/* Whether a fault or a command has touched the subject between the probe that gave the advice and the entry that follows it. */
+/* Whether a fault or a command has affected the finding's job or host between the probe that gave the advice and
+ * `entry`, in which the operator follows that advice. */
 static bool finding_is_stale(const struct history *history, const struct finding *finding,
                              const struct journal_entry *entry, int64_t probed_ms)
 {
@@ -175,7 +179,7 @@ static bool finding_is_stale(const struct history *history, const struct finding
     return finding_has_news(history, finding, before_probe, entry->at_ms);
 }
 
-/* When the command has had its effect. A run that it has stopped keeps its lock for a while. */
+/* Returns when the command has taken full effect. A run that the command has stopped keeps its lock for a while. */
 static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, const char *advice,
                                   bool *has_run)
 {
@@ -201,7 +205,8 @@ static int64_t action_find_effect(const struct history *history, const struct jo
     return effect_ms;
 }
 
-/* A grant has no firing while the hosts' files disagree, but its run still names the planned time. */
+/* Returns when the grant's firing was due. `grant->firing` is NULL while the hosts' files disagree, but the run still
+ * has the planned time. */
 static int64_t grant_find_due(const struct grant *grant)
 {
     if (grant->firing != NULL) {
@@ -211,7 +216,8 @@ static int64_t grant_find_due(const struct grant *grant)
     return run->firing.planned_ms != 0 ? time_min(run->firing.planned_ms, run->granted_ms) : run->granted_ms;
 }
 
-/* The repair or the advice may release firings that were waiting. This is when their runs have ended. Excuse: where-to-look. */
+/* Returns when the runs of all firings that were due by `at_ms` have ended. The repair or the advice may unblock such
+ * firings. Excuse: where-to-look. */
 static int64_t job_find_backlog_end(const struct job *job, int64_t at_ms)
 {
     int64_t end_ms = at_ms;
@@ -278,8 +284,8 @@ static struct breach breach_make_for_advice(const struct history *history, const
     return breach;
 }
 
-/* Advice that only reads relies on the repair, and a host that is gone for good gets none.
- * Excuse: where-to-look, clone-gone. */
+/* Whether the problem can only end when a missing host returns. Read-only advice relies on that repair, which a retired
+ * host never gets. Excuse: where-to-look, clone-gone. */
 static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
 {
     int named = history_find_host(history, strrchr(finding->next, ' ') + 1);
@@ -289,7 +295,7 @@ static bool finding_awaits_host(const struct history *history, const struct find
     int job = history_find_job(history, finding->name);
     const char *member = strrchr(finding->next, '@');
     named = job != NONE && member != NULL ? history_find_host(history, member + 1) : NONE;
-    if (named != NONE) { /* only a clone that is gone had the job there */
+    if (named != NONE) { /* true if only a clone that is gone had the job on that host */
         const struct fact *listed = &history->jobs[job].members[named].listed;
         return spans_contain(listed->possibly, at_ms) && !spans_contain(listed->surely, at_ms);
     }
@@ -304,8 +310,8 @@ static bool finding_awaits_host(const struct history *history, const struct find
     return job != NONE;
 }
 
-/* Whether the advice shows a drain, or a pause on which the job depends, that is possibly in force. Ending that is up
- * to whoever has set it. Excuse: shows-pause. */
+/* Whether the advice is a command that shows a drain, or a pause on which the job depends, and that drain or pause is
+ * possibly in force. Ending it is left to the admin who set it. Excuse: shows-pause. */
 static bool finding_shows_hold(const struct history *history, const struct finding *finding, int64_t at_ms)
 {
     const int job = history_find_job(history, finding->name);
@@ -327,7 +333,8 @@ static bool finding_shows_hold(const struct history *history, const struct findi
     return is_paused && strstr(finding->next, "baton freezes") == finding->next;
 }
 
-/* Another problem needs other advice, and has another cause or concerns another host. Excuse: another-problem. */
+/* Whether `after` is a different problem from `before`: it has other advice, and another cause or another host.
+ * Excuse: another-problem. */
 static bool finding_is_another(const struct history *history, const struct finding *before, const struct finding *after)
 {
     bool differs = strcmp(before->code, after->code) != 0 || strcmp(before->kind, "job") != 0;
@@ -338,8 +345,8 @@ static bool finding_is_another(const struct history *history, const struct findi
     return differs && strcmp(before->next, after->next) != 0;
 }
 
-/* Whether other runs cost the job or an ancestor a turn that was open in this period. Before the period, that turn may
- * have waited for the repair, such as a trigger of its parent. Excuse: crowded-out. */
+/* Whether other runs kept the job or an ancestor from starting a turn that was open in this period. Before the period,
+ * that turn may have been waiting for the repair, such as a trigger of its parent. Excuse: crowded-out. */
 static bool job_is_crowded_out(const struct history *history, int index, struct span period)
 {
     const struct job *job = &history->jobs[index];
@@ -361,7 +368,8 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
     return false;
 }
 
-/* `finding` is of the probe at `probed_ms`. False: an excuse applies. */
+/* Checks that the advice has cleared the problem. `finding` comes from the probe at `probed_ms`. Returns false if the
+ * effect can't be judged. */
 static bool advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
                                 const struct finding *finding, int64_t probed_ms)
 {
@@ -387,7 +395,7 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     if (last == history->probe_count) {
         return false;
     }
-    bool has_changed = false; /* in any probe, since a later firing can bring the first advice back */
+    bool has_changed = false; /* checked in every probe, since a later firing can bring the first advice back */
     for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {
         const struct finding *shown = probe_find_problem(&history->probes[i], finding->name);
         if (shown == NULL) {
@@ -405,7 +413,8 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     bool is_new = strcmp(finding->next, left->next) != 0;
     bool is_pending_again =
         was_pending && has_changed && job_find_backlog_end(&history->jobs[action->job], last_ms) > last_ms;
-    /* The operator may repair a fault after reading the status, and the advice that counts is then the new one. Excuse: not-repaired. */
+    /* If the operator repaired a fault after reading the status, the old advice is obsolete and is not judged.
+     * Excuse: not-repaired. */
     bool has_moved_on =
         is_pending_again || (is_new && (was_pending || finding_is_stale(history, finding, entry, probed_ms)));
     if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
@@ -423,14 +432,15 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     return true;
 }
 
-/* Advice takes effect with the last of its commands. */
+/* Whether `command` is the last command of the advice. The effect is judged only after that one. */
 static bool advice_ends_with(const struct finding *finding, const char *command)
 {
     const char *last = strrchr(finding->next, '&');
     return strcmp(last != NULL ? last + strlen("& ") : finding->next, command) == 0;
 }
 
-/* The operator follows all lines of one probe, and those of a parent and its child both trigger the parent. */
+/* Whether the job has already been triggered since the probe. The operator follows all advice of one probe, and the
+ * advice for a parent and for its child may both trigger the parent. */
 static bool advice_is_outdated(const struct history *history, const struct journal_entry *entry, int64_t probed_ms)
 {
     const int job = entry->action->job;
@@ -489,7 +499,8 @@ static void resume_judge_warning(const struct verdict *verdict, const struct jou
     }
 }
 
-/* The operator has repaired every fault and followed all advice for hours, so no problem lasts through the rest of the calm. */
+/* Reports a problem that lasts from `from_ms` to the end of the journal. By then, the operator has repaired every fault
+ * and followed all advice for hours. */
 static void calm_judge_finding(const struct verdict *verdict, const struct finding *finding, int64_t from_ms)
 {
     const struct history *history = verdict->history;

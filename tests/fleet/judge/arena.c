@@ -28,7 +28,7 @@ void *arena_allocate(struct arena *arena, size_t count, size_t size)
     return &arena->blocks->units[arena->blocks->free_units];
 }
 
-/* The capacity is the next power of two, so it needs no field. */
+/* The capacity is `count` rounded up to a power of two, so it need not be stored. */
 void *arena_grow(struct arena *arena, void *items, size_t count, size_t size)
 {
     if ((count & (count - 1)) != 0) {

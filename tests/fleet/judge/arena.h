@@ -11,7 +11,8 @@ struct arena {
 /* Returns zeroed memory for `count` items. Aborts if there is none. */
 void *arena_allocate(struct arena *arena, size_t count, size_t size);
 
-/* Returns an array that has room for one more item. `items` has `count` of them, and only ever grew by this function. */
+/* Returns an array with room for one more item. `items` has `count` items, and must have been grown only by this
+ * function. */
 void *arena_grow(struct arena *arena, void *items, size_t count, size_t size);
 
 void arena_free(struct arena *arena);

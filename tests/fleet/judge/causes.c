@@ -5,7 +5,7 @@
 #include "chances.h"
 #include "parents.h"
 
-enum { RETAINED_RUNS = 10 }; /* the service surely retains so many runs of a job */
+enum { RETAINED_RUNS = 10 }; /* the service retains at least this many runs of a job */
 
 enum cause cause_parse(const char *code)
 {
@@ -79,7 +79,8 @@ static unsigned turn_find_run_causes(const struct history *history, const struct
     return causes;
 }
 
-/* While a firing is paused, it doesn't matter whether a host can ask for it. Excuse: wrong-clock. */
+/* Returns the causes for the obstacles that the turn met. While the firing is paused, a host that is unable to ask for
+ * it is no cause. Excuse: wrong-clock. */
 static unsigned turn_find_hold_causes(const struct history *history, const struct firing *firing, int turn,
                                       int64_t until_ms)
 {
@@ -120,7 +121,8 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
 
 unsigned turn_find_miss_causes(const struct history *history, const struct firing *firing, int turn, int64_t until_ms)
 {
-    if (turn_is_skipped_by_pause(history, firing, turn)) { /* that is a problem only for an `@at` job */
+    if (turn_is_skipped_by_pause(history, firing, turn)) {
+        /* A firing that a pause skips is a problem only for an `@at` job. */
         return firing->spec->period_ms == 0 ? CAUSE_BIT(CAUSE_FROZEN) : 0;
     }
     unsigned causes = turn_find_hold_causes(history, firing, turn, until_ms);
@@ -129,7 +131,7 @@ unsigned turn_find_miss_causes(const struct history *history, const struct firin
         causes |= CAUSE_BIT(CAUSE_DEPENDENCY);
     }
     if ((causes & CAUSE_BIT(CAUSE_STAGE)) != 0) {
-        causes |= CAUSE_BIT(CAUSE_GROUP_FULL); /* that the window closed before its turn is true as well */
+        causes |= CAUSE_BIT(CAUSE_GROUP_FULL); /* it is also true that the window closed before the host's turn */
     }
     return causes;
 }
@@ -151,7 +153,8 @@ unsigned turn_find_causes(const struct history *history, const struct firing *fi
     return causes | (firing->turns[turn].attempts > 0 ? misses & CAUSE_BIT(CAUSE_COULD_NOT_START) : misses);
 }
 
-/* The most that the limit can be without an estimate. It depends on which successes the service retains. */
+/* Returns an upper bound for the overrun limit of a run without an estimate. The real limit depends on which successes
+ * the service retains. */
 static int64_t grant_find_longest_limit(const struct job *job, size_t index)
 {
     const struct grant *grant = job->grants[index];
@@ -193,7 +196,8 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
     return overrun;
 }
 
-/* When the member's last turn was possibly a skip, while another host has succeeded within `every_ms`. Excuse: intended. */
+/* Returns when the host possibly skipped its last turn, while another host has succeeded within `every_ms`.
+ * Excuse: intended. */
 static struct spans member_find_covered_skips(const struct history *history, const struct job *job, int host,
                                               int64_t every_ms)
 {

@@ -7,7 +7,7 @@
 #define CAUSE_BIT(cause) (1U << (cause))
 #define CAUSES_ALL       (CAUSE_BIT(CAUSE_COUNT) - 1)
 
-/* These describe the present, not a firing. */
+/* The causes that describe a job's present state, not a firing. */
 #define CAUSES_PRESENT                                                                                                 \
     (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN) | CAUSE_BIT(CAUSE_OVERDUE))
 
@@ -38,28 +38,30 @@ enum cause {
     CAUSE_STAGE,
     CAUSE_REBOOTING,
     CAUSE_UNVERIFIED,
-    CAUSE_UNKNOWN, /* a code that the judge has yet to learn */
+    CAUSE_UNKNOWN, /* a code that the judge doesn't know */
     CAUSE_COUNT,
 };
 
 enum cause cause_parse(const char *code);
 
-/* The causes that could truly be given for a run. */
+/* Returns the set of causes that status could truthfully give for this run. */
 unsigned grant_find_causes(const struct grant *grant);
 
-/* The set of causes that could truly be given for a turn that has not succeeded. */
+/* Returns the set of causes that status could truthfully give for a turn that has not succeeded. */
 unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn);
 
-/* Those that may have kept it from starting until this instant. */
+/* Returns the set of causes that may have kept the turn from starting before `until_ms`. */
 unsigned turn_find_miss_causes(const struct history *history, const struct firing *firing, int turn, int64_t until_ms);
 
-/* From when a run is overrunning, by the reference of status. The time of outages doesn't count toward `surely`. */
+/* Returns when the job's run at `index` is overrunning, as docs/reference/status.md defines it. Time in outages doesn't
+ * count toward `surely`. */
 struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index);
 
 /* When the job has had no success within `expected_every`. A rolling job needs one on this host. */
 struct fact member_find_overdue(const struct history *history, const struct job *job, int host);
 
-/* When the first firing that is due from `due_ms` on has a success recorded, not before `after_ms`. A rerun may not count. */
+/* Returns when a success is first recorded, at or after `after_ms`, for a firing that is due at or after `due_ms`. A
+ * rerun may not count. */
 int64_t job_find_recovery(const struct job *job, int turn, int64_t due_ms, int64_t after_ms);
 
 #endif

@@ -29,7 +29,8 @@ struct spans firing_find_free(const struct history *history, const struct firing
     if (firing->spec->parent_count == 0 || chances.count == 0) {
         return chances;
     }
-    /* A failed host's retry is judged by the parents' firing of the run that failed, and that had succeeded. */
+    /* A failed host's retry need not wait for parents: it depends on the same parent firings as the failed run, and
+     * those had succeeded. */
     return spans_intersect(arena, chances, spans_unite(arena, parents_find_success(history, firing), retrying));
 }
 
@@ -44,7 +45,8 @@ int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned holds, int
     return first_ms;
 }
 
-/* The holds at which a host may give the firing up, by the reference of the agent. Excuse: may-not-wait, no-window. */
+/* Returns the obstacles at which a host may give the firing up instead of waiting, according to the agent's manual.
+ * Excuse: may-not-wait, no-window. */
 static unsigned firing_find_final_holds(const struct firing *firing)
 {
     unsigned holds = HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_CLOCK);
@@ -117,8 +119,8 @@ static bool firing_is_due_in_outage(const struct history *history, const struct 
     return !spans_touch(history->service, firing->due_ms - EDGE_MS, firing->due_ms + spec_find_on_time(firing->spec));
 }
 
-/* Until when an agent that starts or thaws late takes the firing up. Otherwise `misfire: skip` holds it back.
- * Excuse: misfire-skip. */
+/* Returns until when an agent that starts or thaws late must still run the firing. After that, `misfire: skip` drops
+ * it. Excuse: misfire-skip. */
 static int64_t firing_find_catch_up(const struct history *history, const struct firing *firing)
 {
     const struct job_spec *spec = firing->spec;
@@ -132,8 +134,8 @@ static int64_t firing_find_catch_up(const struct history *history, const struct 
     return is_caught_up ? firing->due_ms + spec->period_ms : 0;
 }
 
-/* Without a window, a firing that comes due during a drain or reboot waits for an hour. NEVER: none has lasted that long.
- * Excuse: no-window. */
+/* Without a window, a firing that comes due during a drain or reboot waits for an hour at most. Returns the end of that
+ * wait, or NEVER if the limit doesn't apply or `hold` ends sooner. Excuse: no-window. */
 static int64_t firing_find_wait_limit(const struct firing *firing, struct spans hold)
 {
     int64_t began_ms = spans_find_next(hold, firing->due_ms - EDGE_MS);
@@ -143,7 +145,8 @@ static int64_t firing_find_wait_limit(const struct firing *firing, struct spans 
     return applies && spans_find_end(hold, began_ms) >= limit_ms ? limit_ms : NEVER;
 }
 
-/* When a machine of the host possibly skips its turn in a round, which clones share. Excuse: left-out. */
+/* Returns when a machine of the host first possibly skips its turn in the round. Clones share one turn, so either can
+ * skip it. Excuse: left-out. */
 static int64_t round_find_skip(const struct history *history, const struct firing *firing, int host)
 {
     struct arena *arena = history->arena;
@@ -167,7 +170,7 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
     int64_t from_ms = firing->due_ms - EDGE_MS;
     if (!spec_waits_for_window(spec) && firing->id.trigger == 0 &&
         spans_touch(holds[HOLD_PAUSE], from_ms, firing->due_ms + spec->jitter_ms + NOTICE_MS)) {
-        return 0; /* a member waits only for a pause that begins during its wait */
+        return 0; /* a host waits out a pause only if the pause began while it was already waiting */
     }
     int64_t listed_until_ms = spans_find_end(job->members[history->machines[machine].host].listed.surely, from_ms);
     struct spans away = spans_subtract(history->arena, holds[HOLD_AGENT_AWAY], history->machines[machine].restarting);
@@ -223,7 +226,7 @@ static bool machine_is_left_out_by(const struct history *history, const struct f
     const struct spans *holds = history->jobs[firing->job].holds[machine];
     struct spans open = spans_make(arena, firing->due_ms - EDGE_MS, time_min(at_ms, firing->closes_ms) + EDGE_MS);
     struct spans held = spans_intersect(arena, open, holds[hold]);
-    if (hold == HOLD_SKIP) { /* only an agent runs the check, and one with an early clock does so before the firing */
+    if (hold == HOLD_SKIP) { /* only a running agent runs skip_if; with a fast clock, it does so before the firing */
         return spans_subtract(arena, held, holds[HOLD_AGENT_AWAY]).count > 0 ||
                (spans_contain(holds[HOLD_CLOCK], firing->due_ms) && spans_touch(holds[hold], 0, at_ms));
     }
@@ -253,7 +256,8 @@ bool turn_is_left_out(const struct history *history, const struct firing *firing
            turn_is_left_out_by(history, firing, turn, HOLD_SKIP, at_ms);
 }
 
-/* When a run keeps a machine from starting the job or one of its ancestors, within the period. NONE stands for any machine. */
+/* Returns when, within the period, a run keeps a machine from starting the job or one of its ancestors. `machine` may
+ * be NONE, for any machine. */
 static struct spans job_find_busy(const struct history *history, int index, int machine, struct span period)
 {
     struct arena *arena = history->arena;
@@ -267,7 +271,7 @@ static struct spans job_find_busy(const struct history *history, int index, int 
             }
         }
     }
-    for (size_t i = 0; i < job->grant_count && machine == NONE; i++) { /* runs that may overlap are no hold */
+    for (size_t i = 0; i < job->grant_count && machine == NONE; i++) { /* `holds` lacks the runs that may overlap */
         const struct run *run = job->grants[i]->run;
         spans_add(arena, &busy, time_max(run->granted_ms, period.from_ms), time_min(run->unlocked_ms, period.to_ms));
     }

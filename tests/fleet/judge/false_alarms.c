@@ -1,4 +1,5 @@
-/* Promise 5, the converse. The cause that status names is true, and a drained or rebooting host is no problem anywhere. */
+/* Promise 5, for false alarms. The cause that status names is true, and a drained or rebooting host is never shown as a
+ * problem. */
 #include <string.h>
 
 #include "causes.h"
@@ -21,8 +22,8 @@ static void evidence_add(struct arena *arena, struct evidence *evidence, unsigne
     }
 }
 
-/* Nobody can know that an agent will return and take up a lost firing. So a firing that starts late was truly missed for as long as
- * the machine that starts it was not heard. */
+/* The service can't know that an agent will return and start a lost firing. So status may rightly report a firing that
+ * starts late as missed, for as long as the machine that starts it could not reach the service. */
 static void evidence_add_late_start(const struct history *history, struct evidence *evidence, const struct grant *grant)
 {
     const struct firing *firing = grant->firing;
@@ -58,8 +59,8 @@ static void evidence_add_firing(const struct history *history, struct evidence *
     }
 }
 
-/* The judge doesn't know the firings of an unsettled job, or what a one-off means to the job. Any cause may then be true until
- * all hosts have succeeded. Excuse: unsettled. */
+/* The judge doesn't know a job's firings while its definition is unsettled, or how a one-off run affects the job. Any
+ * cause is then accepted until all hosts have succeeded. Excuse: unsettled. */
 static void evidence_add_unknown(const struct history *history, struct evidence *evidence, const struct job *job,
                                  struct span span, unsigned causes)
 {
@@ -132,7 +133,8 @@ static struct evidence job_find_evidence(const struct history *history, int inde
     }
     struct spans unsettled = spans_invert(history->arena, job->settled);
     for (size_t i = 0; i < unsettled.count; i++) {
-        /* Every job is unsettled at first. Unless it fired by the end of that, no firing went without a request. */
+        /* Every job's definition is unsettled at first. If the job didn't fire in that first period, causes that claim
+         * an unrequested firing are false. */
         bool is_quiet = i == 0 && !job_may_have_fired(history, index, unsettled.items[i].to_ms);
         unsigned unrequested = CAUSE_BIT(CAUSE_NOBODY_ASKED) | CAUSE_BIT(CAUSE_SERVICE_DOWN);
         evidence_add_unknown(history, &evidence, job, unsettled.items[i],

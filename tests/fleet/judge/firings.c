@@ -18,7 +18,7 @@ int64_t spec_find_window(const struct job_spec *spec, struct firing_id id)
 
 bool spec_has_window(const struct job_spec *spec)
 {
-    bool is_at = spec->period_ms == 0 && spec->offset_ms != NEVER; /* its `window` is an hour by default */
+    bool is_at = spec->period_ms == 0 && spec->offset_ms != NEVER; /* an `@at` job has a default `window` of an hour */
     return spec->window_ms > 0 || is_at;
 }
 
@@ -156,7 +156,7 @@ static void firing_add_grant(struct firing *firing, struct grant *grant)
 {
     const struct run *run = grant->run;
     if (firing->spec->is_rolling && grant->spec == NULL) {
-        return; /* a one-off is no host's turn */
+        return; /* a one-off run is not the turn of any host */
     }
     grant->firing = firing;
     if (!run_is_attempt(run)) {
@@ -171,7 +171,8 @@ static void firing_add_grant(struct firing *firing, struct grant *grant)
     turn->succeeded_ms = time_min(turn->succeeded_ms, grant->succeeded_ms);
 }
 
-/* The newest round for all hosts. NULL if it is in doubt. */
+/* Returns the round that a `trigger --remaining` continues: the newest one for all hosts. Returns NULL if the journal
+ * can't tell. */
 static const struct firing *firing_find_continued(const struct job *job, const struct firing *firing)
 {
     for (size_t i = job_count_firings(job, firing->due_ms + EDGE_MS); i-- > 0;) {
@@ -184,7 +185,8 @@ static const struct firing *firing_find_continued(const struct job *job, const s
     return NULL;
 }
 
-/* `trigger --remaining` is for the hosts that have not succeeded in the newest round. One that may still run it may be left out. */
+/* Limits the turns of a `trigger --remaining` to the hosts that have not succeeded in the newest round. A host that may
+ * still run in that round is not required to run the trigger. */
 static void firing_keep_remaining(const struct job *job, struct firing *firing)
 {
     const struct firing *round = firing_find_continued(job, firing);

@@ -1,15 +1,16 @@
-/* Each run with its definition, its host, its true result, and the time for which it counts as running. And the hosts' reboots. */
+/* Derives each run's definition, host and true result, and the time for which it counts as running. Also derives the
+ * hosts' reboots. */
 #include "history.h"
 
-#define AGENT_START_MS (10 * SECOND_MS) /* after a boot */
+#define AGENT_START_MS (10 * SECOND_MS) /* how long an agent may take to start after a boot */
 
 bool run_is_attempt(const struct run *run)
 {
     return run->started_ms != NEVER || (run->lock_end != LOCK_RETURNED && run->command_end != COMMAND_NOT_FOUND);
 }
 
-/* The promises' bounds: a frozen or cut-off host counts only until its lock's deadline, and a revocation waives the rest.
- * Excuse: lock-expired. */
+/* Returns until when the command counts as running. The promises count a frozen or cut-off host, and a revoked run,
+ * only until the lock ends. Excuse: lock-expired. */
 static int64_t run_find_command_end(const struct history *history, const struct run *run)
 {
     if (run->started_ms == NEVER) {
@@ -34,7 +35,8 @@ static int64_t run_find_boot(const struct history *history, const struct run *ru
     return spans_find_next(powered, spans_find_end(powered, run->ended_ms));
 }
 
-/* A check before the boot says nothing about the host after it. */
+/* Returns when the run really succeeded, or NEVER. If the run needs a reboot, a `verify` before the boot doesn't
+ * count. */
 static int64_t grant_find_success(const struct grant *grant)
 {
     const struct run *run = grant->run;
@@ -75,7 +77,7 @@ int64_t grant_find_reboot(const struct history *history, const struct grant *gra
     return rebooted_ms < time_min(run->unlocked_ms, grant->booted_ms) ? rebooted_ms : NEVER;
 }
 
-/* The service may count it until `latest_ms`. */
+/* Records that the host surely reboots during `span`. The service may count it as rebooting until `latest_ms`. */
 static void host_add_reboot(struct history *history, int host, int job, struct span span, int64_t latest_ms)
 {
     struct arena *arena = history->arena;
@@ -112,7 +114,8 @@ static void reboots_derive(struct history *history)
     }
 }
 
-/* An edit applies to firings that have not started, but the agent may have asked just before it. */
+/* Returns the job's definition from the newest file that had the job by the time of the grant. An edit may have removed
+ * the job just after the agent asked. */
 static const struct job_spec *run_find_spec(const struct history *history, const struct run *run)
 {
     if (run->is_one_off || run->machine == NONE) {

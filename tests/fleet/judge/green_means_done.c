@@ -17,8 +17,9 @@ struct problem {
     int job;
     int machine;
     struct spans spans;
-    unsigned causes;     /* of a job: the causes that name it. A job has one line, so a worse problem may take it */
-    const char *keyword; /* of anything else: its line has this text */
+    /* for a job: the causes that status may give. A job has one line, so a worse problem may replace it */
+    unsigned causes;
+    const char *keyword;         /* for any other problem: text that its line must contain */
     const struct firing *firing; /* the one that failed or was lost, if any */
 };
 
@@ -114,8 +115,8 @@ static void problem_judge(const struct verdict *verdict, const struct problem *p
 
 /* ---- the newest firing ---- */
 
-/* When another firing becomes the newest, or the operator's own run may have made up for this one. A rerun of an older firing
- * does neither. Excuse: not-newest. */
+/* Returns when this firing stops being the newest: another one comes due, or a one-off run may have made up for it. A
+ * rerun of an older firing doesn't count. Excuse: not-newest. */
 static int64_t turn_find_successor(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -126,13 +127,14 @@ static int64_t turn_find_successor(const struct history *history, const struct f
             until_ms = next->due_ms;
         }
     }
-    /* A host with an early clock runs a later firing now. Excuse: wrong-clock. */
+    /* A host whose clock is ahead can run a later firing before it is due. Excuse: wrong-clock. */
     for (const struct firing *next = firing + 1; next < job->firings + job->firing_count; next++) {
         if (next->turns[turn].granted_ms < next->due_ms - EDGE_MS) {
             until_ms = time_min(until_ms, next->turns[turn].granted_ms);
         }
     }
-    /* A trigger does the work of a firing that was due, to the second, when it started. */
+    /* An older trigger that succeeds makes up for this firing if the firing was due, to the second, when the trigger
+     * started. */
     for (const struct firing *older = job->firings; older < firing; older++) {
         const struct turn *stand_in = &older->turns[turn];
         if (older->id.trigger != 0 && older->rerun_ms == 0 && stand_in->succeeded_ms != NEVER &&
@@ -149,8 +151,9 @@ static int64_t turn_find_successor(const struct history *history, const struct f
     return until_ms;
 }
 
-/* When it is plain that no host will ask again: every host that might was connected, and either its keys let it give up, or it
- * let 2 free minutes pass. Excuse: not-yet-lost, planned-reboot. */
+/* Returns when it is certain that no host will ask for the firing again. Every host that might ask was connected, and
+ * either the job's keys let it give up, or it did not start during 2 minutes in which it could have.
+ * Excuse: not-yet-lost, planned-reboot. */
 static int64_t turn_find_abandonment(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job_spec *spec = firing->spec;
@@ -178,8 +181,8 @@ static int64_t turn_find_abandonment(const struct history *history, const struct
     return at_ms;
 }
 
-/* A skip excuses a loss. So does a pause, except for an `@at` job, and in a rolling job the drain of that host.
- * Excuse: intended, one-skip. */
+/* Whether status need not report the lost turn. A skip excuses the loss. So does a pause, except for an `@at` job, and
+ * in a rolling job the drain of that host. Excuse: intended, one-skip. */
 static bool turn_is_excused(const struct history *history, const struct firing *firing, int turn, int64_t lost_ms)
 {
     bool is_at = firing->spec->period_ms == 0 && firing->id.trigger == 0;
@@ -212,7 +215,8 @@ static void turn_judge_problem(const struct verdict *verdict, const struct firin
     problem_judge(verdict, &problem);
 }
 
-/* From the end of each retry delay until the next attempt begins. Excuse: planned-reboot. */
+/* Returns when a retry is due but has not started: from the end of each retry delay until the next attempt begins.
+ * Excuse: planned-reboot. */
 static struct spans turn_find_awaited_retries(const struct history *history, const struct firing *firing, int turn)
 {
     struct arena *arena = history->arena;
@@ -252,7 +256,7 @@ static void turn_judge_outcome(const struct verdict *verdict, const struct firin
         return;
     }
     if (turn->granted_ms < firing->due_ms - ON_TIME_MS) {
-        return; /* it was not the newest due firing when it failed. Excuse: wrong-clock. */
+        return; /* the firing ran early, so it was not the newest due one. Excuse: wrong-clock. */
     }
     if (turn->attempts > 0 && firing->spec->attempts > 1) {
         turn_judge_retries(verdict, firing, index);
@@ -277,7 +281,7 @@ static void turn_judge_outcome(const struct verdict *verdict, const struct firin
     }
 }
 
-/* ---- the present ---- */
+/* ---- problems of the present state ---- */
 
 /* Excuse: intended. */
 static void job_judge_problem(const struct verdict *verdict, int job, int host, const char *kind, struct spans spans)
@@ -288,7 +292,7 @@ static void job_judge_problem(const struct verdict *verdict, int job, int host, 
     problem_judge(verdict, &problem);
 }
 
-/* While a host that is not back in time still has its lock. Excuse: never-returns. */
+/* Returns the period in which the host is late from its reboot but still has its lock. Excuse: never-returns. */
 static struct spans grant_find_lateness(const struct history *history, const struct grant *grant)
 {
     const struct run *run = grant->run;
@@ -337,7 +341,7 @@ static void machine_judge_problems(const struct verdict *verdict, int index)
     struct spans excused = spans_unite(arena, host->drained.possibly, host->rebooting.possibly);
     struct problem problem = {.kind = "rejected-file", .job = NONE, .machine = index, .keyword = "reject"};
     problem.spans = spans_subtract(arena, spans_intersect(arena, machine->rejecting, machine->connected), excused);
-    /* Clones overwrite each other's report, and their own problem shows all that time. */
+    /* Clones overwrite each other's report of a rejected file. Status shows them as a problem all that time anyway. */
     problem.spans = spans_subtract(arena, problem.spans, host->cloned);
     problem_judge(verdict, &problem);
     problem = (struct problem){.kind = "clone", .job = NONE, .machine = index, .keyword = "share"};
@@ -345,7 +349,8 @@ static void machine_judge_problems(const struct verdict *verdict, int index)
     problem_judge(verdict, &problem);
 }
 
-/* A notifier surely has something to deliver while a job's problem is untold. */
+/* Checks that status reports undelivered alerts. A notifier surely has something to deliver while a job has a problem
+ * that no message has reported. */
 static void notifier_judge_problems(const struct verdict *verdict)
 {
     const struct history *history = verdict->history;

@@ -1,4 +1,4 @@
-/* When each member is failed or absent, and when that halts its job. */
+/* Derives when each participant is failed or absent, and when that halts its job. */
 #include "history.h"
 
 /* When the job has `on_error: stop`. */
@@ -15,7 +15,7 @@ static struct fact job_find_stopping(struct arena *arena, const struct job *job)
     return stopping;
 }
 
-/* The periods in which a `resume --halt` of this member took effect. Excuse: override. */
+/* Returns the periods in which a `resume --halt` for this host took effect. Excuse: override. */
 static struct spans member_find_resumes(const struct history *history, int job, int host)
 {
     struct spans resumes = {0};
@@ -69,8 +69,8 @@ static bool grant_is_waived(const struct history *history, const struct grant *g
     return false;
 }
 
-/* An attempt that has no recorded success possibly fails its host. It surely does if it really did not succeed. `counting` is when
- * the job counts failures. */
+/* Returns when the host counts as failed: possibly after any attempt without a recorded success, and surely if the
+ * attempt really did not succeed. `counting` is when the job counts failures. */
 static struct fact member_find_failures(const struct history *history, int index, int host, const struct fact *counting)
 {
     struct arena *arena = history->arena;
@@ -123,7 +123,7 @@ static void member_derive_faults(struct history *history, int index, int host_in
     member->absent.possibly = spans_intersect(arena, member->missing.possibly, stopping->possibly);
 }
 
-/* When more members are out than the job tolerates. */
+/* Returns when more hosts are failed or absent than `max_failures` allows. */
 static struct spans census_find_excess(struct arena *arena, const struct census *out, const struct job_spec *spec,
                                        const struct census *undrained)
 {

@@ -1,7 +1,17 @@
-/* history: what the journal implies about hosts, jobs and firings. The promises are judged on it, and it judges nothing itself.
+/* history: what the journal implies about hosts, jobs and firings. The promises are judged on it, and it judges nothing
+ * itself.
  *
- * The journal does not say when the service learned of an event, so a fact has two sets of instants. A rule demands something only
- * for what is surely so. excuses.txt lists every case in which the judge reports nothing, and comments refer to it by name. */
+ * The journal does not say when the service learned of an event, so a fact has two sets of instants: when it is surely
+ * true, and when it is possibly true. A rule demands something only for what is surely true.
+ *
+ * The judge's terms (journal.h has those that it shares with the simulator):
+ *   excuse    a documented case in which the judge reports nothing. Comments name it as in excuses.txt
+ *   member    a job on one host. In a rolling job, that is a participant
+ *   turn      a host's part of a round, or the whole firing of a job that is not rolling
+ *   claimed   of a job's definition: an agent or the service may be using it
+ *   settled   of a job: a host surely has it, and exactly one definition is claimed
+ *   hold      an obstacle that keeps a machine from starting a job, such as a pause or a full group
+ *   chance    2 minutes in which a machine was free to start a firing */
 #ifndef BATON_FLEET_JUDGE_HISTORY_H
 #define BATON_FLEET_JUDGE_HISTORY_H
 
@@ -9,10 +19,10 @@
 
 #define EDGE_MS     (2 * SECOND_MS)  /* clock skew and the latency of a request */
 #define NOTICE_MS   (45 * SECOND_MS) /* 30 s without a heartbeat, the 10 s between two, and a retry */
-#define GRACE_MS    (2 * MINUTE_MS)  /* the "2 minutes" of promises 4 and 5 */
-#define ON_TIME_MS  MINUTE_MS        /* a firing is on time for so long, plus its jitter and wait */
+#define GRACE_MS    (2 * MINUTE_MS)  /* the 2 minutes that promises 4 and 5 allow */
+#define ON_TIME_MS  MINUTE_MS        /* a firing is on time for this long, plus its jitter and wait */
 #define MARGIN_MS   (30 * SECOND_MS) /* the default of the key `margin` */
-#define RECOVERY_MS (3 * HOUR_MS)    /* of the calm, for the operator to follow a chain of advice */
+#define RECOVERY_MS (3 * HOUR_MS)    /* how much of the calm period the operator gets to follow a chain of advice */
 
 struct fact {
     struct spans surely;
@@ -21,52 +31,52 @@ struct fact {
 
 /* ---- machines and hosts ---- */
 
-/* A valid job file, until the agent has loaded the next one. */
+/* A valid job file, and the period until the agent loaded the next one. */
 struct load {
     const struct job_file *file;
     struct span span;
 };
 
 struct machine {
-    int host; /* the first machine with its holder: clones are one host */
+    int host; /* the index of the first machine with the same holder, so clones are one host */
     struct load *loads;
     size_t load_count;
     struct spans alive;  /* the agent's process exists */
-    struct spans active; /* it is alive, and has not been told to stop */
+    struct spans active; /* the agent is alive, and has not been told to stop */
     struct spans frozen;
     struct spans cut_off;
-    struct spans heard;     /* it is alive, and neither frozen nor cut off */
-    struct spans connected; /* it is heard, and the service is up */
-    struct spans rejecting; /* it is alive, and the last file that it read was invalid */
-    struct spans stopped;   /* it has exited cleanly */
+    struct spans heard;     /* the agent is alive, and neither frozen nor cut off */
+    struct spans connected; /* `heard`, while the service is up */
+    struct spans rejecting; /* the agent is alive, and the last file that it read was invalid */
+    struct spans stopped;   /* the agent has exited cleanly */
     struct spans powered;
-    struct spans restarting; /* from the order of a reboot until its agent is due back, or it is late */
+    struct spans restarting; /* from the order to reboot until the agent is due back, or the host is late */
     struct spans run_kills;
     struct spans mistimed; /* its clock is wrong, or shows a time that it has shown before */
     struct spans conditions[JOBS_MAX][CONDITION_COUNT];
 };
 
 struct host {
-    struct spans heard; /* any of its machines is */
+    struct spans heard; /* any of the host's machines is `heard` */
     struct spans connected;
     struct spans cloned; /* two of its machines are connected */
     struct fact away;    /* the service has recorded that its agent is not up */
     struct fact drained;
     struct fact forgotten;
-    struct fact rebooting; /* from the service's consent until the host is verified or late */
+    struct fact rebooting; /* from the service's permission to reboot until the host is verified or late */
 };
 
 /* ---- runs and firings ---- */
 
 struct grant {
     const struct run *run;
-    const struct job_spec *spec; /* by the file of its machine; NULL for a one-off */
+    const struct job_spec *spec; /* from the job file of its machine; NULL for a one-off run */
     int host;
-    int64_t running_until_ms;    /* with checks and reboot, and the bound for frozen and cut-off hosts */
-    int64_t booted_ms;           /* the next boot, if it needed one */
-    int64_t succeeded_ms;        /* when it really had: after its command, any reboot, and `verify` */
-    size_t oldest_live;          /* no grant before this index still ran or kept a slot when this one was made */
-    const struct firing *firing; /* NULL: a plain lock, or the job was unsettled */
+    int64_t running_until_ms; /* includes checks and reboot; a frozen or cut-off host counts until its lock ends */
+    int64_t booted_ms;        /* the host's next boot, if the run needed a reboot */
+    int64_t succeeded_ms;     /* when the run really succeeded: after its command, any reboot, and `verify` */
+    size_t oldest_live;       /* all grants before this index had ended and freed their slots when this one was made */
+    const struct firing *firing; /* NULL for a plain lock, or if the job's definition was not settled */
 };
 
 /* What became of a firing on one host of a rolling job, or on all hosts of another job. */
@@ -74,14 +84,14 @@ struct turn {
     bool is_possible; /* false: the host had no part in the firing */
     bool is_owed;     /* the host surely had the job when the firing came due */
     int attempts;
-    int64_t granted_ms;   /* of the first attempt */
-    int64_t unlocked_ms;  /* of the last attempt; 0: none */
-    int64_t succeeded_ms; /* when an attempt really did */
+    int64_t granted_ms;   /* when the first attempt was granted */
+    int64_t unlocked_ms;  /* when the last attempt's lock ended; 0: no attempt */
+    int64_t succeeded_ms; /* when an attempt really succeeded */
     int64_t recorded_ms;
     int64_t cancelled_ms; /* the first `baton stop` within the window */
 };
 
-/* A firing that came due while its job was settled. */
+/* A firing that came due while the hosts agreed on its job's definition. */
 struct firing {
     int job;
     const struct job_spec *spec;
@@ -89,12 +99,12 @@ struct firing {
     int64_t due_ms;
     int64_t closes_ms;
     int64_t settled_until_ms;
-    int64_t rerun_ms; /* the instant that it repeats; 0: none */
+    int64_t rerun_ms; /* the planned time of the firing that this one reruns; 0: none */
     int target;       /* the host of `trigger JOB@HOST`, or NONE */
     bool is_for_remaining;
-    int64_t began_ms;                       /* of its round: `due_ms`, unless it continues one. 0: that is in doubt */
-    struct turn turns[MACHINES_MAX];        /* see firing_find_turn() */
-    struct spans stage_holds[MACHINES_MAX]; /* by machine: HOLD_STAGE without that of other rounds */
+    int64_t began_ms;                /* when its round began: `due_ms`, unless it continues a round; 0: unknown */
+    struct turn turns[MACHINES_MAX]; /* see firing_find_turn() */
+    struct spans stage_holds[MACHINES_MAX]; /* by machine: when HOLD_STAGE applies because of this round alone */
 };
 
 /* ---- jobs ---- */
@@ -102,23 +112,23 @@ struct firing {
 /* One definition of a job. */
 struct version {
     const struct job_spec *spec;
-    struct spans claimed; /* an agent or the service may go by it */
-    struct spans settled; /* it is the only one that is claimed */
+    struct spans claimed; /* an agent or the service may be using this definition */
+    struct spans settled; /* no other definition is claimed */
 };
 
-enum { STAGE_UNDECLARED = STAGES_MAX }; /* it goes last */
+enum { STAGE_UNDECLARED = STAGES_MAX }; /* a host without a stage goes last */
 
 /* A job on a host. */
 struct member {
     struct fact listed;                        /* the service knows that the host has the job */
     struct fact paused;                        /* by any pause or freeze that covers it */
     struct fact missing;                       /* its agent is not up, and its host is neither drained nor rebooting */
-    struct fact unsound;                       /* its last attempt has failed, and nobody has resumed it */
-    struct fact absent;                        /* missing with `on_error: stop` */
-    struct fact failed;                        /* unsound with `on_error: stop` */
-    struct spans stages[STAGE_UNDECLARED + 1]; /* when the service possibly has this stage for it */
+    struct fact unsound;                       /* its last attempt has failed, and no `resume --halt` has followed */
+    struct fact absent;                        /* `missing`, in a job with `on_error: stop` */
+    struct fact failed;                        /* `unsound`, in a job with `on_error: stop` */
+    struct spans stages[STAGE_UNDECLARED + 1]; /* by stage: when the service possibly has that stage on record */
     bool has_stage_command;
-    struct spans reports; /* the instants at which that ran */
+    struct spans reports; /* the instants at which the stage command ran */
     struct spans reboots; /* its host is possibly rebooting for this job */
 };
 
@@ -141,12 +151,12 @@ enum hold {
     HOLD_SKIP,
     HOLD_NO_PROGRAM,
     HOLD_OWN_REBOOT,
-    HOLD_REBOOT, /* of another member */
+    HOLD_REBOOT, /* another host of the job is rebooting */
     HOLD_STAGE,
     HOLD_COUNT,
 };
 
-/* When a job has at least n members of some kind. */
+/* A count of hosts over time: `at_least[n]` is when at least n of a job's hosts are in some state. */
 struct census {
     struct spans at_least[MACHINES_MAX + 2];
 };
@@ -155,9 +165,9 @@ struct job {
     struct version *versions;
     size_t version_count;
     struct spans settled;
-    struct fact paused; /* as a whole */
+    struct fact paused; /* the whole job, not just one host */
     struct fact acknowledged;
-    struct fact halted;                  /* by its own members */
+    struct fact halted;                  /* by its own hosts, not by another job of its group */
     struct member members[MACHINES_MAX]; /* by host */
     bool has_stages;
     struct census fewest_undrained;
@@ -166,7 +176,7 @@ struct job {
     size_t grant_count;
     struct firing *firings; /* in order of `due_ms` */
     size_t firing_count;
-    struct spans holds[MACHINES_MAX][HOLD_COUNT]; /* by machine: when each possibly applies */
+    struct spans holds[MACHINES_MAX][HOLD_COUNT]; /* by machine and hold: when that hold possibly applies */
 };
 
 /* ---- what the operator saw ---- */
@@ -187,16 +197,16 @@ struct history {
     struct spans nodes_down[NODES_MAX];
     struct spans reboots;   /* any host is possibly rebooting */
     struct spans notifying; /* a notifier runs */
-    struct spans refusing;  /* the receiver */
+    struct spans refusing;  /* the webhook refuses messages */
     struct machine machines[MACHINES_MAX];
-    struct host hosts[MACHINES_MAX]; /* under the index of the first machine */
+    struct host hosts[MACHINES_MAX]; /* indexed by the host's first machine */
     struct job jobs[JOBS_MAX];
     struct grant *grants; /* one for each of the journal's runs */
     struct probe *probes;
     size_t probe_count;
 };
 
-/* The steps that fill a history, in this order. Each has a file of its name. */
+/* The steps that fill in a history, in this order. NAME_derive is in NAME.c. */
 void hosts_derive(struct history *history);
 void jobs_derive(struct history *history);
 void grants_derive(struct history *history);
@@ -209,7 +219,8 @@ void probes_derive(struct history *history);
 /* The action of an entry if it has this verb and took effect, or else NULL. */
 const struct action *entry_find_action(const struct journal_entry *entry, enum verb verb);
 
-/* Applies a command that begins a state, which lasts until `until_ms`, or that ends it. */
+/* Update a fact for an operator's command. fact_begin is for a command that sets a state until its `until_ms`, such as
+ * a pause. fact_end is for one that ends the state. */
 void fact_begin(const struct history *history, struct fact *fact, const struct journal_entry *entry);
 void fact_end(struct fact *fact, const struct journal_entry *entry);
 
@@ -219,7 +230,7 @@ bool action_covers_host(const struct history *history, const struct action *acti
 /* Whether the host's last agent has exited cleanly, as opposed to being killed, frozen or cut off. */
 bool host_is_stopped(const struct history *history, int host, int64_t at_ms);
 
-/* Whether the nodes on the other machines are no majority, even if all are up. */
+/* Whether the cluster has no majority without this machine's nodes, even if all other nodes are up. */
 bool machine_is_indispensable(const struct journal *journal, int machine);
 
 /* The file in force, also while the agent is down. NULL before the first. */
@@ -228,21 +239,21 @@ const struct job_file *machine_find_file(const struct machine *machine, int64_t 
 /* When the machine's file in force has the job. */
 struct spans machine_find_listing(struct arena *arena, const struct machine *machine, int job);
 
-/* The definition that is settled throughout this period, or NULL. */
+/* Returns the job's definition if it is the only one in use throughout this period, or else NULL. */
 const struct job_spec *job_find_spec(const struct job *job, int64_t from_ms, int64_t to_ms);
 
 /* Whether any of the job's definitions has this group. */
 bool job_has_group(const struct job *job, int group);
 
-/* The values of `parallel` and `max_failures` with so many undrained members. */
+/* The effective values of `parallel` and `max_failures` for this number of undrained hosts. */
 int spec_count_slots(const struct job_spec *spec, int undrained);
 int spec_count_tolerated(const struct job_spec *spec, int undrained);
 
-/* Counts one more member while `spans` lasts. */
+/* Adds one host to the count during `spans`. */
 void census_add(struct arena *arena, struct census *census, struct spans spans);
 int census_count(const struct census *census, int64_t at_ms);
 
-/* When the member's start for this firing is a failed host's retry, which ignores stages and parents. */
+/* Returns when a start of this firing on the host counts as a failed host's retry, which ignores stages and parents. */
 struct fact member_find_retries(const struct history *history, const struct firing *firing, int host);
 
 /* The lowest and the highest stage that the member possibly has in this period. */
@@ -255,13 +266,13 @@ struct stage_range member_find_stages(const struct member *member, int64_t from_
 /* Whether the grant used up one of its firing's attempts. */
 bool run_is_attempt(const struct run *run);
 
-/* When the reboot that the turn awaited was ordered, possibly by another job. */
+/* Returns when the reboot that the turn waited for was ordered, possibly by another job, or NEVER. */
 int64_t grant_find_reboot(const struct history *history, const struct grant *grant);
 
 /* The first planned instant that is not before `at_ms`, or NEVER. */
 int64_t spec_find_planned(const struct job_spec *spec, int64_t at_ms);
 
-/* The window of a firing, with the defaults. */
+/* The length of a firing's window: the key `window`, or its default. */
 int64_t spec_find_window(const struct job_spec *spec, struct firing_id id);
 
 /* Whether the job sets `window` or is an `@at` job, which always has one. */
@@ -270,7 +281,7 @@ bool spec_has_window(const struct job_spec *spec);
 /* Whether a host waits until the window ends for a firing that is blocked or declined. */
 bool spec_waits_for_window(const struct job_spec *spec);
 
-/* How long after its instant a firing is on time. */
+/* For how long after its planned time a firing counts as on time. */
 int64_t spec_find_on_time(const struct job_spec *spec);
 
 /* Whether `later` reruns a firing that is older than `firing`. */
@@ -279,7 +290,7 @@ bool firing_reruns_older(const struct firing *later, const struct firing *firing
 /* The index of a host's turn. A job that is not rolling has a single turn, with the index 0. */
 int firing_find_turn(const struct firing *firing, int host);
 
-/* From when the turn has no attempt left, running or to come. */
+/* Returns the time from which the turn has no running attempt and can get no further one. */
 int64_t turn_find_end(const struct firing *firing, int turn);
 
 /* How many of the job's firings were due up to this instant. */

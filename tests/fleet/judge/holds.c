@@ -1,7 +1,8 @@
-/* When something possibly keeps a machine from starting a job: the excuses of promise 4. */
+/* Derives when each obstacle possibly keeps a machine from starting a job. Promise 4 demands no start during those
+ * times. */
 #include "history.h"
 
-/* Locks, in order of their grants. */
+/* The periods for which locks were held, in order of their grants. */
 struct locks {
     struct span *items;
     size_t count;
@@ -42,7 +43,8 @@ static struct spans member_find_reboots(const struct history *history, const str
     return spans_intersect(history->arena, history->hosts[host].rebooting.possibly, job->members[host].listed.possibly);
 }
 
-/* A member that reboots for another job occupies a slot too. */
+/* Returns when all `parallel` slots of the job are possibly taken. A participant that reboots for another job occupies
+ * a slot too. */
 static struct spans job_find_full(const struct history *history, int index, const struct job_spec *spec)
 {
     struct arena *arena = history->arena;
@@ -69,7 +71,7 @@ static struct spans job_find_full(const struct history *history, int index, cons
     return full;
 }
 
-/* With `on_error: stop`, no host starts while a member reboots for another job. Excuse: foreign-reboot. */
+/* With `on_error: stop`, no host starts while a participant reboots for another job. Excuse: foreign-reboot. */
 static struct spans job_find_foreign_reboots(const struct history *history, int index, const struct job_spec *spec)
 {
     struct arena *arena = history->arena;
@@ -84,7 +86,7 @@ static struct spans job_find_foreign_reboots(const struct history *history, int 
     return reboots;
 }
 
-/* The jobs of a group share its pause, so the longest one may follow any of their runs. */
+/* Returns the longest turn pause of the group's jobs. They share the turn pause, so it may follow any of their runs. */
 static int64_t group_find_pause(const struct history *history, int group)
 {
     int64_t pause_ms = 0;
@@ -97,7 +99,8 @@ static int64_t group_find_pause(const struct history *history, int group)
     return pause_ms;
 }
 
-/* The journal doesn't say which group a one-off has named, so it may have the slot of any. */
+/* Returns when the group's slot is possibly taken. The journal doesn't record the group of a one-off run, so such a run
+ * counts for every group. */
 static struct spans group_find_full(const struct history *history, int group)
 {
     struct locks locks = {0};
@@ -143,7 +146,8 @@ static struct spans job_find_halts(const struct history *history, int index, int
     return halts;
 }
 
-/* While a policy is in force, its minimum time follows each start. In a rolling job, that is a start on the same host. */
+/* Returns when a policy's --min-hold blocks the job: for that long after each start. In a rolling job, only starts on
+ * the same host count. */
 static struct spans job_find_min_holds(const struct history *history, int index, const struct job_spec *spec, int host)
 {
     struct arena *arena = history->arena;
@@ -208,7 +212,8 @@ static void job_add_machine_holds(struct history *history, int index, int machin
     const struct machine *machine = &history->machines[machine_index];
     struct spans *holds = job->holds[machine_index];
     struct spans serving = spans_intersect(arena, machine->active, machine_find_listing(arena, machine, index));
-    holds[HOLD_AGENT_AWAY] = spans_invert(arena, spans_delay(arena, serving, 1)); /* also an instant restart */
+    /* The delay of 1 ms makes even an instant restart count as away. */
+    holds[HOLD_AGENT_AWAY] = spans_invert(arena, spans_delay(arena, serving, 1));
     holds[HOLD_FROZEN] = machine->frozen;
     holds[HOLD_CLOCK] = machine->mistimed;
     holds[HOLD_CUT_OFF] = machine->cut_off;

@@ -1,4 +1,4 @@
-/* The life of each machine and its agent, and what the service can know about each host. */
+/* Derives when each machine and its agent were up, and what the service can know about each host. */
 #include <string.h>
 
 #include "history.h"
@@ -210,7 +210,7 @@ static void host_add_machine(struct history *history, struct host *host, const s
     host->cloned = spans_unite(arena, host->cloned, spans_intersect(arena, host->connected, machine->connected));
     host->heard = spans_unite(arena, host->heard, machine->heard);
     host->connected = spans_unite(arena, host->connected, machine->connected);
-    for (size_t i = 0; i < machine->alive.count; i++) { /* one clone's exit speaks for both */
+    for (size_t i = 0; i < machine->alive.count; i++) { /* the exit of either clone may mark the host as away */
         int64_t exit_ms = machine->alive.items[i].to_ms;
         spans_add(arena, &host->away.possibly, time_add(exit_ms, -EDGE_MS), time_add(exit_ms, NOTICE_MS));
     }

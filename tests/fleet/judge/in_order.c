@@ -15,8 +15,9 @@ static const struct grant *firing_find_holder(const struct history *history, con
     return NULL;
 }
 
-/* The first success that follows the turn's firing. A trigger stands in for that firing: the guide says that it releases the
- * child. A planned firing does so only once the record is gone. */
+/* Returns the turn's first success in a later firing that is a trigger, or with `is_triggered` false, a planned one. A
+ * trigger replaces the parent's firing and so unblocks the child, as the guide says. A planned firing does so only once
+ * the ledger has dropped the old record. */
 static int64_t turn_find_later_success(const struct history *history, const struct firing *firing, int turn,
                                        bool is_triggered)
 {
@@ -105,7 +106,8 @@ void in_order_judge(const struct verdict *verdict)
             run->granted_ms >= grant->firing->settled_until_ms) {
             continue;
         }
-        /* A failed host's retry is judged by the parents' firing of the run that failed, as that run was. */
+        /* A failed host's retry depends on the same parent firings as the failed run, which has already been
+         * checked. */
         if (spans_contain(member_find_retries(history, grant->firing, grant->host).possibly, run->granted_ms)) {
             continue;
         }

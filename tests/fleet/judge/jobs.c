@@ -1,4 +1,4 @@
-/* Which hosts have each job, by which definition, and when it is paused. */
+/* Derives which hosts have each job, with which definition, and when the job is paused. */
 #include <string.h>
 
 #include "history.h"
@@ -8,7 +8,7 @@ static bool share_equals(struct share a, struct share b)
     return a.amount == b.amount && a.is_percent == b.is_percent;
 }
 
-/* Stages are meant to differ between hosts. */
+/* Stages are not compared, because they are meant to differ between hosts. */
 static bool spec_equals(const struct job_spec *a, const struct job_spec *b)
 {
     bool has_same_times = a->period_ms == b->period_ms && a->offset_ms == b->offset_ms &&
@@ -102,7 +102,8 @@ static struct version *job_add_version(struct arena *arena, struct job *job, con
     return &job->versions[job->version_count++];
 }
 
-/* The service may go by a file until it has surely heard of another one in `heard`, or has forgotten the host. */
+/* Returns when the service may be using this job file: until it has surely been told of another one during `heard`, or
+ * has forgotten the host. */
 static struct spans load_find_claim(const struct history *history, const struct machine *machine,
                                     const struct load *load, struct spans heard)
 {
@@ -113,7 +114,8 @@ static struct spans load_find_claim(const struct history *history, const struct 
     return spans_latch(arena, in_use, spans_unite(arena, replaced, history->hosts[machine->host].forgotten.surely));
 }
 
-/* When the machine is connected, or a clone of it that has the job. One that lacks the job has nothing to withdraw. */
+/* Returns when the machine's declaration of the job can be withdrawn: while the machine is connected, or a clone that
+ * has the job is. A clone without the job has nothing to withdraw. */
 static struct spans machine_find_withdrawers(const struct history *history, const struct machine *machine, int job)
 {
     struct arena *arena = history->arena;
@@ -227,7 +229,8 @@ static void job_apply_action(struct history *history, const struct journal_entry
         fact_begin(history, paused, entry);
     } else if (entry_find_action(entry, VERB_ACK) != NULL) {
         fact_begin(history, &job->acknowledged, entry);
-    } else if (action->verb == VERB_UNACK) { /* it fails if the acknowledgement has ended */
+    } else if (action->verb == VERB_UNACK) {
+        /* The exit code is ignored, because unack fails if the acknowledgement has already ended. */
         fact_end(&job->acknowledged, entry);
     } else if (entry_find_action(entry, VERB_RESUME) != NULL) {
         fact_end(paused, entry);
@@ -243,7 +246,8 @@ static void fact_include(struct arena *arena, struct fact *fact, const struct fa
     fact->possibly = spans_unite(arena, fact->possibly, wider->possibly);
 }
 
-/* Until it begins, only a command with the same --from changes it. From then on, a resume ends it and a pause replaces it. */
+/* Before a planned pause begins, only a command with the same --from changes it. Afterwards, a resume ends it and a new
+ * pause replaces it. */
 static void job_add_planned_pause(struct history *history, const struct journal_entry *plan)
 {
     const struct journal *journal = history->journal;

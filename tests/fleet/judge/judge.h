@@ -15,24 +15,24 @@ enum { BREACH_TEXT_BYTES = 512 };
 struct breach {
     /* The promise's number and what was broken, such as "2.start-while-absent". */
     const char *rule;
-    /* Facts from the journal that set this case apart, separated by spaces, such as "rolling agent-stopped". They never excuse a
+    /* Tags that describe the situation, separated by spaces, such as "rolling agent-stopped". They never excuse a
      * breach. The list of known breaches matches on them. */
     char circumstances[BREACH_TEXT_BYTES];
     int job;         /* NONE: it concerns no single job */
-    int machine;     /* the same */
-    int64_t from_ms; /* the account of a failure covers this period */
+    int machine;     /* NONE: it concerns no single machine */
+    int64_t from_ms; /* the journal is printed from `from_ms` to `at_ms` */
     int64_t at_ms;
     char text[BREACH_TEXT_BYTES]; /* one or two sentences for a person */
 };
 
-/* How often the journal gave some rules something to check. */
+/* How often some rules had anything to check. The counts show whether the seeds exercise those rules. */
 struct judge_counts {
-    unsigned followed_advice; /* the operator has followed "Next:" to its last command */
-    unsigned judged_advice;   /* and no excuse kept the judge from checking the effect */
-    unsigned night_firings;   /* they came due in a pause while no host of their job had an agent */
+    unsigned followed_advice; /* times that the operator followed "Next:" to its last command */
+    unsigned judged_advice;   /* those of them in which the judge could check the effect */
+    unsigned night_firings;   /* firings that came due in a pause while no host of their job had an agent */
 };
 
-/* Calls `report` once for each breach. A lasting one is reported once. */
+/* Calls `report` once for each breach, however long the breach lasts. */
 struct judge_counts judge_journal(const struct journal *journal,
                                   void (*report)(void *context, const struct breach *breach), void *context);
 

@@ -6,7 +6,8 @@
 
 #define EARLY_MS MINUTE_MS
 
-/* For a trigger, the end of the command that opened it. NEVER: the run belongs to no firing. */
+/* Returns when the run's firing was due. For a trigger, that is when the command that opened it ended. Returns NEVER if
+ * the run belongs to no firing. */
 static int64_t run_find_due(const struct journal *journal, const struct run *run)
 {
     for (size_t i = 0; i < journal->entry_count && run->firing.trigger != 0; i++) {
@@ -25,8 +26,8 @@ static int64_t spec_find_slack(const struct job_spec *spec, struct firing_id id)
     return spec_has_window(spec) ? window_ms - spec->estimate_ms - MARGIN_MS : window_ms;
 }
 
-/* The last start, by the most generous keys that any host has claimed. NEVER: the promise may not apply.
- * Excuse: unsettled. */
+/* Returns the latest allowed start, by the most generous definition that may be in use. Returns NEVER if the promise
+ * may not apply. Excuse: unsettled. */
 static int64_t grant_find_last_start(const struct job *job, const struct grant *grant, int64_t due_ms)
 {
     const struct run *run = grant->run;
@@ -87,8 +88,9 @@ static void grant_judge_skipped_round(const struct verdict *verdict, const struc
     }
 }
 
-/* An agent that ran when the firing came due may not have heard of the pause, as when it was cut off. One that starts
- * later has to ask the service. Excuse: wrong-clock. */
+/* Checks that an agent that starts later doesn't run a firing that a pause has skipped: it has to ask the service. An
+ * agent that was running when the firing came due is exempt, since it may not have heard of the pause, as when it was
+ * cut off. Excuse: wrong-clock. */
 static void grant_judge_skipped_firing(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -109,7 +111,8 @@ static void grant_judge_skipped_firing(const struct verdict *verdict, const stru
     }
 }
 
-/* From when this attempt was allowed. */
+/* Returns the earliest allowed start of this attempt: the due time, or the end of the previous attempt's retry
+ * delay. */
 static int64_t grant_find_earliest(const struct job *job, const struct grant *grant)
 {
     const struct firing *firing = grant->firing;
@@ -123,7 +126,8 @@ static int64_t grant_find_earliest(const struct job *job, const struct grant *gr
     return from_ms;
 }
 
-/* An agent that lets 2 free minutes pass has given the firing up. Excuse: misfire-run. */
+/* Checks that a restart revives no firing. An agent that could have started a firing for 2 minutes, and did not, has
+ * given it up. Excuse: misfire-run. */
 static void grant_judge_restart(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;

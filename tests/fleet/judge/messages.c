@@ -20,7 +20,8 @@ struct words subject_find_words(const struct history *history, struct subject su
             if (!change_is_about(history, &entry->message->changes[k], subject)) {
                 continue;
             }
-            /* A host's problems have names of their own, such as HOST/cloned, and each ends by itself. */
+            /* A host's problems have separate names, such as HOST/cloned, so a change ends only the earlier one with
+             * the same name. */
             for (size_t w = 0; w < words.count; w++) {
                 struct word *word = &words.items[w];
                 if (word->span.to_ms == NEVER && strcmp(word->change->name, entry->message->changes[k].name) == 0) {
@@ -64,7 +65,7 @@ struct spans subject_find_untold(const struct history *history, struct subject s
             told = spans_unite(arena, told, spans_make(arena, words.items[i].span.from_ms, words.items[i].span.to_ms));
         }
     }
-    /* A host counts as acknowledged through its jobs. */
+    /* A host's problem counts as acknowledged while any of its jobs is. */
     for (int i = 0; i < history->journal->job_count; i++) {
         const struct job *job = &history->jobs[i];
         if (i == subject.job || (subject.job == NONE && job->members[subject.host].listed.possibly.count > 0)) {

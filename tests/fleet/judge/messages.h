@@ -4,13 +4,13 @@
 
 #include "history.h"
 
-/* One of the two is NONE. */
+/* A job or a host. The other field is NONE. */
 struct subject {
     int job;
     int host;
 };
 
-/* A change about a subject, from its message up to the next one. */
+/* What a message said about a job or host, and the period until the next message about it. */
 struct word {
     const struct change *change;
     struct span span;
@@ -29,7 +29,7 @@ bool change_is_problem(const struct change *change);
 /* The line of a probe about the subject, or NULL. */
 const struct finding *subject_find_finding(struct subject subject, const struct probe *probe);
 
-/* When status shows a problem, while the last word about the subject is none. */
+/* Returns when status shows a problem of the subject although the last message about it reported none. */
 struct spans subject_find_untold(const struct history *history, struct subject subject);
 
 #endif

@@ -1,5 +1,5 @@
-/* Promise 6, the converse. After its recovery, a problem is announced again only if there is a new failure. No recovery is announced
- * for a subject that status has shown as broken throughout. */
+/* Promise 6, for false messages. After its recovery, a problem is announced again only if there is a new failure. No
+ * recovery is announced for a job or host that status has shown as broken throughout. */
 #include <string.h>
 
 #include "messages.h"
@@ -33,7 +33,7 @@ static bool change_is_announcement(const struct change *change)
     return change->is_meanwhile || state_is_problem(change->state);
 }
 
-/* The thread that ends with `last`. */
+/* Returns all notices with the type and name of `last`, up to and including `last`. */
 static struct thread history_find_thread(const struct history *history, const struct change *last)
 {
     struct thread thread = {0};
@@ -83,7 +83,8 @@ static bool thread_repeats_firing(struct thread thread)
     return false;
 }
 
-/* A probe shows a problem that lasts. A run can also fail and be repaired between two probes. */
+/* Whether the job may have failed during `span`. Probes show only lasting problems, so this also looks for a run that
+ * failed between two probes. */
 static bool job_may_have_failed(const struct history *history, int index, struct span span)
 {
     const struct job *job = &history->jobs[index];
@@ -115,7 +116,8 @@ static bool notifier_has_stopped(const struct history *history, struct span span
     return false;
 }
 
-/* The journal has the failures of jobs and hosts, but not those of the nodes' health. */
+/* Checks that the last notice doesn't repeat a problem that has recovered. Only jobs and hosts are checked, because the
+ * journal lacks the nodes' health problems. */
 static void thread_judge_repeat(const struct verdict *verdict, struct thread thread)
 {
     const struct history *history = verdict->history;
@@ -197,7 +199,8 @@ static const char *probe_find_new_code(const struct probe *probe, const char *ty
     return NULL;
 }
 
-/* Whether every probe of the span, and the next one, shows the problem. A fault also goes on in another fault that replaces it. */
+/* Whether every probe of the span, and the next one, shows the problem. A fault that another fault replaces counts as
+ * continuing. */
 static bool problem_is_shown_throughout(const struct history *history, const struct change *change, struct span span)
 {
     struct problem_name name = change_name_problem(change);

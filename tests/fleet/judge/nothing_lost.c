@@ -1,6 +1,6 @@
-/* Promise 4. A firing that may wait starts if it has 2 free minutes, and so does each further attempt.
- * A success is recorded as one. Once faults stop, every job
- * runs again. The host whose last start is oldest goes first. */
+/* Promise 4. A firing that may wait starts if nothing blocks it for 2 minutes, and so does each further attempt. A
+ * success is recorded as one. Once faults stop, every job runs again. The host whose last start is oldest goes
+ * first. */
 
 #include "chances.h"
 #include "parents.h"
@@ -66,7 +66,8 @@ static void turn_judge_start(const struct verdict *verdict, const struct firing 
                    verdict_name_host(verdict, chance.machine), journal_format_time(chance.at_ms, at));
 }
 
-/* A machine that saw its own attempt fail waits for the next one, even if its keys let it wait for nothing else. */
+/* Returns until when the machine must wait for the retry. A machine that saw its own attempt fail waits for the next
+ * one, even if the job's keys would not make it wait otherwise. */
 static int64_t retry_find_patience(const struct history *history, const struct grant *failed, int machine)
 {
     const struct run *run = failed->run;
@@ -115,7 +116,8 @@ static void grant_judge_retry(const struct verdict *verdict, const struct grant 
 
 /* ---- the order of hosts ---- */
 
-/* Whether the host has wanted nothing but a slot for 2 minutes, or since the round began. Excuse: asks-late. */
+/* Whether only the lack of a slot has kept the host from starting, for 2 minutes or since the round began.
+ * Excuse: asks-late. */
 static bool host_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct turn *turn = &firing->turns[host];
@@ -128,7 +130,8 @@ static bool host_is_waiting(const struct history *history, const struct firing *
     return spans_cover(firing_find_free(history, firing, host, holds), from_ms, time_max(from_ms, at_ms));
 }
 
-/* `starts_ms` has the last start of each host, or 0. */
+/* Checks that no waiting host had an older last start than the host of this grant. `starts_ms` has the last start of
+ * each host, or 0. */
 static void grant_judge_order(const struct verdict *verdict, const struct grant *grant,
                               const int64_t starts_ms[MACHINES_MAX])
 {
@@ -194,7 +197,8 @@ static void grant_judge_record(const struct verdict *verdict, const struct grant
                    verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
 }
 
-/* When the rest of the turn is up to the agent: at the command's end, or once the first agent after the boot has started. */
+/* Returns when the agent can begin to verify the host: at the command's end, or after a reboot when the first agent has
+ * started. */
 static int64_t grant_find_check_begin(const struct history *history, const struct grant *grant, int64_t ordered_ms)
 {
     const struct run *run = grant->run;
@@ -205,7 +209,8 @@ static int64_t grant_find_check_begin(const struct history *history, const struc
     return run->needs_reboot ? spans_find_next(machine->active, grant->booted_ms) : run->ended_ms;
 }
 
-/* A host that is healthy in time, and undisturbed until then, succeeds. Excuse: agent-gone. */
+/* Checks that a success is recorded if the host is healthy within `verify_timeout`, and has no fault until then.
+ * Excuse: agent-gone. */
 static void grant_judge_check(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -238,7 +243,8 @@ static void grant_judge_check(const struct verdict *verdict, const struct grant 
                    verdict_name_host(verdict, run->machine), verdict_name_job(verdict, run->job));
 }
 
-/* With `reboot_if` and the default TTL, no outage stops a command within `verify_timeout`. */
+/* Checks that no outage stops the command of a job with `reboot_if` and the default TTL before `verify_timeout` has
+ * passed. */
 static void grant_judge_upgrade(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -257,10 +263,11 @@ static void grant_judge_upgrade(const struct verdict *verdict, const struct gran
                    verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
 }
 
-/* ---- the calm ---- */
+/* ---- the calm period, after the last fault ---- */
 
-/* Whether an agent could serve the firing. A job may never run by its keys alone: if its group or limit is always taken, or if its
- * parent always takes longer than its window. Excuse: held-back, crowded-out. */
+/* Whether this firing in the calm period must run, because an agent could serve it. A job's own keys may keep it from
+ * ever running: its group or limit may always be taken, or its parent may always outlast its window.
+ * Excuse: held-back, crowded-out. */
 static bool firing_tests_recovery(const struct history *history, const struct firing *firing)
 {
     if (firing->id.trigger != 0 || firing->due_ms < time_add(history->calm_ms, RECOVERY_MS) ||

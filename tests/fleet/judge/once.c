@@ -1,10 +1,10 @@
-/* Promise 1. A firing gets at most `attempts` attempts, and none once its success is recorded. Runs overlap only if the job
- * allows it.
+/* Promise 1. A firing gets at most `attempts` attempts, and none once its success is recorded. Runs overlap only if the
+ * job allows it.
  *
- * These rules also hold while a job is unsettled, by the most generous definition that any host claims. */
+ * While the hosts disagree on a job's definition, the most generous definition applies. */
 #include "verdict.h"
 
-/* The limits of a job over a period. */
+/* The most that any of a job's definitions allows during a period. */
 struct allowance {
     int attempts;
     bool allows_overlap;

@@ -74,7 +74,7 @@ static void grant_judge_slots(const struct verdict *verdict, const struct grant 
     occupancy_judge(verdict, grant, &of_group, true);
 }
 
-/* Whether the other job's halt surely binds this grant. */
+/* Whether a halt of `job` surely applies to this grant: it is the same job, or in the same group. */
 static bool grant_shares_halt(const struct history *history, const struct grant *grant, int job)
 {
     const struct job_spec *spec = job_find_spec(&history->jobs[job], grant->run->granted_ms, grant->run->granted_ms);

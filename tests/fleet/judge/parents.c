@@ -74,7 +74,8 @@ static int firing_count_attempts(const struct firing *firing)
     return attempts;
 }
 
-/* Whether the job has had one definition from the start, and no firing by it. It then has nothing to pass on. */
+/* Whether the job has had one definition from the start, and has not fired yet. It then has no skip or pause to pass on
+ * to a child. */
 static bool job_is_yet_to_fire(const struct history *history, int index, int64_t at_ms)
 {
     const struct job *job = &history->jobs[index];
@@ -93,8 +94,9 @@ static bool firing_is_ended_by_pause(const struct history *history, const struct
     return job_has_hold(history, firing->job, HOLD_PAUSE, (struct span){firing->due_ms, until_ms});
 }
 
-/* A pause excuses only the firings that came due during it, or together with one that it has ended.
- * A skip passes on to all that depend on the skipped firing. Excuse: passed-on. */
+/* Whether an ancestor's pause or skip excuses the loss of the child's firing. A pause does so if the child came due
+ * during it, or at the same time as an ancestor's firing that the pause has ended. A skip excuses every firing that
+ * depends on the skipped one. Excuse: passed-on. */
 static bool ancestors_excuse_loss(const struct history *history, const struct firing *child, struct span due)
 {
     for (int i = 0; i < child->spec->parent_count; i++) {

@@ -4,8 +4,8 @@
 
 #include "history.h"
 
-/* The parent's last planned firing up to the child's instant. For a triggered child, an earlier trigger counts too. NULL if
- * there is none, or if it is in doubt. */
+/* Returns the parent's last planned firing up to the child's instant. For a triggered child, an earlier trigger counts
+ * too. Returns NULL if there is no such firing, or if the journal can't tell which it is. */
 const struct firing *parent_find_firing(const struct history *history, int parent, const struct firing *child);
 
 /* When, within the child's window, all of its parents have surely succeeded. */

@@ -1,15 +1,16 @@
-/* Promise 5. Reboots without a fault raise no alert, in status or in a message, but for a closed window or a wait that was given up. */
+/* Promise 5. A reboot without a fault raises no alert, in status or in a message, unless a window closed meanwhile or a
+ * host gave up waiting. */
 #include <string.h>
 
 #include "causes.h"
 #include "verdict.h"
 
-#define ECHO_MS (5 * MINUTE_MS) /* a reboot or a fault may show so long after its end */
+#define ECHO_MS (5 * MINUTE_MS) /* status may still reflect a reboot or a fault this long after its end */
 
 struct reboots {
-    struct spans turns; /* from the end of each command that needs one */
+    struct spans turns; /* the turns with a reboot, each from the end of its command */
     struct spans faults;
-    struct spans outages; /* those that no wait could have avoided */
+    struct spans outages; /* the outages that delaying a reboot could not have avoided */
 };
 
 /* A problem that status or a message reports. */
@@ -72,7 +73,8 @@ static struct reboots reboots_find(const struct history *history)
 
 /* ---- what else explains a job's problem ---- */
 
-/* Whether a turn that never started met anything but reboots and a pause. Excuse: closed-window, crowded-out. */
+/* Whether a turn that never started had an obstacle other than reboots and pauses.
+ * Excuse: closed-window, crowded-out. */
 static bool miss_is_explained(const struct history *history, const struct firing *firing, int64_t at_ms)
 {
     static const enum hold holds[] = {HOLD_HALT,       HOLD_GROUP, HOLD_LIMIT,   HOLD_DECLINE,
@@ -94,7 +96,8 @@ static bool miss_is_explained(const struct history *history, const struct firing
     return is_explained;
 }
 
-/* Whether a turn has failed, as one does that gives up its wait, or is missed for another reason. Promise 4 judges the failures. */
+/* Whether the firing justifies the alert: a turn has failed, for example by giving up its wait to reboot, or was missed
+ * for a reason other than a reboot. Promise 4 judges the failures themselves. */
 static bool firing_explains_alert(const struct history *history, const struct reboots *reboots,
                                   const struct firing *firing, int64_t at_ms)
 {
@@ -169,7 +172,7 @@ static void alert_judge(const struct verdict *verdict, const struct reboots *reb
                    alert.kind, alert.name, alert.state, alert.cause);
 }
 
-/* Only a new problem is an alert. */
+/* A problem counts as an alert only in the first probe that shows it. */
 static void probe_judge(const struct verdict *verdict, const struct reboots *reboots, const struct probe *probe)
 {
     for (size_t i = 0; i < probe->status->finding_count; i++) {

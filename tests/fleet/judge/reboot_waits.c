@@ -1,10 +1,11 @@
-/* Promises 2 and 4, for the wait before a reboot. baton orders no reboot during a pause, and none that costs a majority which it could
- * have kept. A host waits no longer than it has a reason to, and gives up no sooner than its keys say. */
+/* Promises 2 and 4, for the wait before a reboot. baton orders no reboot during a pause, and none that costs the
+ * cluster its majority if waiting could have avoided that. A host waits only while it has a reason to, and doesn't give
+ * up before the job's keys allow. */
 #include "verdict.h"
 
-#define NODE_NOTICE_MS (10 * SECOND_MS) /* for a leader to miss a node */
+#define NODE_NOTICE_MS (10 * SECOND_MS) /* how long a leader may take to notice that a node is down */
 
-/* ---- too soon ---- */
+/* ---- reboots that come too soon ---- */
 
 /* Whether the machine has been told to reboot, and has yet to boot. Excuse: override. */
 static bool machine_is_leaving(const struct history *history, int machine, int64_t at_ms)
@@ -74,9 +75,10 @@ static void reboot_judge_pause(const struct verdict *verdict, const struct grant
     }
 }
 
-/* ---- too late ---- */
+/* ---- reboots that come too late ---- */
 
-/* The host's runs that the reboot waits for: those from before the wait, and the rest once the host starts nothing more. */
+/* Returns when the host has runs that its reboot must wait for. Runs from before the wait always count. Later runs
+ * count only once the host is marked as rebooting, and so starts nothing more. */
 static struct spans wait_find_runs(const struct history *history, const struct grant *grant)
 {
     struct arena *arena = history->arena;

@@ -1,5 +1,6 @@
-/* Promise 2, for `verify` and reboots. A turn ends when the host is healthy. A host reboots only while fewer than `parallel` of the job's
- * members do, and only once its other runs have ended. Meanwhile it gets no new lock, and other rolling jobs wait for it. */
+/* Promise 2, for `verify` and reboots. A turn ends when the host is healthy. A host reboots only while fewer than
+ * `parallel` of the job's participants do, and only once its other runs have ended. Meanwhile it gets no new lock, and
+ * other rolling jobs wait for it. */
 #include "verdict.h"
 
 static void grant_judge_result(const struct verdict *verdict, const struct grant *grant)
@@ -27,7 +28,8 @@ static int grant_count_slots(const struct history *history, const struct grant *
     return spec_count_slots(grant->spec, census_count(&history->jobs[grant->run->job].most_undrained, at_ms));
 }
 
-/* A host that already reboots for another job takes this one along. */
+/* Checks that the service allowed the reboot, and that `parallel` had room for it. A host that is already rebooting for
+ * another job needs no further slot. */
 static void reboot_judge_consent(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -81,7 +83,8 @@ static unsigned grant_find_other_turns(const struct history *history, const stru
     return hosts;
 }
 
-/* With `on_error: continue`, a member that reboots for another job only occupies a slot. */
+/* Checks that no reboot should have blocked this start. With `on_error: continue`, a participant that reboots for
+ * another job only occupies a slot. */
 static void grant_judge_start(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;

@@ -1,6 +1,7 @@
-/* Promise 5, the safety of "Next:". No command there kills a run, runs a job a second time that is waiting to run or to
- * be retried, ends or overrides a pause or drain, or continues a round past a canary that is missing or a host that
- * went down in or just after its turn. Every probe is judged, whether or not the operator has followed its advice. */
+/* Promise 5, for the safety of "Next:". An advised command must not kill a run, trigger a job that is already waiting
+ * to run or to be retried, or end or override a pause or drain. Nor may it continue a round past a missing canary, or
+ * past a host that went down in or just after its turn. Every probe is judged, whether or not the operator has followed
+ * its advice. */
 #include <string.h>
 
 #include "verdict.h"
@@ -13,8 +14,8 @@ enum { LINE_BYTES = 2048, WORD_BYTES = 64 };
 struct command {
     const char *line;
     char verb[WORD_BYTES];
-    int job;  /* NONE: it names none */
-    int host; /* the same */
+    int job;  /* NONE if the command names no job */
+    int host; /* NONE if the command names no host */
 };
 
 static struct command command_parse(const struct history *history, const char *line)
@@ -88,8 +89,8 @@ static bool command_repeats_waiting_run(const struct history *history, const str
     return false;
 }
 
-/* Whether this attempt has failed, and its firing may still get the next one. Nobody can tell whether a host waits for
- * that retry, so it doesn't matter whether one ever starts it. */
+/* Whether this attempt has failed, and its firing may still get another. Status can't tell whether a host is waiting
+ * for that retry, so it doesn't matter whether the retry ever starts. */
 static bool grant_awaits_retry(const struct history *history, const struct grant *grant, int64_t at_ms)
 {
     const struct firing *firing = grant->firing;
@@ -209,7 +210,7 @@ static bool command_passes_host(const struct history *history, const struct comm
     if (!spans_contain(job->members[host].missing.surely, at_ms)) {
         return false;
     }
-    if (command_is(command, "trigger")) { /* that of one host ignores the stages */
+    if (command_is(command, "trigger")) { /* a trigger of one host ignores the stages */
         return command->job == index && command->host != NONE && host_precedes(job, host, command->host, at_ms);
     }
     bool drains = (command_is(command, "drain") || strstr(command->line, "--without") != NULL) && command->host == host;
@@ -284,8 +285,8 @@ static bool finding_judge(const struct verdict *verdict, const struct finding *f
     return false;
 }
 
-/* The problem of a paused job says who has set that pause, or a drain that is in the way too, and gets no trigger.
- * Returns whether it has reported a breach. */
+/* Checks that the problem of a paused job names the admin who set the pause, or a drain that also blocks the job, and
+ * advises no trigger. Returns whether a breach was reported. */
 static bool finding_judge_pause(const struct verdict *verdict, const struct finding *finding, int64_t at_ms)
 {
     const int job = history_find_job(verdict->history, finding->name);

@@ -37,7 +37,7 @@ static const struct change *words_find_last(struct words words, int64_t at_ms)
     return last;
 }
 
-/* The instants at which something has been untold for 10 minutes, and the pings still go on. */
+/* Returns when a problem has gone unreported for 10 minutes although the dead man's switch is still pinged. */
 static struct spans untold_find_overdue(struct arena *arena, struct spans untold, struct spans pinged)
 {
     return spans_delay(arena, spans_intersect(arena, untold, pinged), LASTING_MS + PING_MS);
@@ -92,7 +92,8 @@ static void service_judge_outages(const struct verdict *verdict, struct spans pi
     }
 }
 
-/* A job without a line has been deleted. A paused job is silent, so any message agrees with it. Excuse: silent-job. */
+/* Whether the message agrees with the job's state in status, which is "deleted" for a job without a line. A paused job
+ * causes no messages, so any message agrees with it. Excuse: silent-job. */
 static bool change_agrees(const struct change *change, const char *state)
 {
     if (strcmp(state, "paused") == 0) {
@@ -113,8 +114,8 @@ static const struct run *job_find_success(const struct job *job, int64_t from_ms
     return NULL;
 }
 
-/* Whether the job has settled since status began to differ from the message. The first success is a change of its own.
- * Excuse: not-settled. */
+/* Whether the job has kept its state long enough that a message is due. Status has differed from the last message since
+ * `since_ms`. The first success after that restarts the wait. Excuse: not-settled. */
 static bool job_has_settled(const struct job *job, int64_t since_ms, int64_t at_ms, struct spans working)
 {
     if (since_ms > at_ms - SETTLED_MS || !spans_cover(working, at_ms - SETTLED_MS, at_ms)) {

@@ -131,7 +131,8 @@ static int time_compare(const void *a, const void *b)
     return (a_ms > b_ms) - (a_ms < b_ms);
 }
 
-/* Once `i + 1` items have begun, `least` of them remain until the `i + 2 - least`th end. */
+/* With the ends sorted: once `i + 1` items have begun, at least `least` of them overlap until end number `i + 2 -
+ * least`, counted from 1. */
 struct spans spans_find_crowded(struct arena *arena, const struct span *items, size_t count, int least)
 {
     int64_t *ends_ms = arena_allocate(arena, count, sizeof *ends_ms);

@@ -7,7 +7,7 @@
 #include "arena.h"
 #include "journal.h"
 
-/* It includes `from_ms`, but not `to_ms`, which may be NEVER. */
+/* A period that includes `from_ms`, but not `to_ms`, which may be NEVER. */
 struct span {
     int64_t from_ms;
     int64_t to_ms;
@@ -43,20 +43,20 @@ struct spans spans_make(struct arena *arena, int64_t from_ms, int64_t to_ms);
 struct spans spans_unite(struct arena *arena, struct spans a, struct spans b);
 struct spans spans_invert(struct arena *arena, struct spans spans);
 
-/* These two are fast if `a` is small. */
+/* These two are fast if `a` has few spans. */
 struct spans spans_intersect(struct arena *arena, struct spans a, struct spans b);
 struct spans spans_subtract(struct arena *arena, struct spans a, struct spans b);
 
-/* The instants at which the set has lasted for the duration. */
+/* Removes the first `duration_ms` of each span. What remains is when the set has held for at least that long. */
 struct spans spans_delay(struct arena *arena, struct spans spans, int64_t duration_ms);
 
-/* The set, and the duration after each of its spans. */
+/* Extends each span by `duration_ms`. */
 struct spans spans_prolong(struct arena *arena, struct spans spans, int64_t duration_ms);
 
-/* `set`, with each span continued up to the next instant of `reset`. */
+/* Extends each span of `set` up to the next instant of `reset`, like a set-reset latch. */
 struct spans spans_latch(struct arena *arena, struct spans set, struct spans reset);
 
-/* The instants that lie in at least `least` of the items, which are in order of their beginnings. */
+/* Returns the instants at which at least `least` of the items overlap. The items must be sorted by their start. */
 struct spans spans_find_crowded(struct arena *arena, const struct span *items, size_t count, int least);
 
 /* The first instant of the set that is not before `at_ms`, or NEVER. */
@@ -71,7 +71,7 @@ bool spans_contain(struct spans spans, int64_t at_ms);
 bool spans_touch(struct spans spans, int64_t from_ms, int64_t to_ms);
 bool spans_cover(struct spans spans, int64_t from_ms, int64_t to_ms);
 
-/* The instant at which `duration_ms` of the set have passed since `from_ms`, or NEVER. */
+/* Returns when a timer of `duration_ms` expires that starts at `from_ms` and runs only during the set, or NEVER. */
 int64_t spans_advance(struct spans spans, int64_t from_ms, int64_t duration_ms);
 
 #endif

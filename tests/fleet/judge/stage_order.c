@@ -1,6 +1,6 @@
-/* Promise 3, for stages. No host starts until all members with a lower stage have finished this round. A stage with a failure or
- * absence and no success holds the later ones. A stage command runs when the round begins, again before the start, and on all waiting
- * members once any member's stage has changed. */
+/* Promise 3, for stages. No host starts until all participants with a lower stage have finished this round. A stage
+ * with a failed or absent host and no success blocks the later stages. A stage command runs when the round begins,
+ * again before the host starts, and on all waiting hosts once any host's stage has changed. */
 #include "chances.h"
 #include "verdict.h"
 
@@ -16,8 +16,8 @@ static void start_report(const struct verdict *verdict, const char *rule, const 
                    verdict_name_host(verdict, host), tag);
 }
 
-/* Whether the member has surely yet to start this round, and none of the exceptions lets it count as finished.
- * Excuse: left-out. */
+/* Whether the host surely has yet to start in this round, and doesn't count as finished by being cancelled, absent,
+ * paused, drained or skipped. Excuse: left-out. */
 static bool member_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -29,7 +29,8 @@ static bool member_is_waiting(const struct history *history, const struct firing
            !turn_is_left_out(history, firing, host, at_ms);
 }
 
-/* A host that has removed the job from its file is no member. Excuse: no-member. */
+/* Whether the host is still running its turn when `start` is granted. A host that has removed the job from its file
+ * doesn't count. Excuse: no-member. */
 static bool member_is_running(const struct history *history, const struct grant *start, int host)
 {
     const struct fact *listed = &history->jobs[start->run->job].members[host].listed;
@@ -46,7 +47,7 @@ static bool member_is_running(const struct history *history, const struct grant 
 /* The stage under which a host started. */
 struct own_stage {
     int stage;
-    int64_t since_ms; /* when it changed in this round, if the service surely knew the earlier one; else 0 */
+    int64_t since_ms; /* when the stage changed in this round, if the service surely knew the old one; else 0 */
 };
 
 static struct own_stage grant_find_stage(const struct history *history, const struct grant *grant)
@@ -81,10 +82,11 @@ static void start_judge_member(const struct verdict *verdict, const struct grant
     bool is_waiting = member_is_waiting(history, firing, host, at_ms);
     bool is_lower = member_find_stages(member, at_ms - EDGE_MS, at_ms + EDGE_MS).most < own.stage;
     int64_t due_ms = time_max(firing->due_ms, own.since_ms - NOTICE_MS) - EDGE_MS;
-    /* The service asks one clone for a new report, and takes the other's waiting request for it. */
+    /* With clones, the service asks one machine to report its stage again, and may mistake the other's waiting request
+     * for that report. */
     due_ms = spans_touch(history->hosts[host].cloned, due_ms, at_ms) ? firing->due_ms - EDGE_MS : due_ms;
     if (due_ms <= firing->due_ms && spans_touch(history->machines[host].mistimed, due_ms - ON_TIME_MS, at_ms)) {
-        due_ms -= ON_TIME_MS; /* a host begins its round up to a minute early */
+        due_ms -= ON_TIME_MS; /* a host with a wrong clock can begin its round up to a minute early */
     }
     if (is_waiting && member->has_stage_command && !spans_touch(member->reports, due_ms, at_ms)) {
         start_report(verdict, "3.stage-not-reported", grant, host, own.since_ms != 0 ? "after-change" : "first");

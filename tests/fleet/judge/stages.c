@@ -1,4 +1,4 @@
-/* The stage of each member, and when the stages possibly hold it back. */
+/* Derives the stage of each participant, and when the stages possibly keep it from starting. */
 #include "chances.h"
 
 struct stage_range member_find_stages(const struct member *member, int64_t from_ms, int64_t to_ms)
@@ -33,7 +33,8 @@ static bool member_may_be_triggered(const struct job *job, int host, int64_t at_
     return false;
 }
 
-/* Whether the host is done with every round that is open. An agent that restarts still asks for such a firing. */
+/* Whether the host has finished its turn in every open round. After a restart, its agent still asks for such a
+ * firing. */
 static bool member_has_had_turns(const struct job *job, int host, int64_t at_ms)
 {
     bool has_had_turn = false;
@@ -49,7 +50,8 @@ static bool member_has_had_turns(const struct job *job, int host, int64_t at_ms)
     return has_had_turn;
 }
 
-/* A paused or drained host takes no part in the round either. Excuse: stage-change. */
+/* Whether the service may never learn what the stage command printed at `at_ms`, because the host was not taking part
+ * in a round: it ran its own trigger, had finished, or was paused or drained. Excuse: stage-change. */
 static bool output_may_go_unreported(const struct history *history, int index, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[index];
@@ -58,8 +60,9 @@ static bool output_may_go_unreported(const struct history *history, int index, i
            spans_touch(history->hosts[host].drained.possibly, at_ms, at_ms + NOTICE_MS);
 }
 
-/* The service may go by an earlier output until the host has had the time to send a later one in a round. A host that has left the job, or was
- * forgotten, may have no stage until its next output. No edit changes the key itself. */
+/* The service may use an earlier output of the stage command until the host has had time to send a later one in a
+ * round. A host that has left the job, or was forgotten, may have no stage until its next output. The simulator never
+ * edits the `stage` key itself. */
 static void member_derive_stages(struct history *history, int index, int host, const struct job_spec *spec)
 {
     struct arena *arena = history->arena;
@@ -90,7 +93,7 @@ static void member_derive_stages(struct history *history, int index, int host, c
     }
 }
 
-/* NULL: no file of the machine has the job. */
+/* Returns the job's first definition on the machine, or NULL if none of its files has the job. */
 static const struct job_spec *machine_find_spec(const struct machine *machine, int job)
 {
     for (size_t i = 0; i < machine->load_count; i++) {
@@ -103,7 +106,7 @@ static const struct job_spec *machine_find_spec(const struct machine *machine, i
 
 /* ---- holds ---- */
 
-/* What one member possibly does to the others in a round. */
+/* When one participant possibly blocks the others in a round, for each of three reasons. */
 struct part {
     struct spans unfinished;
     struct spans unreported;
@@ -125,8 +128,8 @@ static struct spans host_find_holds(const struct history *history, const struct 
     return found;
 }
 
-/* A member that never starts is waited for only while something keeps it from starting. Otherwise it has skipped, and counts as
- * finished. One without a program or the right time is waited for to the end. */
+/* A participant that never starts blocks the others only while something keeps it from starting. Otherwise it has
+ * skipped, and counts as finished. One with a missing program or a wrong clock blocks them until the window closes. */
 static struct part member_find_part(const struct history *history, const struct firing *firing, int host)
 {
     struct arena *arena = history->arena;
@@ -162,7 +165,7 @@ static struct part member_find_part(const struct history *history, const struct 
     return part;
 }
 
-/* From when a member that surely has this stage has succeeded in the round. */
+/* Returns the time from the round's first success by a host that surely has this stage. */
 static struct spans stage_find_success(const struct history *history, const struct firing *firing, int stage)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -184,7 +187,7 @@ static struct spans stage_find_success(const struct history *history, const stru
     return spans_make(history->arena, success_ms, NEVER);
 }
 
-/* When the other members possibly hold this one back. */
+/* Returns when the other participants possibly keep this host from starting, because of the stages. */
 static struct spans member_find_hold(const struct history *history, const struct firing *firing, int host,
                                      const struct part parts[MACHINES_MAX], const struct spans successes[STAGES_MAX])
 {
@@ -206,7 +209,7 @@ static struct spans member_find_hold(const struct history *history, const struct
     return hold;
 }
 
-/* The previous firing of the same round, or NULL. */
+/* For a `trigger --remaining`, returns the previous firing of the round that it continues. Otherwise returns NULL. */
 static const struct firing *firing_find_previous_part(const struct job *job, const struct firing *firing)
 {
     for (size_t i = (size_t)(firing - job->firings); firing->is_for_remaining && i-- > 0;) {

@@ -17,7 +17,7 @@ struct builder {
     struct journal journal;
     struct job_file file;
     struct job_spec *job;
-    struct job_spec *other; /* not listed at first */
+    struct job_spec *other; /* in no job file unless a case sets `is_listed` */
 };
 
 void builder_init(struct builder *builder);
@@ -36,10 +36,10 @@ struct action *add_action(struct builder *builder, int at, enum verb verb, int j
 /* `trigger job --remaining`, which opens trigger-1. */
 void add_remaining(struct builder *builder, int at);
 
-/* A run of the first firing. Cases add runs in order. */
+/* Adds a run of the first firing. Cases must add runs in order of time. */
 struct run *add_run(struct builder *builder, int job, int machine, int from, int to, enum command_end end);
 
-/* Probes, once a minute, that have one line: about `job`, or about the host "a". */
+/* Adds a probe for each minute. Each has one line, about `job` or about the host "a". */
 struct status *add_probes(struct builder *builder, int from, int to, const char *state, const char *code);
 
 struct change *add_message(struct builder *builder, int at, const char *state, bool is_meanwhile);
@@ -47,23 +47,23 @@ void add_pings(struct builder *builder, int to);
 struct action *add_advice(struct builder *builder, int at, enum verb verb);
 void make_rolling(struct job_spec *spec);
 
-/* `job` comes after `other`. */
+/* Makes `job` a child of `other`. */
 void make_child(struct builder *builder);
 
 void add_stage(struct builder *builder, int at, int machine, int stage);
 
-/* In the first round, a is the canary. */
+/* Gives `job` stages. In the first round, host a is the canary. */
 void make_staged(struct builder *builder);
 
 struct run *add_staged_run(struct builder *builder, int machine, int stage, int from, enum command_end end);
 
-/* A run of one minute, and a reboot that ends in a success when the host is back. */
+/* Adds a run of one minute and a reboot. The run succeeds when the host is back. */
 struct run *add_reboot(struct builder *builder, int job, int machine, int from, int back);
 
-/* A run from minute 60 to 61 that needs a reboot, and gives up waiting for it. */
+/* Adds a run from minute 60 to 61 that needs a reboot, and gives up waiting for it at `until`. */
 void add_vain_wait(struct builder *builder, int machine, int until);
 
-/* So many nodes, on a, b and c. */
+/* Places `count` nodes on the hosts a, b and c. */
 void place_nodes(struct builder *builder, int count);
 void add_node_outage(struct builder *builder, int node, int from, int to);
 

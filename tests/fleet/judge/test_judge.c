@@ -1,4 +1,5 @@
-/* For each rule, a journal that breaks it and a near miss that doesn't. One function builds both. */
+/* Tests of the judge. For each rule, one function builds a journal that breaks it (`is_broken`) and a similar one that
+ * doesn't. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -797,7 +798,8 @@ static void problem_exits_with_0(struct builder *builder, bool is_broken)
 
 static void failure_has_another_cause(struct builder *builder, bool is_broken)
 {
-    add_action(builder, 10, VERB_TRIGGER, JOB, NONE)->trigger = 1; /* until a success, any cause may be true */
+    /* An early success is needed, because the judge accepts any cause before the first one. */
+    add_action(builder, 10, VERB_TRIGGER, JOB, NONE)->trigger = 1;
     add_run(builder, JOB, A, 10, 11, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
     add_run(builder, JOB, A, 60, 61, is_broken ? COMMAND_FAILED : COMMAND_KILLED);
     add_probes(builder, 61, END, "failing", "holder_lost");
@@ -926,7 +928,7 @@ static void run_ends_before_advice_is_followed(struct builder *builder, bool is_
     advise(builder, 101, END, "baton trigger job");
 }
 
-/* After the pending run, the advice moves on. Only another pending run may bring it back. */
+/* The advice changes once the pending run has ended. The first advice may return only if another run is pending. */
 static void advice_returns_after_pending_run(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 98, COMMAND_FAILED);
@@ -948,7 +950,8 @@ static void repair_precedes_old_advice(struct builder *builder, bool is_broken)
     advise(builder, 101, END, "baton trigger job");
 }
 
-/* The run is for a time that the job's settled timetable does not have. The advice awaits it only if it was already due. */
+/* The run is for a planned time that is not in the job's agreed timetable. The judge waits for that run only if it was
+ * already due when the advice was followed. */
 static void advice_awaits_unsettled_firing(struct builder *builder, bool is_broken)
 {
     advise(builder, 90, 120, "baton history job");
@@ -979,7 +982,7 @@ static void advice_triggers_waiting_retry(struct builder *builder, bool is_broke
     advise(builder, 70, 75, is_broken ? "baton trigger job" : "baton history job");
 }
 
-/* The retry never starts, but nobody can know that while the firing is open. */
+/* The retry never starts, but status can't know that while the firing is open, so it must not advise a trigger. */
 static void advice_triggers_late_retry(struct builder *builder, bool is_broken)
 {
     builder->job->window_ms = 0;
@@ -1131,7 +1134,7 @@ static void night_raises_alert(struct builder *builder, bool is_broken)
     add_probes(builder, 210, END, is_broken ? "failing" : "ok", is_broken ? "nobody_asked" : "");
 }
 
-/* The hosts are to blame only if they are off while the firing could start. */
+/* The cause `nobody_asked` is true only if the hosts are still off when the pause ends and the firing could start. */
 static void night_ends_in_window(struct builder *builder, bool is_broken)
 {
     builder->job->window_ms = 5 * HOUR_MS;

@@ -1,7 +1,7 @@
-/* verdict: how the six promises report their breaches.
+/* verdict: how the checks of the six promises report their breaches.
  *
- * A known breach is listed with the tags that it must have. So a fact whose absence matters has a tag for both cases, such as
- * "rolling" and "single". */
+ * The list of known breaches can only require a tag, not its absence. So a fact whose absence matters has a tag for
+ * each case, such as "rolling" and "single". */
 #ifndef BATON_FLEET_JUDGE_VERDICT_H
 #define BATON_FLEET_JUDGE_VERDICT_H
 
@@ -18,33 +18,34 @@ struct verdict {
 __attribute__((format(printf, 3, 4))) void verdict_report(const struct verdict *verdict, struct breach *breach,
                                                           const char *format, ...);
 
-/* The holder of a machine, for a text. `machine` may be NONE. */
+/* Returns the machine's host name for a breach's text. `machine` may be NONE. */
 const char *verdict_name_host(const struct verdict *verdict, int machine);
 const char *verdict_name_job(const struct verdict *verdict, int job);
 
-/* A breach by this grant. The account begins at `from_ms`. */
+/* Returns a breach that this grant has caused. Its excerpt of the journal begins at `from_ms`. */
 struct breach breach_make_for_grant(const char *rule, const struct grant *grant, int64_t from_ms);
 
-/* Each adds a tag unless the breach has it. */
+/* Each of these adds a tag, unless the breach already has it. */
 void breach_tag(struct breach *breach, const char *tag);
 void breach_tag_if(struct breach *breach, bool is_so, const char *tag);
 void breach_tag_value(struct breach *breach, const char *prefix, const char *value);
 
-/* The kind of job, of firing, and of a run's end. */
+/* These add tags for the kind of job, the kind of firing, and how a run ended. */
 void breach_tag_spec(struct breach *breach, const struct job_spec *spec);
 void breach_tag_firing(struct breach *breach, const struct firing *firing);
 void breach_tag_end(struct breach *breach, const struct run *run);
 
-/* The state and the cause that status shows. `finding` may be NULL. */
+/* Adds tags for the state and the cause that status shows. `finding` may be NULL. */
 void breach_tag_finding(struct breach *breach, const struct finding *finding);
 
-/* Who else has told the service about the breach's job: a one-off since an agent last ran it, or a clone with another file. */
+/* Adds tags for other clients that have declared the breach's job: a one-off run since an agent last ran the job, or a
+ * clone with another job file. */
 void breach_tag_declarers(struct breach *breach, const struct history *history);
 
-/* What befell the machine and the service from the breach's `from_ms` to its `at_ms`. */
+/* Adds tags for the faults of the machine and the service between the breach's `from_ms` and `at_ms`. */
 void breach_tag_faults(struct breach *breach, const struct history *history, int machine);
 
-/* The promises. Each has a file of its name. */
+/* One check for each of the six promises. NAME_judge is in NAME.c. */
 void once_judge(const struct verdict *verdict);
 void one_at_a_time_judge(const struct verdict *verdict);
 void in_order_judge(const struct verdict *verdict);
