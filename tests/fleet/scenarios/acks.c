@@ -64,7 +64,7 @@ SCENARIO(an_ack_with_a_period_outlasts_a_success_but_covers_no_other_host)
     expect(!is_acknowledged("backup"));
 }
 
-/* Runs the job on the one of a, b and c that is not drained. */
+/* Runs the job on the host `name`, by draining the other two of a, b and c. */
 static void run_only_on(const char *name)
 {
     for (const char *other = "abc"; *other != 0; other++) {
@@ -86,7 +86,7 @@ SCENARIO(an_ack_covers_every_host_that_has_failed_since_the_last_success)
     run_only_on("a");
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
     run_only_on("b");
-    for (int i = 0; i < 20; i++) { /* only the ledger still has b's failure */
+    for (int i = 0; i < 20; i++) { /* pushes b's failure out of the retained runs, so that only the ledger has it */
         run_only_on("a");
     }
     expect_json(http("GET /status/backup"), "{'failed_hosts': ['a', 'b']}");
@@ -356,7 +356,8 @@ SCENARIO(an_ack_of_no_host_covers_only_the_lost_lock_of_an_absent_host)
     host("a")->is_cut_off = false;
 }
 
-/* In the next two, the request arrives before its node has applied the entry that enabled the feature version. */
+/* In the next two scenarios, the request arrives before its node has applied the entry that enabled the feature
+ * version. */
 SCENARIO(an_action_is_recorded_while_the_node_replays_its_log)
 {
     node_kill(0);
@@ -373,7 +374,7 @@ SCENARIO_WITH_NODES(an_action_is_recorded_while_all_members_replay_their_logs, 3
             node_kill(node);
             node_start(node);
         }
-        advance_by(2 * SECOND_MS); /* they have no leader yet */
+        advance_by(2 * SECOND_MS); /* the nodes have no leader yet */
         baton_ok("BATON_ENDPOINT=http://n%d revoke backup --force --actor alice --reason hung", asked);
         advance_by(10 * SECOND_MS);
     }

@@ -1,4 +1,5 @@
-/* "Next:" spreads no failure to other hosts, and does not repeat a command that had no effect. */
+/* The commands that status advises after "Next:" must not spread a failure to other hosts, or repeat a command that had
+ * no effect. */
 #include <string.h>
 
 #include "scenario.h"
@@ -250,7 +251,7 @@ SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
     baton_ok("status");
 }
 
-/* The cluster does not see that the retry waits for the host's limit, and takes the firing for lost. */
+/* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
 SCENARIO(a_late_retry_without_a_window_is_not_triggered)
 {
     program_install("a", "dump", SECOND_MS, 3);

@@ -1,9 +1,9 @@
-/* Firings that are blocked: which of them wait, and in which order they run. */
+/* Blocked firings: which of them wait, and in which order they run. */
 #include "scenario.h"
 
 static const char every_five_minutes[] = "jobs: [{schedule: sync, every: 5m, window: 2h, ttl: 1m, shell: work 20s}]";
 
-/* A host asks about a frozen job at least every 12 s. */
+/* A host asks again for a paused job at least every 12 s, so the first run may start that long after the resume. */
 SCENARIO(a_backlog_behind_a_freeze_runs_oldest_first)
 {
     pause_job("sync");
@@ -36,7 +36,7 @@ SCENARIO(a_backlog_runs_oldest_first_after_a_restart)
                 "sync 03:20 on a next", "sync 03:25 on a next", "sync 03:30 on a at 03:30");
 }
 
-/* The older firings' requests are still on their way to the queue when the new one finds the lock free. */
+/* The proxy delays the older firings' requests, so they are not yet queued when the new firing finds the lock free. */
 SCENARIO(a_new_firing_that_finds_the_lock_free_does_not_overtake_the_backlog)
 {
     json_int_t token = peer_acquire("sync", "");

@@ -1,4 +1,4 @@
-/* Included files and crontabs with an error, which costs the agent only that file or line. */
+/* Included files and crontabs with an error. The agent rejects only that file or line, and runs the other jobs. */
 #include <stdio.h>
 #include <sys/stat.h>
 

@@ -1,4 +1,5 @@
-/* Weekday offsets and periods with a start in each program that takes a timetable, and what `baton next` foresees. */
+/* Timetables with a weekday offset or a start date, in each program that takes a timetable, and the predictions of
+ * `baton next`. */
 #include "scenario.h"
 
 SCENARIO(an_agent_follows_offsets_and_starts)

@@ -1,4 +1,4 @@
-/* The cause of a problem travels as a field, so the wording of its message does not matter. */
+/* Clients send the cause of a problem as a field, so status doesn't depend on the wording of their messages. */
 #include "scenario.h"
 
 #define STAGED "jobs: [{job: patch, " NIGHTLY ", hosts: each, stage: is-stage, shell: work 1m}]"

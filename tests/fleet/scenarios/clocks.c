@@ -1,4 +1,4 @@
-/* Hosts whose wall clocks are wrong or are set, and time zones. */
+/* Hosts whose wall clocks are wrong or are stepped, and time zones. */
 #include <sys/stat.h>
 
 #include "scenario.h"
@@ -21,7 +21,8 @@ static int run_count(const char *schedule, const char *occurrence)
     return count;
 }
 
-/* The clocks are 2 minutes apart, and a firing comes each minute: what one agent does now, the others come to later. */
+/* The clocks are 2 minutes apart, and a firing comes each minute. So the slower agents ask for firings that a faster
+ * one has already run. */
 SCENARIO(three_agents_whose_clocks_differ_run_each_firing_once)
 {
     enum { JOBS = 4, MINUTES = 16 };
@@ -67,7 +68,8 @@ SCENARIO(the_fastest_clock_does_not_win_every_firing)
     }
 }
 
-/* The agent looks at its clock every 30 s; the simulated system announces no step. */
+/* The agent notices each step only when it checks its clock, every 30 s, because the simulated system doesn't signal
+ * steps. */
 SCENARIO(clocks_that_are_set_lose_and_repeat_nothing)
 {
     set_clock("a", "01:00");
@@ -108,7 +110,7 @@ SCENARIO(firings_are_named_across_changes_of_daylight_saving_time)
     } rows[] = {
         {"01:30:05+26d", "01:30+26d", true},
         {"01:00:05+27d", "01:00+27d", true}, /* 02:30 is skipped, so it fires at the change */
-        {"23:00+27d", "01:00+27d", false},   /* a timer that catches up */
+        {"23:00+27d", "01:00+27d", false},   /* a timer that fires late, to catch up */
         {"00:29:20+28d", "00:30+28d", true}, /* a host whose timer is early */
         {"00:30:05+244d", "00:30+244d", true},
         {"01:30:05+244d", "00:30+244d", false}, /* 02:30 for the second time */
@@ -126,7 +128,7 @@ SCENARIO(firings_are_named_across_changes_of_daylight_saving_time)
 
 /* ---- updates of tzdata ---- */
 
-/* Etc/GMT-5, which the service knows too, as a TZif file with one fixed offset. */
+/* Installs a TZif file for Etc/GMT-5 with the given fixed offset. The service knows that zone's name too. */
 static void install_zone(int hours_east)
 {
     const uint32_t numbers[] = {0, 0, 0, 0, htobe32(1), htobe32(4), htobe32((uint32_t)hours_east * 3600)};
@@ -142,7 +144,7 @@ static void install_zone(int hours_east)
     write_file("zones/Etc/GMT-5", buffer_slice(&file));
 }
 
-/* 08:00 has passed by the new rules, so it runs at once. */
+/* Under the new zone rules, 08:00 has already passed, so the firing runs at once. */
 SCENARIO(a_running_agent_follows_new_zone_rules)
 {
     install_zone(4);
@@ -160,7 +162,8 @@ SCENARIO(a_running_agent_follows_new_zone_rules)
                 format("{'last_outcome': 'succeeded', 'next_at': '%s'}", occurrence_of("03:00+1d")));
 }
 
-/* A `baton run` for 08:00 and 08:30 local time. Returns what it warns of. */
+/* Sets the clock to `time`, and runs a `baton run` line that is due at 08:00 and 08:30 local time. Returns its standard
+ * error. */
 static const char *run_at(const char *time)
 {
     set_clock("office", time);

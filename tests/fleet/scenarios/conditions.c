@@ -136,7 +136,7 @@ SCENARIO_WITH_NODES(a_limit_counts_the_commands_of_a_killed_agent_and_an_idle_ho
     expect_firing("local", local, "{'pending_reason': 'hosts_busy'}");
     agent_start("idle", "jobs: [" SHARED "]");
     advance_to("03:08");
-    /* A follower's event stream has the trigger up to two Raft heartbeats later. */
+    /* A follower's event stream delivers the trigger up to two Raft heartbeats late, hence the 3 s. */
     expect_runs("long trigger on busy at 03:00..03:00:03", "local trigger on busy next",
                 "shared trigger on idle at 03:02");
     expect_firing("shared", shared, "{'state': 'succeeded', 'holder': 'idle'}");

@@ -1,4 +1,4 @@
-/* Files that hang or can't be written. They hold up only what needs them. */
+/* Files whose I/O hangs or that can't be written. They must delay only the work that needs them. */
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,7 +14,7 @@ static struct agent *agent_with(const char *keys, const char *other_jobs)
     return agent_start("a", format("name: main\n%s" TICK "%s", keys, other_jobs));
 }
 
-/* Lets the path hang until 03:06. */
+/* Makes I/O on `path` hang until 03:06, and expects the job `tick` to run on time anyway. */
 static void expect_that_tick_runs_without(const struct agent *agent, const char *path)
 {
     host("a")->hung_path = path;

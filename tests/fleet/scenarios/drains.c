@@ -1,7 +1,8 @@
 /* What a drain does to a waiting firing of a job that has no window and is not rolling. */
 #include "scenario.h"
 
-/* Status expects hosts to ask for these firings until the next one is due, so giving up would leave the jobs green. */
+/* Status expects hosts to keep asking for these firings until the next one is due. If the agent gave up, status would
+ * show no problem although the jobs never ran. */
 SCENARIO(a_drain_only_delays_a_firing_that_waits_for_a_parent_a_group_or_a_retry_in_a_group)
 {
     agent_start("a", "jobs: [{job: dump, " NIGHTLY ", group: disk, shell: work 10m}]");

@@ -200,7 +200,7 @@ SCENARIO(a_restart_resumes_a_firing_that_was_due_during_an_outage)
     expect_runs("backup 03:00 on a at 03:10");
 }
 
-/* The jobs take 45 minutes and have two hours. */
+/* The jobs have an estimate of 45 minutes and a window of two hours. */
 SCENARIO(what_was_missed_is_made_up_for_while_its_window_lasts)
 {
 #define MADE_UP                                                                                                        \

@@ -3,7 +3,7 @@
 
 #define OTHER_JOB "{job: other, " MANUAL ", shell: 'true'}"
 
-/* Hosts a and b have a round at 03:00, and then lose the job. */
+/* Hosts a and b run a round at 03:00, and then the job is removed from their files. */
 static void run_and_remove_patch(int exit_code)
 {
     const char *yaml = "jobs: [" OTHER_JOB ", {job: patch, " NIGHTLY ", hosts: each, shell: patch}]";
@@ -40,7 +40,7 @@ SCENARIO(history_has_all_pages_of_rounds)
     expect_int(count_of(baton_ok("history patch"), "missed"), (int64_t)HOSTS * ROUNDS);
     const char *rounds = baton_ok("firings patch");
     expect_int(count_of(rounds, "\n"), ROUNDS);
-    proxy_refuse("before=", 400, "{\"code\": \"unknown_field\"}"); /* like 0.6.0 */
+    proxy_refuse("before=", 400, "{\"code\": \"unknown_field\"}"); /* as a 0.6.0 node does */
     expect_text(baton_ok("firings patch"), rounds);
 }
 

@@ -1,4 +1,4 @@
-/* baton report. turns.c tests which turns count as reboots. */
+/* Tests of `baton report`. turns.c tests which turns count as reboots. */
 #include "scenario.h"
 
 #define PATCH(keys) "jobs:\n- {job: patch, " NIGHTLY ", hosts: each, window: 1h, shell: upgrade, " keys "}\n"

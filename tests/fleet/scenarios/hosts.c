@@ -17,7 +17,7 @@ static const char *why_it_cannot_start(const char *name, const char *job)
 
 /* ---- presence ---- */
 
-/* One of its endpoints never responds. */
+/* One of the agent's two endpoints never responds. */
 SCENARIO_WITH_NODES(an_agent_without_jobs_is_up_until_it_stops, 3)
 {
     int silent = (cluster_leader() + 1) % 3;
@@ -219,7 +219,8 @@ SCENARIO(a_timetable_of_a_clone_with_other_jobs_goes_with_the_clone)
 SCENARIO(what_a_clone_with_the_same_jobs_had_declared_costs_no_firing)
 {
     agent_start("a", "name: twin\njobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
-    advance_by(2 * SECOND_MS); /* so that its next heartbeat, which repairs the timetable, follows the check below */
+    /* This delay puts the first agent's next heartbeat, which repairs the timetable, after the check below. */
+    advance_by(2 * SECOND_MS);
     agent_kill(agent_start("a", "name: twin\njobs: [{job: backup, cron: '0 4 * * *', after: dump, shell: work 1m}]"));
     expect_json(timetable_of("backup"), "{'constraints': {'after': ['dump']}}");
     advance_to("03:02");

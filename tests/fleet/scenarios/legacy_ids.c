@@ -1,4 +1,5 @@
-/* A crontab line from which 0.5.0 derives an id with a password. An agent that names that id stands in for one of 0.5.0. */
+/* Legacy ids. Release 0.5.0 derived an id from this crontab line that contains its password. An agent that sets that id
+ * explicitly stands in for a 0.5.0 agent. */
 #include "scenario.h"
 
 #define HEAD   "# baton defaults: timezone=UTC\n"

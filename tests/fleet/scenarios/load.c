@@ -51,7 +51,7 @@ SCENARIO(skipped_firings_cost_one_request_and_no_process)
     expect_int(host("a")->started_processes, 1);
 }
 
-/* There are more than the agent starts at a time. */
+/* There are more jobs than the 64 that the agent starts at a time. */
 SCENARIO(jobs_that_start_together_each_run_once)
 {
     enum { JOBS = 80 };
@@ -61,7 +61,8 @@ SCENARIO(jobs_that_start_together_each_run_once)
     expect_time(execution(NULL, JOBS - 1)->started_ms, "03:00");
 }
 
-/* Otherwise each lapsed grant is replaced by another process, and the host never recovers. */
+/* Without that throttling, the agent would start a new process for each lapsed grant, and the overloaded host would
+ * never recover. */
 SCENARIO(late_confirmations_slow_down_further_starts)
 {
     enum { AT_A_TIME = 64 };
@@ -85,7 +86,8 @@ SCENARIO(late_confirmations_slow_down_further_starts)
     expect_json(lock_of("blocked"), "{'waiting': 1}");
 }
 
-/* The standby polls for 10 s, and joins the queue only if the agent is not throttled by then. */
+/* Long-running jobs must not make the agent throttle its starts. The standby shows this: it polls for 10 s, and then
+ * joins the queue only if the agent is not throttled. */
 SCENARIO(long_jobs_are_no_overload)
 {
     advance_to("03:00");

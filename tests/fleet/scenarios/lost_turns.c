@@ -1,4 +1,4 @@
-/* An agent that starts while its host has a turn of which the state directory knows nothing. */
+/* An agent starts while its host holds a turn, but the state directory has no usable record of that turn. */
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -8,7 +8,7 @@
     "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: work 1m, reboot_if: is-due, reboot_command: 'true',"         \
     " verify: is-up}]"
 
-/* Its command has ended. */
+/* Starts a turn on host a, and advances until its command has ended. */
 static struct agent *start_turn(bool reboots)
 {
     program_install("a", "is-due", 100, reboots ? 0 : 1);
@@ -54,7 +54,7 @@ SCENARIO(a_turn_fails_at_once_if_its_record_is_cut_short)
     expect_loss_after_boot(a);
 }
 
-/* Not even root can open a directory for writing. */
+/* A directory in place of the record makes the write fail, even for root. */
 SCENARIO(a_turn_fails_at_once_if_its_record_cannot_be_written)
 {
     struct agent *a = start_turn(true);

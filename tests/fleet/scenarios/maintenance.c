@@ -14,7 +14,7 @@ static const char every_kind[] = "jobs:\n"
                                  "- {job: db.patch, " TWICE ", hosts: each, shell: work 1m}\n"
                                  "- {job: db.compact, " TWICE ", hosts: each, window: 15m, shell: work 1m}\n";
 
-/* The caller has paused the jobs. */
+/* Stops both agents until `time`. The caller has paused the jobs. */
 static void keep_hosts_off_until(const char *time, struct agent *first, struct agent *second)
 {
     agent_stop(first);
@@ -279,7 +279,7 @@ SCENARIO(an_agent_that_starts_just_after_the_pause_does_not_run_what_the_pause_s
     baton_ok("status");
 }
 
-/* The enforced timetable gives the job's own id firings too, which no host is meant to run. */
+/* With an enforced timetable, the plain JOB gets firings too, which no host is meant to run. */
 static void keep_cluster_of_rolling_job_off(const char *cron, bool is_paused)
 {
     baton_ok("schedule set patch --cron '%s' --timezone UTC --enforced", cron);

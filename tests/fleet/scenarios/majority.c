@@ -6,7 +6,8 @@
 
 enum { NODES = 3 };
 
-static const char *const hosts[NODES] = {"a", "b", "c"}; /* only the boot ids tell which node each has */
+/* The hosts are not named like the nodes, so only the boot ids tell which node runs on which host. */
+static const char *const hosts[NODES] = {"a", "b", "c"};
 static struct agent *agents[NODES];
 
 static void start_host(int node, const char *name, const char *yaml)
@@ -29,7 +30,8 @@ static bool is_ordered(const void *index)
     return execution_count("reboot") > *(const int *)index;
 }
 
-/* Carries out the order with that index, which takes 3 minutes. No other may follow meanwhile. */
+/* Waits for the reboot order at `index`, and reboots that host, which takes 3 minutes. Expects no other order
+ * meanwhile. */
 static void reboot_alone(int index)
 {
     expect(advance_until(is_ordered, &index, 5 * MINUTE_MS));
@@ -98,7 +100,7 @@ SCENARIO_WITH_NODES(the_host_of_a_dead_node_and_a_host_without_one_reboot, NODES
     expect_json(lock_of("patch@b"), "{'holders': [{'phase': 'waiting_to_reboot'}]}");
 }
 
-/* Both other nodes restart, so only their stored state can tell. */
+/* Both other nodes restart, so they can know the down node's host only from their stored state. */
 SCENARIO_WITH_NODES(a_new_leader_knows_the_host_of_a_node_that_is_down, NODES)
 {
     start_host(0, "a", PATCH);

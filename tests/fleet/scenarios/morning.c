@@ -16,7 +16,7 @@ static const char *site_file(void)
     return yaml;
 }
 
-/* Returns the lines after the summary. */
+/* Runs `baton status`, checks its exit code and summary line, and returns the remaining lines. */
 static const char *expect_status(int exit_code, const char *summary)
 {
     struct process *status = baton("status");

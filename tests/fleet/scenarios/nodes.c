@@ -25,7 +25,8 @@ static bool has_order(const void *turn)
     return execution_count("reboot") > *(const int *)turn;
 }
 
-/* Returns the index of the host and its node. */
+/* Waits for the reboot order of this turn, and shuts that host down. Returns the index of the host, which is also that
+ * of its node. */
 static int shut_down_in_turn(int turn)
 {
     expect(advance_until(has_order, &turn, 10 * MINUTE_MS));
@@ -44,7 +45,7 @@ static void expect_no_problem_for(int64_t ms)
     }
 }
 
-/* One of the three is the leader when it goes down. */
+/* Each node goes down once, so at least one of the reboots takes down the leader. */
 SCENARIO_WITH_NODES(a_round_of_reboots_raises_no_alert_also_on_the_notifiers_host, 3)
 {
     start_fleet();

@@ -1,4 +1,4 @@
-/* What `baton notify` sends, and when. tests/unit/client/notify has its rules one by one. */
+/* What `baton notify` sends, and when. tests/unit/client/notify tests its rules individually. */
 #include "scenario.h"
 
 #define NOTIFY "notify --webhook-file webhook"
@@ -32,7 +32,7 @@ SCENARIO_WITH_NODES(a_link_avoids_a_node_that_is_down, 3)
     expect_lacks(link_in_message("after"), "//n1:");
 }
 
-enum { MANY_IDS = 120 }; /* a pattern of more than 100 is summarized */
+enum { MANY_IDS = 120 }; /* more than 100 ids with the same pattern are summarized */
 
 SCENARIO(many_failing_ids_are_one_problem_that_hides_no_other_job)
 {
@@ -251,7 +251,7 @@ SCENARIO(a_timetable_on_a_notifier_neither_lifts_the_ttl_limit_nor_hides_its_sil
     advance_by(SECOND_MS);
     http("PUT /schedules/baton.notify/timetable {'cron': '0 3 1 1 *', 'holder': 'web-1'}");
     json_t *grant = http("POST /locks/baton.notify {'holder': 'web-1', 'ttl_ms': 604800000}");
-    expect_json(grant, "{'ttl_ms': 30000}"); /* a job's default margin */
+    expect_json(grant, "{'ttl_ms': 30000}"); /* the requested TTL is cut to a job's default margin */
     advance_by(3 * MINUTE_MS);
     expect(problem_of("notifier_down") != NULL);
 }

@@ -1,4 +1,4 @@
-/* What `baton notify` asks the service. notifier.c has what it sends. */
+/* The requests that `baton notify` makes to the service. notifier.c tests the messages that it sends. */
 #include "scenario.h"
 
 #define NOTIFY "notify --webhook-file webhook --settle 0"

@@ -31,10 +31,10 @@ static const struct {
 };
 
 enum outcome {
-    WAITS,   /* the attempt starts when the obstacle is gone, and the job is not red before that */
-    ALERTS,  /* a problem while the obstacle lasts, and then the attempt starts */
+    WAITS,   /* the attempt starts when the obstacle is gone, and status shows no problem before that */
+    ALERTS,  /* status shows a problem while the obstacle lasts, and then the attempt starts */
     RED,     /* the attempt never starts, which is a problem by 03:04, or after a pause by 03:07 */
-    LATE,    /* the same, but only once `wait` has passed, in which another host could ask */
+    LATE,    /* like RED, but the problem shows only after `wait`, during which another host could ask */
     SKIPPED, /* the attempt never starts, and that is no problem */
     OUTCOMES,
 };
@@ -45,14 +45,14 @@ struct cell {
     enum attempt attempt;
     const char *job;
     const char *schedule; /* JOB@a in a rolling job */
-    json_int_t token;     /* of an earlier run */
-    bool was_red;         /* or paused, at 03:04 */
-    bool is_red;          /* at 03:07 */
+    json_int_t token;     /* the token of an earlier run */
+    bool was_red;         /* status showed a problem or a pause at 03:04 */
+    bool is_red;          /* status showed a problem at 03:07 */
 };
 
 struct obstacle {
-    const char *keys;       /* of all jobs in the table */
-    const char *other_jobs; /* lines of the agent's file */
+    const char *keys;       /* keys that are added to every job in the table */
+    const char *other_jobs; /* further lines for the agent's file */
     void (*set)(bool is_on);
     void (*set_for_job)(struct cell *cell, bool is_on);
     enum outcome expected[ATTEMPTS][KINDS];
@@ -61,7 +61,7 @@ struct obstacle {
 static struct cell cells[CELLS];
 static struct agent *agent;
 
-/* ---- the story ---- */
+/* ---- the steps that all obstacles share ---- */
 
 static const char *cell_render(const struct cell *cell, const char *more_keys)
 {
@@ -101,7 +101,8 @@ static const json_t *problem_of(const json_t *status, const struct cell *cell)
     return json_find(json_object_get(status, "problems"), "name", cell->job);
 }
 
-/* Without "baton". The obstacle is gone, so a late retry has been dropped, and needs the alternative. */
+/* Returns the command that clears the problem, without the leading "baton". The obstacle is gone by now, so a retry
+ * that is still late has been dropped, and needs the problem's alternative command. */
 static const char *clearing_command(const json_t *problem)
 {
     if (strstr(json_text(problem, "text"), "may still follow") != NULL) {
@@ -198,7 +199,7 @@ static void drain_set(bool is_on)
     baton_ok("%s a", is_on ? "drain" : "undrain");
 }
 
-/* The host is the only one, so each job is also `no_host` until the drain ends. */
+/* The drained host is the only one, so each job also has the problem `no_host` until the drain ends. */
 SCENARIO(a_drain)
 {
     play(&(struct obstacle){.set = drain_set,
@@ -206,7 +207,8 @@ SCENARIO(a_drain)
                                          [RETRY] = {RED, ALERTS, RED, ALERTS, ALERTS, ALERTS, RED, ALERTS, ALERTS}}});
 }
 
-/* Only its own host can take the lock of a rolling job. */
+/* Takes the job's lock, as an earlier run would. Only its own host can take a participant's lock, so that case uses the
+ * holder `a`. */
 static json_int_t earlier_run_start(const struct cell *cell)
 {
     if (cell->kind != ROLLING) {
@@ -234,7 +236,7 @@ SCENARIO(an_earlier_run)
                      [RETRY] = {ALERTS, ALERTS, ALERTS, ALERTS, ALERTS, ALERTS, ALERTS, ALERTS, ALERTS}}});
 }
 
-/* The time counts from the last start, so a first attempt needs an earlier run. */
+/* --min-hold counts from the last start, so an earlier run is needed to block a first attempt. */
 static void min_hold_set(struct cell *cell, bool is_on)
 {
     if (!is_on) {

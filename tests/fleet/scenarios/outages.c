@@ -35,7 +35,7 @@ SCENARIO(a_lock_whose_response_was_lost_is_found_again)
     expect_firing("backup", "03:00", "{'state': 'succeeded', 'attempts': 1}");
 }
 
-/* One call would otherwise go on for its whole timeout. */
+/* Without the window as a limit, one request would keep retrying for its whole timeout of an hour. */
 SCENARIO(nothing_is_requested_after_its_window)
 {
     node_kill(0);
@@ -201,7 +201,7 @@ static void interrupt_service_at(const char *time)
     node_pause(0, MINUTE_MS);
 }
 
-/* The outages meet the command's start, a renewal, the command's end, the boot, and the end of verify. */
+/* The five outages coincide with the command's start, a renewal, the command's end, the boot, and the end of verify. */
 SCENARIO(outages_of_a_minute_cost_an_upgrade_nothing)
 {
     program_install("a", "is-up", MINUTE_MS, 0);

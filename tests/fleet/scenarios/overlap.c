@@ -1,4 +1,4 @@
-/* `overlap: skip`: a firing that meets an earlier run is dropped on purpose. */
+/* `overlap: skip`: a firing that comes due during an earlier run is dropped on purpose. */
 #include "scenario.h"
 
 #define POLL(keys) "jobs: [{job: poll, every: 5m, overlap: skip, " keys "}]"

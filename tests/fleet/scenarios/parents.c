@@ -1,4 +1,4 @@
-/* When a parent has succeeded for its child. */
+/* Which success of a parent allows its child to start. */
 #include "scenario.h"
 
 SCENARIO(a_child_waits_for_the_run_of_a_drained_host)

@@ -1,4 +1,4 @@
-/* baton pause --from. */
+/* Planned pauses: `baton pause --from`. */
 #include "scenario.h"
 
 #define AT(time_)     "2027-03-01T" time_ ":00Z"

@@ -1,4 +1,4 @@
-/* The problems and notes of `baton status`, and whether their next commands end them. */
+/* The problems and notes of `baton status`, and whether the commands after "Next:" clear them. */
 #include <string.h>
 
 #include "scenario.h"

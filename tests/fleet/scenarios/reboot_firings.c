@@ -89,7 +89,7 @@ SCENARIO(of_a_frequent_job_only_the_newest_firing_starts)
     stay_green_for(4 * MINUTE_MS);
     expect_firing("sweep", "03:02", EXCUSED);
     expect_firing("sweep", "03:03", SUCCEEDED);
-    expect_firing("sweep", "03:04", EXCUSED); /* the late run had not ended */
+    expect_firing("sweep", "03:04", EXCUSED); /* the delayed run of 03:03 had not ended yet */
     expect_firing("sweep", "03:05", SUCCEEDED);
     expect_firing("report", "03:02", SUCCEEDED);
     expect_json(timetable_of("sweep"), "{'last_problem': null}");
@@ -419,7 +419,7 @@ SCENARIO(a_reboot_that_a_blackout_prolongs_does_not_excuse_the_firing_after_a_la
     expect_contains(output_of(baton("status sweep")), "was missed because the previous run had not ended");
 }
 
-/* Both jobs run on time at 03:00, so the reboot has no part in the refusals at 03:10. */
+/* Both jobs run on time at 03:00. So --min-hold alone, and not the reboot, causes the refusals at 03:10. */
 static void cool_down_after_a_reboot(void)
 {
     start("peer",

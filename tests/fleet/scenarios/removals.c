@@ -1,4 +1,4 @@
-/* Jobs and hosts that leave: what status notes, and what the notifier sends. */
+/* Jobs and hosts that are removed: the notes that status shows, and the messages that the notifier sends. */
 #include "scenario.h"
 
 #define NOTIFY         "notify --webhook-file webhook"

@@ -110,7 +110,7 @@ SCENARIO(a_tag_on_a_command_stops_only_its_job)
     }
     struct agent *a = agent_start("a", yaml);
     const char *status = output_of(baton("status"));
-    expect_int(count_of(status, "YAML drops a leading !"), KEYS + KEYS); /* a row and a note each */
+    expect_int(count_of(status, "YAML drops a leading !"), KEYS + KEYS); /* each job has a row and a note */
     for (int i = 0; i < KEYS; i++) {
         expect_contains(status, format("%s:%d: ", a->path, i + 3));
     }
@@ -188,7 +188,7 @@ SCENARIO(jobs_that_do_not_fit_into_a_heartbeat_are_reported)
     buffer_printf(&yaml,
                   "- {job: absent, " MANUAL ", command: [absent]}\n- {job: tagged, " MANUAL ", shell: ! work}\n");
     buffer_append(&yaml, "", 1);
-    proxy_refuse("/schedules/j", 400, "{}"); /* their declarations would only take time */
+    proxy_refuse("/schedules/j", 400, "{}"); /* refusing the many declarations keeps the test fast */
     agent_start("a", (const char *)yaml.base);
     advance_by(MINUTE_MS);
     expect_json(http("GET /hosts/a"), "{'state': 'up', 'cannot_start': [{'id': 'tagged'}]}");

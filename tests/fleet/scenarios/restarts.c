@@ -22,7 +22,7 @@ SCENARIO(a_round_that_a_pause_has_skipped_is_closed_for_all_hosts)
     pause_job("patch");
     advance_to("03:00:05");
     resume_job("patch");
-    agent_launch(off); /* still on time */
+    agent_launch(off); /* the round is still on time for this agent */
     advance_to("03:10");
     restart(up);
     expect_no_runs();
@@ -105,7 +105,7 @@ SCENARIO(a_host_that_was_drained_and_off_for_over_an_hour_skips_the_round)
     expect_firing("patch@a", "03:00", "{'state': 'missed', 'reason': 'drained'}");
 }
 
-/* ---- what one host has given up ---- */
+/* ---- firings that one host has given up ---- */
 
 SCENARIO(a_trigger_that_could_not_start_does_not_run_after_a_restart)
 {

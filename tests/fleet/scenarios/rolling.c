@@ -153,7 +153,7 @@ SCENARIO(a_halt_during_the_second_check_keeps_the_command_from_starting)
 
 static const char *const five[] = {"a", "b", "c", "d", "e"};
 
-/* Each window has room for one host. */
+/* Each window has room for only one host. Expects that the five hosts all run, in the same order twice. */
 static void expect_rotation(void)
 {
     expect_int(execution_count("work"), 10);

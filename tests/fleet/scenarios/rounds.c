@@ -1,4 +1,4 @@
-/* Rounds don't hold each other up, and hide no host. */
+/* Rounds of a rolling job: one round must not block another, and status must not overlook a host. */
 #include "scenario.h"
 
 #define PATCH(keys) "jobs: [{job: patch, hosts: each, " keys "}]"
@@ -112,7 +112,7 @@ SCENARIO(a_host_waits_only_for_its_own_group)
 
 #define DEPLOY(keys) PATCH(MANUAL ", " keys ", shell: work 1m")
 
-/* Returns the agent that lacks the job. */
+/* Triggers the job while only one of two hosts has it. Returns the agent that lacks the job. */
 static struct agent *trigger_on_first_host(const char *yaml)
 {
     struct agent *canary = agent_start("canary", IDLE);

@@ -44,7 +44,7 @@ void scenario_add(const char *file, const char *name, int nodes, uint32_t featur
 
 void advance_to(const char *time);
 void advance_by(int64_t ms);
-bool advance_until(bool (*is_met)(const void *context), const void *context, int64_t most_ms); /* false: not in time */
+bool advance_until(bool (*is_met)(const void *context), const void *context, int64_t most_ms); /* false on a timeout */
 int64_t time_ms(const char *time);
 const char *occurrence_of(const char *firing);
 
@@ -64,21 +64,23 @@ void write_file(const char *path, struct slice content);
 
 #define EVERY_HOST NULL
 
-/* The newest call that applies to a host counts. A command that runs keeps its duration and exit code. */
+/* These define how a program behaves. The latest call that applies to a host wins. A command that is already running
+ * keeps its duration and exit code. */
 void program_install(const char *host, const char *name, int64_t duration_ms, int exit_code);
 void program_print(const char *host, const char *name, const char *output); /* a check that exits with 0 */
 void program_remove(const char *host, const char *name);
-void program_break(const char *host, const char *name); /* its file is there, but it cannot start */
+void program_break(const char *host, const char *name); /* the program's file exists, but fails to start */
 
 struct execution {
     const char *host;
     const char *program;
     char **environment;
     int64_t started_ms;
-    int64_t ended_ms; /* 0: it runs */
+    int64_t ended_ms; /* 0: still running */
 };
 
-/* Oldest first. NULL counts all programs but the checks. An index past the end fails the scenario. */
+/* The recorded runs of `program`, oldest first. NULL selects all programs except the checks. An index past the end
+ * fails the scenario. */
 int execution_count(const char *program);
 const struct execution *execution(const char *program, int index);
 const char *execution_variable(const struct execution *execution, const char *name); /* "" if it is not set */
@@ -93,7 +95,7 @@ struct process {
     int64_t exited_ms;
     struct buffer output;
     struct buffer errors;
-    const char *status_path; /* of `baton run` */
+    const char *status_path; /* the status file of a `baton run` */
 };
 
 /* Starts `baton` with a command line, which may begin with NAME=value and quote words in single quotes. */
@@ -116,7 +118,7 @@ struct agent {
     const char *directory;
     const char *path;
     const char *variables; /* NAME=value words for its next start */
-    bool has_crontab;      /* in place of YAML */
+    bool has_crontab;      /* the file is a crontab, not YAML */
     struct process *process;
 };
 
@@ -126,12 +128,12 @@ struct agent *agent_start(const char *host, const char *yaml);
 void agent_edit(const struct agent *agent, const char *yaml);
 void agent_reload(const struct agent *agent, const char *yaml); /* edits, sends SIGHUP, and takes a second */
 void agent_stop(const struct agent *agent);                     /* SIGTERM must end it with 0 within 5 s */
-void agent_kill(const struct agent *agent);                     /* its jobs go on */
+void agent_kill(const struct agent *agent);                     /* the agent's jobs keep running */
 
 const char *log_of(const struct agent *agent);
 const char *warnings_of(const struct agent *agent); /* the lines at `warning` and `error` */
 const char *page_of(const struct agent *agent, const char *path);
-json_t *health_of(const struct agent *agent, const char *schedule); /* NULL: the whole page */
+json_t *health_of(const struct agent *agent, const char *schedule); /* a NULL `schedule` returns the whole page */
 
 /* ---- requests.c: HTTP to the leader, as "METHOD /path" and optionally a space and a body ---- */
 
@@ -141,13 +143,13 @@ const char *leader_metrics(void);
 json_t *timetable_of(const char *schedule);
 json_t *lock_of(const char *schedule);
 json_t *firing_of(const char *schedule, const char *firing); /* its record in the ledger, or NULL */
-const char *
-attempts_of(const char *schedule); /* "a failed, b succeeded": oldest first, without grants that were returned */
+/* Returns a text such as "a failed, b succeeded": oldest first, without grants that were given back. */
+const char *attempts_of(const char *schedule);
 
 /* Another client, `peer`, takes the lock for 12 hours. `fields` are further members of the request, or "". Returns the token. */
 json_int_t peer_acquire(const char *schedule, const char *fields);
 void peer_release(const char *schedule, json_int_t token, const char *outcome);
-void peer_ran_last_week(const char *schedule); /* so that the id is not new */
+void peer_ran_last_week(const char *schedule); /* gives the id a past run, so that it is not new */
 
 void pause_job(const char *schedule); /* for a day */
 void resume_job(const char *schedule);
@@ -158,15 +160,15 @@ const char *trigger_job(const char *schedule); /* returns the occurrence */
 const char *proxy_log(void);
 void proxy_clear_log(void);
 void proxy_refuse(const char *part, unsigned status, const char *body); /* the requests whose lines contain `part` */
-void proxy_hold(const char *part);                                      /* no node may be killed meanwhile */
-void proxy_pass(void);                                                  /* ends both, and delivers what was held */
+void proxy_hold(const char *part); /* delays matching requests; don't kill a node meanwhile */
+void proxy_pass(void);             /* stops refusing and holding, and delivers the held requests */
 
 /* ---- webhook.c: the URL in the file `webhook` ---- */
 
 void webhook_respond(int status);
 int webhook_attempts(void);
-int webhook_pings(void);           /* of the dead man's switch, whose URL is in the file `switch` */
-const char *webhook_changes(void); /* "backup failing, web-1 down": those it accepted, without the cluster's */
+int webhook_pings(void);           /* counts pings of the dead man's switch, whose URL is in the file `switch` */
+const char *webhook_changes(void); /* the accepted changes except the cluster's, as "backup failing, web-1 down" */
 json_t *webhook_message(const char *name, const char *state); /* the first with that change, or NULL */
 
 /* ---- expect.c: a scenario goes on after a failed expectation ---- */
@@ -190,12 +192,14 @@ struct place {
 /* The process has exited, with that code and in that SPAN. */
 #define expect_exit(process, code, span) expect_exit_at(HERE, process, code, span)
 
-/* Objects may have further members, and `null` also matches an absent one. */
+/* Matches JSON against a pattern. Objects may have members that the pattern lacks, and `null` also matches an absent
+ * member. */
 #define expect_json(actual, pattern)             expect_json_at(HERE, actual, pattern)
 #define expect_firing(schedule, firing, pattern) expect_json_at(HERE, firing_of(schedule, firing), pattern)
 
-/* These commands have started so far, and no others but checks. Each is "SCHEDULE FIRING on HOST at SPAN", or ends in "next" for the
- * 2 s after the end of the one before it. FIRING may be `trigger` or `-` (none), and HOST may be `any`. */
+/* Expects that exactly these commands have started so far, not counting checks. Each is written "SCHEDULE FIRING on
+ * HOST at SPAN". "next" in place of "at SPAN" means within 2 s after the previous command ended. FIRING may be
+ * `trigger` or `-` (none), and HOST may be `any`. */
 #define expect_runs(...) expect_runs_at(HERE, (const char *[]){__VA_ARGS__, NULL})
 #define expect_no_runs() expect_runs_at(HERE, (const char *[]){NULL})
 

@@ -1,7 +1,8 @@
 /* What status says about the mistakes of a script that takes its lock with curl, and when it stays quiet. */
 #include "scenario.h"
 
-/* The request of a crontab line with release=no. `timetable` has the members of that object. */
+/* Returns the request body that a crontab line with release=no sends. `timetable` has the JSON members of its
+ * timetable. */
 static const char *request_of(const char *holder, int64_t ttl_ms, const char *timetable)
 {
     return format("{'holder': '%s', 'ttl_ms': %lld, 'release': false, 'occurrence': '@firing', 'timetable': {%s}}",
@@ -29,7 +30,7 @@ static const char *cause_of(const char *job)
     return json_text(json_object_get(http("GET /status/%s", job), "cause"), "text");
 }
 
-/* "CODE: TEXT" from the list of all notes, or "". */
+/* Returns the job's note in GET /status as "CODE: TEXT", or "" if it has none. */
 static const char *note_of(const char *job)
 {
     const json_t *note = json_find(json_object_get(http("GET /status"), "notes"), "name", job);
@@ -279,7 +280,7 @@ SCENARIO(a_rerun_of_a_job_that_may_have_a_script_gets_a_conditional_warning)
     expect_lacks(errors_of(baton("trigger upload --firing %s", firing)), "script");
 }
 
-/* A node gives a grant back as `abandoned` if the host was not told of it. */
+/* A node gives a grant back as `abandoned` if its response did not reach the host. */
 SCENARIO(a_grant_that_was_given_back_is_a_miss_with_its_true_cause)
 {
     static const char *const jobs[] = {"in-time", "late"};

@@ -7,7 +7,7 @@
 #define NO_RELEASE "'release': false"
 #define ACQUIRE    "POST /locks/%s {'holder': '%s', 'ttl_ms': 3600000, %s}"
 
-/* For an hour. */
+/* Acquires the job's lock for an hour, as host a. Returns the token. */
 static json_int_t acquire(const char *job, const char *fields)
 {
     return json_integer_value(json_object_get(http(ACQUIRE, job, "a", fields), "token"));
@@ -136,7 +136,7 @@ SCENARIO(a_failed_script_is_retried_by_a_trigger_and_the_script)
     baton_ok("status");
 }
 
-/* The script would take the open firing, and a trigger would then be missed. */
+/* After a trigger, the script would take the open firing instead, and the trigger would be missed. */
 SCENARIO(no_trigger_is_advised_while_a_firing_is_open)
 {
     advance_to("03:00:01");
@@ -148,7 +148,7 @@ SCENARIO(no_trigger_is_advised_while_a_firing_is_open)
     baton_ok("status");
 }
 
-/* Runs the job's line with the --occurrence that status names. */
+/* Runs the job's `baton run` line with the --occurrence that status advises, and expects that to clear the problem. */
 static void follow_advice_for_line(void)
 {
     const char *option = strstr(cause_of("backup"), "--occurrence ");

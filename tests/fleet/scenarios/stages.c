@@ -7,7 +7,7 @@
 
 static const char *const hosts[] = {"a", "b", "c", "d"};
 
-/* One digit for each host. */
+/* Sets what each host's stage command prints. `stages` has one digit for each host, beginning with a. */
 static void set_stages(const char *stages)
 {
     for (int i = 0; stages[i] != 0; i++) {
@@ -33,7 +33,7 @@ SCENARIO(a_stage_that_changes_while_hosts_wait_is_obeyed)
     expect_firing("patch@a", "03:00", "{'state': 'succeeded', 'attempts': 1}");
 }
 
-/* a and b wait for the report of c, which arrives while another job has the group's slot. */
+/* Hosts a and b wait for c to report its stage. That report arrives while another job has the group's slot. */
 SCENARIO(the_host_that_reports_its_stage_last_does_not_overtake_in_a_full_group)
 {
     set_stages("123");
@@ -56,7 +56,7 @@ SCENARIO(the_host_that_reports_its_stage_last_does_not_overtake_in_a_full_group)
 SCENARIO(runs_obey_a_stage_that_changes_while_they_wait)
 {
     set_stages("213");
-    for (int i = 0; i < 3; i++) { /* the service learns of its members */
+    for (int i = 0; i < 3; i++) { /* a first request makes each participant known to the service */
         process_wait(baton_start(hosts[i], RUN_PATCH), SECOND_MS);
     }
     advance_to("03:00");
@@ -131,7 +131,7 @@ SCENARIO(a_run_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
 {
     const char *line = "run patch --cron '0 3 * * *' --each-host --stage 0 -- work 5m";
     pause_job("patch@a");
-    process_wait(baton_start("a", "%s", line), SECOND_MS); /* the service learns of its member */
+    process_wait(baton_start("a", "%s", line), SECOND_MS); /* makes this participant known to the service */
     agent_start("b", WITHOUT_WINDOW("stage: 1"));
     agent_start("c", WITHOUT_WINDOW("stage: 2"));
     advance_to("03:00");

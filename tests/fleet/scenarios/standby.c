@@ -52,7 +52,8 @@ SCENARIO(only_one_agent_runs_it_and_the_other_says_who)
     expect_runs("sync 03:00 on a at 03:00");
 }
 
-/* One for another host's attempt, which polls at first, and one for an earlier run. */
+/* There are two standbys. One waits for another host's attempt, and polls before it joins the queue. The other waits
+ * for an earlier run. */
 SCENARIO(a_standby_waits_in_the_queue_without_a_process)
 {
     json_int_t earlier = peer_acquire("earlier", "");
@@ -76,7 +77,7 @@ SCENARIO(a_standby_waits_in_the_queue_without_a_process)
     expect_firing("earlier", "03:00", "{'state': 'succeeded', 'holder': 'a'}");
 }
 
-/* It stands by for 10 s, and asks a last time at their end. */
+/* The agent stands by for 10 s, and then asks one last time. */
 SCENARIO(a_standby_takes_over_a_last_attempt_that_never_started)
 {
     advance_to("03:00");

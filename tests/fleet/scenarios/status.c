@@ -22,7 +22,7 @@ static void follow_advice(const char *job, const char *wanted)
     baton_ok("%s", wanted);
 }
 
-/* ---- hosts that run a node, and whose agents the scenario plays through HTTP ---- */
+/* ---- hosts that run a node; the scenario simulates their agents with HTTP requests ---- */
 
 enum { HOSTS = 3 };
 
@@ -64,7 +64,7 @@ static const char *round_begin(void)
     return trigger_job("patch");
 }
 
-/* Returns the token, which lasts for 5 minutes. */
+/* Takes the host's turn, and begins its reboot. Returns the token of the lock, whose TTL is 5 minutes. */
 static long long reboot_begin(int index, const char *occurrence, bool stops_cleanly)
 {
     int n = index + 1;
@@ -285,7 +285,7 @@ SCENARIO(one_list_of_commands_reruns_a_parent_and_its_descendants_in_order)
                 "          'baton trigger a-grandchild', 'baton trigger other-child']}");
 }
 
-/* ---- members without agents ---- */
+/* ---- participants without agents ---- */
 
 static const char *members_join(const char *constraints)
 {

@@ -26,7 +26,8 @@ SCENARIO(timetables_are_declared_and_withdrawn)
     expect_text(warnings_of(a), "");
 }
 
-/* As in a new pod. The other agent of the host keeps its job, whether it is up or not. */
+/* A new Kubernetes pod starts with an empty state directory. The host's other agent must keep its job, whether it is up
+ * or not. */
 SCENARIO(an_agent_with_an_empty_state_directory_withdraws_what_it_had)
 {
 #define IN_POD "name: pod\n" JOBS AT_NOON("kept")
@@ -152,7 +153,7 @@ static bool is_among(const json_t *names, const char *name)
     return is_found;
 }
 
-/* The listed hosts withdraw first. */
+/* A timetable lists only 16 of the 18 declarers. Those 16 withdraw first. */
 SCENARIO(a_timetable_stays_for_hosts_beyond_its_list_of_declarers)
 {
     enum { HOSTS = 18 };
@@ -217,7 +218,7 @@ SCENARIO(triggers_run_after_a_withdrawal_that_failed_at_first)
     expect_firing("kept", firing, "{'state': 'succeeded'}");
 }
 
-/* The proxy refuses event streams as a node does that has no room for them. */
+/* The proxy refuses event streams in the same way as an overloaded node. */
 SCENARIO(without_a_stream_heartbeats_bring_the_triggers)
 {
     proxy_refuse("GET /events?types", 503,

@@ -1,4 +1,4 @@
-/* `baton trigger --wait`, and single firings. The scenarios play the hosts over HTTP. */
+/* `baton trigger --wait`, and single firings. The scenarios simulate the hosts with HTTP requests. */
 #include "scenario.h"
 
 struct follower {
@@ -15,7 +15,7 @@ static struct follower follow(const char *arguments)
     return (struct follower){process, name != NULL ? format("%.*s", (int)strcspn(name, "\n"), name) : ""};
 }
 
-/* What it has printed once it has exited, which it must do within a poll. */
+/* Waits for `trigger --wait` to exit, which must happen at its next poll. Returns its output and errors. */
 static const char *result_of(struct follower follower, int exit_code)
 {
     expect_int(process_wait(follower.process, 3 * SECOND_MS)->exit_code, exit_code);
@@ -133,7 +133,7 @@ SCENARIO(a_refusal_recommends_a_command_and_no_request)
     advance_by(2 * MINUTE_MS);
 }
 
-/* Returns the name of the rerun, once that has ended. */
+/* Reruns a firing, waits for the rerun to end, and returns its occurrence. */
 static const char *expect_rerun(const char *job, const char *firing, const char *rerun_of)
 {
     json_t *opened = json_loads(baton_ok("trigger %s --firing %s --json", job, firing), 0, NULL);

@@ -11,7 +11,7 @@ static void install_programs(void)
     program_install(EVERY_HOST, "alert", 100, 0);
 }
 
-/* It has the turn from 03:00, and orders its reboot at 03:01. */
+/* Starts the agent of host a, which takes its turn at 03:00 and orders its reboot at 03:01. */
 static struct agent *start_first(const char *yaml)
 {
     install_programs();
@@ -157,7 +157,7 @@ SCENARIO(another_rolling_job_waits_for_the_reboot_and_says_so)
     expect_int(execution_count("work"), 1);
 }
 
-/* A job may have written the stored turn, so no command is taken from it. */
+/* A job could have tampered with the turn's record on disk, so the agent never takes a command from that record. */
 SCENARIO(a_turn_fails_if_its_job_is_gone_after_the_boot)
 {
     struct agent *a = start_first(PATCH);
@@ -290,7 +290,7 @@ SCENARIO(a_reboot_is_recorded_if_its_host_never_returns_or_its_turn_was_stopped)
     expect_contains(baton_ok("report"), "did not return from its reboot");
 }
 
-/* Cluster time stands still without a leader. */
+/* Cluster time stands still without a leader, so the locks don't expire during the outage. */
 SCENARIO(an_outage_counts_against_a_late_host_but_not_a_punctual_one)
 {
     const char *yaml = "jobs: [{job: patch, " NIGHTLY ", parallel: all, " PATCH_KEYS "}]";

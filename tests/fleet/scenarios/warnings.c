@@ -1,4 +1,4 @@
-/* Notes about what an agent knows to be wrong before a job fails of it. */
+/* Status notes for mistakes that an agent detects before they make a job fail. */
 #include "scenario.h"
 
 #define PATCH(check)                                                                                                   \

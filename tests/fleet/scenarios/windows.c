@@ -25,7 +25,7 @@ SCENARIO(a_host_that_boots_with_an_old_time_starts_nothing_after_the_window)
     expect_lacks(status(), "host_clock");
 }
 
-/* The last start is at 03:39:30. */
+/* The window, less the estimate and the default margin, allows a start until 03:39:30. */
 SCENARIO(estimate_and_margin_count_by_the_clock_of_the_cluster)
 {
     host("a")->skew_ms = -39 * MINUTE_MS - 28 * SECOND_MS;
@@ -46,7 +46,7 @@ SCENARIO(a_queued_host_with_a_late_clock_gets_no_turn_after_the_last_start)
     expect_runs("patch@a 03:00 on a at 03:00");
 }
 
-/* By its own clock, the window is over before it opens. */
+/* By host a's clock, the window has closed before it really opens. */
 SCENARIO(a_host_that_is_over_a_minute_early_waits)
 {
     host("a")->skew_ms = 30 * MINUTE_MS;

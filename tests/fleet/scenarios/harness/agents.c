@@ -3,7 +3,7 @@
 
 #include "harness.h"
 
-/* Absolute, and the same in every run. */
+/* An absolute path that is the same in every run. */
 #define WORKING_DIRECTORY "/proc/self/cwd/"
 
 enum { AGENTS_MAX = 32 };
@@ -82,7 +82,7 @@ void agents_stop_all(void)
     }
 }
 
-/* ---- what it tells ---- */
+/* ---- an agent's log and monitoring pages ---- */
 
 const char *log_of(const struct agent *agent)
 {

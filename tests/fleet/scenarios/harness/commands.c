@@ -1,4 +1,5 @@
-/* Plays the commands that baton starts, and keeps the journal of them. A command's `id` is its place there, from 1. */
+/* Simulates the commands that baton starts, and records them in a journal. A command's `id` is its position in the
+ * journal, counted from 1. */
 #include <ctype.h>
 #include <stdlib.h>
 

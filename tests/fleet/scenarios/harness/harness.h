@@ -1,4 +1,4 @@
-/* harness: what the files behind scenario.h share. */
+/* harness: internal declarations of the files that implement scenario.h. */
 #ifndef BATON_FLEET_SCENARIOS_HARNESS_H
 #define BATON_FLEET_SCENARIOS_HARNESS_H
 
@@ -24,7 +24,7 @@ char *format_list(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
 const char *text_of(const struct buffer *buffer); /* a copy */
 char *with_double_quotes(const char *json);
 
-/* ---- others ---- */
+/* ---- the other files ---- */
 
 void commands_fill_hooks(struct os_hooks *hooks);
 void agents_stop_all(void);

@@ -21,8 +21,8 @@
 enum {
     EXIT_USAGE = 64,
     SCENARIOS_MAX = 1024,
-    CPU_LIMIT_S = 300,    /* ends a loop that never waits; with sanitizers, the longest scenario needs 60 s */
-    LOG_BYTES = 16 << 10, /* that a failure prints */
+    CPU_LIMIT_S = 300,    /* ends a busy loop; with sanitizers, the longest scenario needs 60 s */
+    LOG_BYTES = 16 << 10, /* how much of the log a failure prints */
 };
 
 static const char usage[] = "usage: test_fleet_scenarios [OPTION...] [NAME...]\n"
@@ -82,7 +82,7 @@ void scenario_abort(const char *text, ...)
     _exit(1);
 }
 
-/* cmocka's handlers would go on with the next test in this process. */
+/* Removes cmocka's signal handlers. After a crash, they would run the next test in this child process. */
 static void signals_reset(void)
 {
     static const int numbers[] = {SIGFPE, SIGILL, SIGSEGV, SIGBUS, SIGSYS};

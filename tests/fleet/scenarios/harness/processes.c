@@ -1,4 +1,4 @@
-/* `baton` processes, from command lines. */
+/* Starts `baton` processes from command lines. */
 #include <ctype.h>
 #include <sys/wait.h>
 
@@ -17,7 +17,7 @@ static void word_add(struct word_list *list, const char *word)
     list->words[list->count++] = word;
 }
 
-/* NULL at the end of the line. */
+/* Returns the next word, which may be in single quotes, or NULL at the end of the line. */
 static const char *word_next(char **rest)
 {
     if (*rest == NULL || *(*rest += strspn(*rest, " ")) == 0) {
@@ -37,7 +37,7 @@ static void process_exited(void *context, int status, const char *output)
     process->exited_ms = os_now_ms();
 }
 
-/* The line's variables come first, so getenv prefers them. */
+/* The command line's NAME=value words come first in the environment, so that they override the defaults. */
 static struct process *process_spawn(const char *host_name, char *line)
 {
     static int runs;

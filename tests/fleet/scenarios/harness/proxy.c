@@ -1,4 +1,5 @@
-/* Stands between the processes and every node: records their requests, and refuses or holds some. */
+/* A proxy between the `baton` processes and the nodes. It records their requests, and can refuse or delay chosen
+ * ones. */
 #include "harness.h"
 #include "service/service.h"
 

@@ -5,7 +5,7 @@ static struct {
     int status;
     int attempts;
     int pings;
-    json_t *messages; /* that it accepted */
+    json_t *messages; /* the messages that the webhook accepted */
 } webhook;
 
 void webhook_open(void)

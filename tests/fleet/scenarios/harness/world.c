@@ -1,4 +1,4 @@
-/* The virtual clock, the machines, and text. */
+/* The virtual clock, the machines, and string helpers. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -167,7 +167,7 @@ int count_of(const char *text, const char *part)
     return count;
 }
 
-/* As a package manager does, it renames. */
+/* Replaces the file atomically by a rename, as a package manager does. */
 void write_file(const char *path, struct slice content)
 {
     FILE *file = fopen("new", "we");
