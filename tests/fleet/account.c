@@ -6,7 +6,7 @@
 
 #include "fleet.h"
 
-#define LEAD_MS (2 * HOUR_MS) /* an account begins so long before the breach's period */
+#define LEAD_MS (2 * HOUR_MS) /* an account begins this long before the breach's period */
 
 /* What an account is about: the breach's job, its parents, its group, and the jobs that reboot. */
 struct focus {
@@ -15,7 +15,7 @@ struct focus {
     bool has_alerts;
 };
 
-/* A clone has its number behind the name. The result is valid until the next call. */
+/* A clone's name gets the suffix "-cloneN". The result is valid until the next call. */
 static const char *machine_name(const struct journal *journal, int machine)
 {
     static char name[2 * NAME_BYTES];
@@ -88,7 +88,7 @@ static bool action_describe(const struct focus *focus, const struct action *acti
     return action->job == NONE || focus->jobs[action->job];
 }
 
-/* For the kinds that only switch something: its name, and the words for off and on. */
+/* Describes an entry that only turns a machine's state or condition on or off. */
 static bool switch_describe(const struct focus *focus, const struct journal_entry *entry, struct buffer *text)
 {
     static const char *const conditions[] = {"fails",
@@ -121,7 +121,7 @@ static bool switch_describe(const struct focus *focus, const struct journal_entr
     return true;
 }
 
-/* A stage command that prints the same again within a few minutes is left out. */
+/* Returns false if the stage command printed the same stage within the last 5 minutes. Such an entry is left out. */
 static bool stage_is_news(const struct journal *journal, const struct journal_entry *entry)
 {
     for (const struct journal_entry *other = entry;
@@ -191,7 +191,7 @@ bool account_describe(const struct journal *journal, size_t index, struct buffer
 
 /* ---- runs ---- */
 
-/* As an offset from the grant, since one line has the whole run. */
+/* Prints the time as an offset from the grant, so that a whole run fits on one line. */
 static void moment_describe(struct buffer *text, const struct run *run, const char *what, int64_t at_ms)
 {
     if (at_ms != NEVER) {
@@ -223,7 +223,8 @@ static void run_describe(const struct journal *journal, const struct run *run, s
 
 /* ---- the account ---- */
 
-/* The job as the last file up to then had it, or NULL. `lists` tells the machines that had it then. */
+/* Returns the job's definition in the last file loaded by `at_ms`, or NULL. Sets `lists` for the machines that had the
+ * job then. */
 static const struct job_spec *spec_find(const struct journal *journal, int job, int64_t at_ms, bool lists[MACHINES_MAX])
 {
     const struct job_spec *spec = NULL;
@@ -247,7 +248,7 @@ static bool is_relative(const struct job_spec *spec, int other, const struct job
            other_spec->has_reboot_if;
 }
 
-/* Adds the breach's job and its relatives to the focus, and prints them. */
+/* Adds the breach's job and the related jobs to the focus, and prints their definitions. */
 static void jobs_print(struct focus *focus, const struct breach *breach, FILE *file)
 {
     const struct journal *journal = focus->journal;

@@ -5,10 +5,11 @@
 #include "base/slice.h"
 #include "judge/judge.h"
 
-/* Appends what entry number `index` says. False: it says nothing new, as a ping or an unchanged status. */
+/* Appends a description of the entry at `index`. Returns false if the entry is not worth a line, such as a ping or an
+ * unchanged status. */
 bool account_describe(const struct journal *journal, size_t index, struct buffer *text);
 
-/* Prints the jobs that a breach concerns, and at most `most_lines` of what led to it. */
+/* Prints the jobs that a breach concerns, and at most `most_lines` of the events that led to it. */
 void account_print(const struct journal *journal, const struct breach *breach, size_t most_lines, FILE *file);
 
 #endif

@@ -10,12 +10,12 @@
 
 enum {
     POLL_SLACK_MS = 28000
-}; /* a notifier then looks every 30 s instead of every 2 s, which saves most of the CPU time */
+}; /* a notifier then polls every 30 s instead of every 2 s, which saves most of the CPU time */
 
 static struct {
     struct machine machines[NOTIFIERS];
-    pid_t notifiers[NOTIFIERS]; /* 0: it does not run */
-    bool is_enabled[NOTIFIERS]; /* it runs while its machine is on */
+    pid_t notifiers[NOTIFIERS]; /* 0: not running */
+    bool is_enabled[NOTIFIERS]; /* the notifier runs whenever its machine is on */
     bool refuses;
 } alerts;
 

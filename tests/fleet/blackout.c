@@ -32,7 +32,7 @@ static void outlet_restore(struct outlet outlet)
     outlet.set_power(outlet.index, true);
 }
 
-/* After an early repair, the next blackout may have begun. */
+/* Does nothing if a repair has ended this blackout early, because the next blackout may have begun since. */
 static void outlet_restore_as_planned(void *arg)
 {
     const struct outlet *outlet = arg;

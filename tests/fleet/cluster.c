@@ -12,7 +12,7 @@
 #include "service/service.h"
 
 enum {
-    TICK_MS = 800, /* in place of REPLICA_TICK_MS. After a second without a turn, a leader reports an outage */
+    TICK_MS = 800, /* replaces REPLICA_TICK_MS; a leader whose loop is idle for a second reports an outage */
     HEARTBEAT_MS = 800,
     ELECTION_TIMEOUT_MS = 2500,
     HTTP_PORT = 7420,
@@ -21,8 +21,8 @@ enum {
 
 struct node {
     struct sim_node *machine;
-    const struct machine *host; /* NULL: it has a machine of its own */
-    bool is_enabled;            /* it runs while its host is on */
+    const struct machine *host; /* NULL: the node has a machine of its own */
+    bool is_enabled;            /* the node runs whenever its host is on */
     bool lacks_power;           /* its machine is off */
     struct loop loop;
     struct log log;
@@ -42,7 +42,7 @@ static struct {
     struct replica_member members[LISTENERS_MAX];
     struct slice names[LISTENERS_MAX];
     void (*timer_start)(struct timer *timer, uint64_t delay_ms);
-    int64_t serves_since_ms; /* 0: it is down */
+    int64_t serves_since_ms; /* 0: the service is down */
     uint64_t seen_index;     /* of the newest event that any node has applied */
     uint32_t seen_number;
 } cluster;
@@ -139,7 +139,7 @@ static void node_changed(void *arg)
     loop_post(&node->loop, &node->look);
 }
 
-/* Every node applies every event, and again after a restart. */
+/* Every node applies every event, and replays events after a restart. The hook gets each event only once. */
 static void node_event(void *arg, const struct event *event)
 {
     const struct node *node = arg;
@@ -159,7 +159,7 @@ static void node_skipped(void *arg)
     service_skip_events(node->service);
 }
 
-/* ---- life ---- */
+/* ---- starting and stopping ---- */
 
 static void node_report(int index, bool is_on)
 {
@@ -168,7 +168,7 @@ static void node_report(int index, bool is_on)
     }
 }
 
-/* A node with its host's name has none, so that the name alone must do. */
+/* A node that is named like its host gets no boot id. This tests that the name alone links the node to the host. */
 static const char *node_boot_id(const struct node *node)
 {
     return node->host != NULL && strcmp(node->host->host, node->machine->name) != 0 ? node->host->boot_id : NULL;
@@ -240,7 +240,7 @@ void node_start(int index)
     node_report(index, true);
 }
 
-/* The service's memory is lost with its process. */
+/* Ends the node's process. The service is not closed: its memory leaks, as if it had gone with the process. */
 static void node_end(int index, enum sim_death death)
 {
     struct node *node = &cluster.nodes[index];
@@ -360,7 +360,7 @@ static void restore_written(struct offline_founding *founding, enum error error)
     storage_close(founding->storage, true, restore_closed, founding->data);
 }
 
-/* The disk is written from a machine of its own, because a machine that runs would accept the node's requests. */
+/* A separate machine writes the disk, because the node's own machine would accept requests as soon as it ran. */
 void node_restore(int index, const struct buffer *file, void (*wait)(int64_t ms))
 {
     struct node *node = &cluster.nodes[index];

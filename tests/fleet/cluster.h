@@ -16,11 +16,11 @@ struct machine;
 
 enum { NO_LEADER = -1 };
 
-/* Each may be NULL. */
+/* Each hook may be NULL. */
 struct cluster_hooks {
     void (*node_changed)(int index, bool is_on);
     void (*service_changed)(bool is_on);
-    void (*event)(const struct event *event);                  /* once, when the first node applies it */
+    void (*event)(const struct event *event); /* called once per event, when the first node applies it */
     void (*request)(void *service, struct exchange *exchange); /* in place of service_request */
 };
 
@@ -28,17 +28,18 @@ struct cluster_hooks {
 void cluster_open(struct sim_world *world, int nodes, struct cluster_hooks hooks);
 
 const char *cluster_endpoints(void); /* BATON_ENDPOINT=… */
-int cluster_leader(void);            /* NO_LEADER: the service is down */
+int cluster_leader(void);            /* NO_LEADER while the service is down */
 bool cluster_has_served_for(int64_t ms);
 
-/* Restarts the node on that machine. From then on it loses power and boots with the machine, but is neither frozen nor cut off. */
+/* Restarts the node on `host`. From then on, the node loses power and boots with that machine, but is not frozen or cut
+ * off with it. */
 void node_place(int index, struct machine *host);
 
-void node_start(int index);                  /* as soon as its host is on */
-void node_kill(int index);                   /* no boot of its host starts it again */
-void node_set_power(int index, bool is_on);  /* a node on a host follows the host instead */
-void node_pause(int index, int64_t ms);      /* 0 ends it */
-void node_step_clock(int index, int64_t ms); /* its wall clock */
+void node_start(int index);                  /* the node starts as soon as its host is on */
+void node_kill(int index);                   /* the node stays down even if its host reboots */
+void node_set_power(int index, bool is_on);  /* only for a node that is not placed on a host */
+void node_pause(int index, int64_t ms);      /* `ms` 0 resumes the node */
+void node_step_clock(int index, int64_t ms); /* steps the node's wall clock */
 
 /* Appends a backup of the node's state to `file`. */
 void node_back_up(int index, struct buffer *file);

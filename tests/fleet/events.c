@@ -1,7 +1,8 @@
 /* When events happen, and to which host and job.
  *
- * Each seed draws its own subset of the kinds, so that some seeds are dominated by a rare one. Most faults need a coincidence, so
- * events are aimed at a firing or at a running command, and come in series that concern one job and its relatives. */
+ * Each seed draws its own subset of the event kinds, so that a rare kind dominates some seeds. Most bugs need a
+ * coincidence, so events are timed to hit a firing or a running command, and come in series that affect one job and its
+ * parents and children. */
 #include "incidents.h"
 
 enum { NIGHT_RNG_STREAM = 102, BLACKOUT_RNG_STREAM = 103 };
@@ -9,9 +10,9 @@ enum { NIGHT_RNG_STREAM = 102, BLACKOUT_RNG_STREAM = 103 };
 static struct {
     unsigned weights[EVENT_KINDS_MAX];
     unsigned total_weight;
-    int64_t gap_ms; /* the mean time between two */
+    int64_t gap_ms; /* the mean time between two events */
     struct incident *lasting;
-    struct incident *ambush; /* waits for a command to start */
+    struct incident *ambush; /* an incident that begins once a command has started */
     bool is_held;
 } events;
 
@@ -97,7 +98,7 @@ static struct host *host_draw(void)
     return &fleet.hosts[draw(0, fleet.journal.machine_count - 1)];
 }
 
-/* Until shortly before the job's next firing; 0: it has none. */
+/* Returns the delay until shortly before the job's next firing, or 0 if there is none. */
 static int64_t firing_lead_ms(int job)
 {
     const struct job_spec *spec = &fleet.jobs[job].spec;
@@ -107,7 +108,7 @@ static int64_t firing_lead_ms(int job)
     return delay_ms > 0 ? delay_ms : 0;
 }
 
-/* An outage over the start of a planned pause, or over all of it. */
+/* Schedules an outage that covers the start of a planned pause, or the whole pause. */
 static void incident_cover_start(const struct incident *pause)
 {
     struct incident *outage = incident_draw(&event_kinds[event_kind_find("nodes killed")], pause->host, pause->job);
@@ -116,8 +117,9 @@ static void incident_cover_start(const struct incident *pause)
     after(delay_ms > 0 ? delay_ms : 0, incident_begin, outage);
 }
 
-/* Shuts all hosts down until shortly before the night's end. This is repeated, since a host may be in a reboot or have
- * a fault. A host with a node usually stops only its agent, so that most nights are no outage. */
+/* Shuts all hosts down until shortly before the maintenance night ends. Repeats every minute, since a host may be
+ * rebooting or faulty now. A host with a node usually stops only its agent, so that the service stays up in most
+ * nights. */
 static void night_stop_hosts(void *arg)
 {
     const struct incident *night = arg;
@@ -152,7 +154,8 @@ static void incident_follow(struct incident *incident)
     }
 }
 
-/* A restart soon after a repair or a pause finds the firings that the agent has just given up. */
+/* Sometimes restarts the agent soon after a repair or a pause. This tests that a restart doesn't revive the firings
+ * that the agent has just given up. */
 static void incident_restart_agent(const struct incident *incident)
 {
     if (!incident->kind->needs_sound_host && chance(30)) {
@@ -176,7 +179,7 @@ static void events_draw_next(void *arg)
     after(draw(0, 2 * events.gap_ms), events_draw_next, NULL);
 }
 
-/* A reason to wait that is there when the command ends. */
+/* Schedules a pause or an outage that is still in force when the command ends, so that the reboot has to wait. */
 static void events_delay_reboot(int machine, int job, int64_t duration_ms)
 {
     bool is_pause = fleet.options.nodes == 1 || chance(50);
@@ -187,7 +190,8 @@ static void events_delay_reboot(int machine, int job, int64_t duration_ms)
     after(draw(0, duration_ms), incident_begin, incident);
 }
 
-/* Most often the event hits the host that runs, and sometimes one that waits for its turn. */
+/* May aim the waiting incident at this run. It usually hits the running host, and sometimes another, which may be
+ * waiting for its turn. */
 void events_notice_run(int machine, int job, int64_t duration_ms)
 {
     if (fleet.jobs[job].spec.has_reboot_if && chance(25)) {
@@ -204,7 +208,8 @@ void events_notice_run(int machine, int job, int64_t duration_ms)
     after(delay_ms > 0 ? delay_ms : 0, incident_begin, incident);
 }
 
-/* Checks and reboots are short and rare, so they get events of their own: one that concerns them, or any other in their midst. */
+/* Checks and reboots are short and rare, so random events would seldom hit them. This sometimes schedules an extra
+ * event: a kind that is aimed at checks, or any kind while they are in progress. */
 void events_notice_checks(int machine, int job)
 {
     bool reboots = fleet.jobs[job].spec.has_reboot_if;
@@ -250,7 +255,8 @@ static void events_calm(void *arg)
     record((struct journal_entry){.kind = ENTRY_CALM});
 }
 
-/* The night waits while the operator follows advice. Like any incident, it needs a job that is in the files. */
+/* Begins the maintenance night, but not while the operator types or follows advice. Like any incident, it needs a job
+ * that is in the job files. */
 static void night_await(void *arg)
 {
     struct incident *night = arg;
@@ -266,8 +272,8 @@ static void night_await(void *arg)
     }
 }
 
-/* The maintenance night takes up to a quarter of the time with faults, and ends shortly before the calm. It has its own
- * random stream, so it changes nothing that a seed does earlier. */
+/* Schedules the maintenance night. It takes up to a quarter of the time with faults, and ends shortly before the calm
+ * period. It has its own random stream, so it changes nothing that a seed does earlier. */
 static void night_plan(void)
 {
     const struct event_kind *kind = &event_kinds[event_kind_find("maintenance night")];
@@ -277,7 +283,7 @@ static void night_plan(void)
     most_ms = most_ms < kind->most_ms ? most_ms : kind->most_ms;
     int64_t duration_ms = (int64_t)rng_between(&rng, (uint64_t)most_ms / 2, (uint64_t)most_ms);
     const struct incident night = {.kind = kind,
-                                   .host = &fleet.hosts[0], /* it never leaves */
+                                   .host = &fleet.hosts[0], /* the first host is never retired */
                                    .end_ms = fleet.calm_ms - 5 * MINUTE_MS};
     after(night.end_ms - duration_ms - os_now_ms(), night_await, copy_of(&night, sizeof night));
 }
@@ -292,8 +298,8 @@ static void blackout_draw(void *arg)
     after(lead_ms < HOUR_MS && chance(50) ? lead_ms : 0, incident_begin, blackout);
 }
 
-/* Up to three blackouts. Their times come from a stream of their own, so a seed's history is the same up to the first.
- * The fixed seeds get none, because the planted bugs depend on their histories. */
+/* Schedules up to three blackouts. Their times come from a separate random stream, so a seed's history is unchanged up
+ * to the first one. The fixed seeds get none, because finding the planted bugs depends on their histories. */
 static void blackouts_plan(void)
 {
     struct rng rng;

@@ -80,7 +80,8 @@ void file_write(const char *path, struct slice text)
     CHECK(file != NULL && fwrite(text.base, 1, text.len, file) == text.len && fclose(file) == 0);
 }
 
-/* A few small fleets last long enough for a second weekly firing, and for `forget_after`. */
+/* Draws the options that were not given. A few small fleets run for 8 days, long enough for a second weekly firing and
+ * for `forget_after`. */
 static void options_draw(struct fleet_options *options)
 {
     bool is_long = chance(3);
@@ -111,8 +112,8 @@ static void service_record(bool is_on)
     record((struct journal_entry){.kind = ENTRY_SERVICE, .is_on = is_on});
 }
 
-/* Now and then two nodes share a host, or one has a machine of its own. A single node's host stops the service with each power cut,
- * so it is rare. */
+/* Places the nodes on hosts. Sometimes two nodes share a host, or a node has a machine of its own. A single node is
+ * rarely placed on a host, because each power cut of that host would stop the service. */
 static void nodes_place(void)
 {
     bool are_on_hosts = fleet.options.is_patching || chance(fleet.options.nodes > 1 ? 80 : 15);

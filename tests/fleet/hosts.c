@@ -1,4 +1,4 @@
-/* The hosts, each with a service manager that keeps its agent as the owner wants it. */
+/* The simulated hosts. Each has a service manager, which starts, stops and reloads its agent. */
 #include <signal.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -35,7 +35,8 @@ bool host_has_node(const struct host *host)
     return false;
 }
 
-/* The first host has every job, and the operator replaces no node. */
+/* The first host must stay because it has every job. A node's host must stay because the operator never replaces a
+ * node. */
 bool host_may_leave(const struct host *host)
 {
     return host_index(host) != 0 && !host_has_node(host);
@@ -57,7 +58,7 @@ static bool agent_is_starting(const struct host *host)
     return host->agent != 0 && os_now_ms() < host->started_ms + (has_typo ? 3 : 1) * SECOND_MS;
 }
 
-/* An agent that has rejected its file is started again only with another one. */
+/* An agent that has rejected its job file is not restarted until a new file is deployed. */
 static void agent_exited(void *context, int status, const char *output)
 {
     struct host *host = context;
@@ -89,7 +90,8 @@ static void agent_start(struct host *host)
     host->started_ms = os_now_ms();
 }
 
-/* An agent that has only just started would die of the signal. */
+/* Starts or reloads the agent if the host has a newer job file. The reload waits while the agent is still starting,
+ * because SIGHUP would kill it then. */
 static void agent_tend(void *arg)
 {
     struct host *host = arg;
@@ -151,7 +153,7 @@ void host_deploy(void *arg)
 
 /* ---- the machine ---- */
 
-/* Most jobs are on every host, and each is on the first. */
+/* The first host gets every job, and any other host gets most of them. */
 int host_add(const struct host *original)
 {
     int index = fleet.journal.machine_count;
@@ -206,7 +208,7 @@ void host_power_off(struct host *host)
     host->is_shutting_down = false;
 }
 
-/* A retired host or a clone stays off. */
+/* When the power returns, a retired host or a clone stays off. */
 void host_set_power(int index, bool is_on)
 {
     struct host *host = &fleet.hosts[index];
@@ -233,7 +235,7 @@ static void reboot_end(void *arg)
 static void reboot_power_off(void *arg)
 {
     struct host *host = arg;
-    if (operator_is_typing()) { /* the loss of a node would leave the command's outcome unknown */
+    if (operator_is_typing()) { /* losing a node now would leave the outcome of the operator's command unknown */
         after(100, reboot_power_off, host);
     } else if (host->is_shutting_down) {
         host_power_off(host);
@@ -252,7 +254,7 @@ static void reboot_stop_processes(void *arg)
     }
 }
 
-/* The service manager stops the agent, and then all that is left. */
+/* The service manager stops the agent first, and then all remaining processes. */
 static void reboot_stop_agent(void *arg)
 {
     struct host *host = arg;

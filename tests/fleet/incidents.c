@@ -97,7 +97,7 @@ static bool stale_boot_begin(struct incident *incident)
     return true;
 }
 
-/* A seed's time grows faster than its fleet. */
+/* The number of new hosts is limited, because a seed's CPU time grows faster than its number of hosts. */
 static bool host_join(struct incident *incident)
 {
     int index = fleet.journal.machine_count < fleet.options.hosts + JOINS_MAX ? host_add(NULL) : NONE;
@@ -168,7 +168,7 @@ static bool host_retire(struct incident *incident)
     return true;
 }
 
-/* No event is aimed at the clone, and it gets no edits. */
+/* The clone is marked as retired, so that no event or edit is aimed at it. */
 static bool clone_begin(struct incident *incident)
 {
     int index = host_add(incident->host);
@@ -212,7 +212,7 @@ static bool spec_has_condition(const struct job_spec *spec, enum condition condi
     }
 }
 
-/* A check's condition moves on to a job that has that check. */
+/* If the incident's job lacks the check that the condition affects, this picks the next job that has it. */
 static bool condition_begin(struct incident *incident)
 {
     for (int tries = 0; tries < fleet.journal.job_count; tries++) {
@@ -241,7 +241,7 @@ static bool is_hit(const struct incident *incident, int node)
     return incident->is_everywhere || node == incident->node;
 }
 
-/* On all nodes it is an outage, and on the leader of three a failover. */
+/* Kills or pauses nodes. Hitting all nodes causes an outage, and hitting the leader of three causes a failover. */
 static bool nodes_fail(struct incident *incident)
 {
     if (has_node_fault || cluster_leader() == NONE) {
@@ -305,7 +305,7 @@ static void receiver_repair(struct incident *incident)
 
 /* ---- edits ---- */
 
-/* Host by host, and in time for the calm. */
+/* Deploys the edit to each host after a random delay, but before the calm period begins. */
 static bool edit_roll_out(void)
 {
     int64_t most_ms = draw_span(SECOND_MS, 2 * HOUR_MS);
@@ -385,7 +385,7 @@ static void typo_end(struct incident *incident)
 
 /* ---- the operator ---- */
 
-/* JOB, or now and then JOB@HOST. */
+/* Returns the argument of an operator's command: JOB, or sometimes JOB@HOST. */
 static const char *subject_of(const struct incident *incident)
 {
     static char subject[2 * NAME_BYTES];
@@ -396,7 +396,7 @@ static const char *subject_of(const struct incident *incident)
     return subject;
 }
 
-/* A child is sometimes triggered behind its parent. */
+/* Triggers the job. For a child, the operator sometimes triggers its parent first. */
 static bool trigger_type(struct incident *incident)
 {
     const struct job_spec *spec = &fleet.jobs[incident->job].spec;
@@ -469,7 +469,7 @@ static void resume_type(struct incident *incident)
     operator_type("baton resume %s", job_name(incident));
 }
 
-/* Half of them start exactly at a firing. Each is over before the calm. */
+/* Half of the planned pauses start exactly at a firing. Each ends before the calm period. */
 static bool planned_pause_type(struct incident *incident)
 {
     const struct job_spec *spec = &fleet.jobs[incident->job].spec;
@@ -512,7 +512,7 @@ static bool night_type(struct incident *incident)
     return true;
 }
 
-/* It moves on to a job that is failing. */
+/* Acknowledges a job, preferably one that the newest probe shows as failing. */
 static bool ack_type(struct incident *incident)
 {
     const struct status *status = probe_newest();
@@ -536,7 +536,7 @@ static void unack_type(struct incident *incident)
     operator_type("baton unack %s", job_name(incident));
 }
 
-/* Its minimum time between starts may hold back only a retry or a trigger, or several firings. */
+/* The range of --min-hold is wide, so that it may block only a retry or a trigger, or several firings. */
 static bool policy_type(struct incident *incident)
 {
     operator_type("baton schedule set %s --min-hold %" PRId64 "s", job_name(incident), draw_span(30, 3 * 3600));
@@ -548,7 +548,7 @@ static void policy_rm_type(struct incident *incident)
     operator_type("baton schedule rm %s", job_name(incident));
 }
 
-/* Half of the drains have an end, which the operator's undrain precedes. */
+/* Half of the drains have an end time, but the operator undrains the host before it. */
 static bool drain_type(struct incident *incident)
 {
     operator_type("baton drain %s%s", incident->host->machine.host, incident->is_everywhere ? " --for 86400s" : "");
@@ -627,13 +627,14 @@ const struct event_kind event_kinds[] = {
     /* The fixed seeds draw only the kinds above. */
     {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
     {"policy", policy_type, policy_rm_type, .most_ms = 12 * HOUR_MS},
-    /* No seed draws these kinds among the others. events.c plans them with random streams of their own. */
+    /* These kinds are never drawn at random. events.c schedules them, with separate random streams. */
     {"maintenance night", night_type, unfreeze_type, .is_intended = true, .stops_hosts = true, .most_ms = 4 * HOUR_MS},
     {"blackout", blackout_begin, blackout_end, .most_ms = 6 * HOUR_MS},
 };
 const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
 
-/* One more kind changes every draw of a seed. The fixed seeds of run.sh keep their histories, and so their running time. */
+/* Adding a kind changes all of a seed's random draws. So the fixed seeds of run.sh draw only from the older kinds,
+ * which keeps their histories and their running time. */
 size_t event_kinds_drawn(uint64_t seed)
 {
     return (size_t)event_kind_find(seed <= FIXED_SEEDS ? "planned pause" : "maintenance night");

@@ -1,4 +1,4 @@
-/* Draws jobs, with their keys in combination, and writes them as YAML. */
+/* Generates jobs with random combinations of keys, and writes them as YAML. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
@@ -16,13 +16,14 @@ static int64_t whole_seconds(int64_t ms)
     return MAX(ms / SECOND_MS, 1) * SECOND_MS;
 }
 
-/* A duration with that chance, and else none. */
+/* Returns a random duration with a chance of `percent`, and otherwise 0. */
 static int64_t draw_optional(unsigned percent, int64_t least_ms, int64_t most_ms)
 {
     return chance(percent) ? whole_seconds(draw_span(least_ms, MAX(most_ms, least_ms))) : 0;
 }
 
-/* Most jobs fire on the hour, so that they meet. A rare one fires while faults still happen. */
+/* Most jobs fire on the hour, so that their runs coincide. Even an infrequent job gets a firing in the period with
+ * faults. */
 static void timetable_draw(struct job_spec *spec)
 {
     static const int hours[] = {1, 1, 1, 1, 1, 2, 2, 2, 3, 4, 6, 12, 24, 24, 7 * 24};
@@ -54,7 +55,8 @@ static void times_draw(struct job_plan *plan)
     spec->expected_every_ms = draw_optional(20, 2 * gap_ms, 4 * gap_ms);
 }
 
-/* times_draw() has no windows and estimates that fit such a period. */
+/* Whether the job fires more than once an hour. times_draw() can't draw a window and an estimate for so short a
+ * period. */
 static bool spec_is_frequent(const struct job_spec *spec)
 {
     return spec->period_ms != 0 && spec->period_ms < HOUR_MS;
@@ -82,7 +84,8 @@ static struct share share_draw(int most)
                       : (struct share){.amount = (int)draw(1, most)};
 }
 
-/* A canary, a leader that goes last, or zones. Now and then a host has no stage. */
+/* Draws one of three layouts: a canary that goes first, a leader that goes last, or zones. Sometimes a host has no
+ * stage. */
 static void stages_draw(struct job_plan *plan)
 {
     int special = (int)draw(0, fleet.options.hosts - 1);
@@ -140,7 +143,7 @@ static void job_draw(int job)
     spec->verify_timeout_ms = chance(60) ? whole_seconds(draw(2 * MINUTE_MS, 20 * MINUTE_MS)) : VERIFY_TIMEOUT_MS;
 }
 
-/* ---- the first jobs of a patching fleet, which have few keys that could cost a firing ---- */
+/* ---- the first jobs of a patching fleet, which avoid most keys that could make them miss a firing ---- */
 
 static void patch_draw(struct job_plan *plan)
 {
@@ -155,7 +158,7 @@ static void patch_draw(struct job_plan *plan)
     spec->verify_timeout_ms = draw(6, 15) * MINUTE_MS;
 }
 
-/* It runs when the reboots begin, or comes due among them. */
+/* A long job that is running when the hourly reboots begin, or comes due during them. */
 static void backup_draw(struct job_plan *plan)
 {
     plan->usual_ms = draw(3, 25) * MINUTE_MS;

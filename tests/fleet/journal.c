@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* The capacity is the next power of two, so it needs no field. */
+/* The capacity is `count` rounded up to a power of two, so it need not be stored. */
 static void *grow(void *items, size_t count, size_t size)
 {
     if ((count & (count - 1)) != 0) {

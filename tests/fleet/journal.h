@@ -1,10 +1,27 @@
 /* journal: what happened in one simulated fleet. It is the judge's only input.
  *
- * The simulator records facts: files, faults, locks, commands that really ran, what the operator typed and read, and what the
- * receivers got. It draws no conclusions. Of the service it records only the grants and how they ended, and nothing of the ledger.
+ * The simulator records facts: files, faults, locks, commands that really ran, what the operator typed and read, and
+ * what the receivers got. It draws no conclusions. Of the service it records only the grants and how they ended, and
+ * nothing of the ledger.
  *
- * Times are Unix milliseconds of the simulator's true clock. The hosts' wall clocks are within JOURNAL_SKEW_MS of it, except
- * after an ENTRY_CLOCK. */
+ * Times are Unix milliseconds of the simulator's true clock. The hosts' wall clocks are within JOURNAL_SKEW_MS of it,
+ * except after an ENTRY_CLOCK.
+ *
+ * The terms of the simulator and the judge (judge/history.h has those of the judge alone):
+ *   seed               one simulation, named by the seed of its random numbers
+ *   operator           the simulated admin, who types `baton` commands and repairs faults
+ *   event, incident    a fault, an edit or an operator's command that the simulator injects; one occurrence of it
+ *   calm period        the last hours of a seed, without faults, in which everything must recover
+ *   probe              one run of `baton status` by the simulated monitoring
+ *   finding            one line of a probe's output
+ *   advice             the commands after "Next:" in a finding
+ *   clone              a second machine with the same host name and agent name
+ *   one-off run        a `baton run` that the operator starts by hand
+ *   patching fleet     a fleet whose first jobs reboot the hosts every hour
+ *   maintenance night  hours in which all jobs are paused and the hosts are shut down
+ *   blackout           a power cut of all hosts, nodes and notifiers
+ *   breach             a violation of one of the six promises of docs/reference/guarantees.md
+ *   account            the excerpt of the journal that is printed for a breach */
 #ifndef BATON_FLEET_JOURNAL_H
 #define BATON_FLEET_JOURNAL_H
 
@@ -27,14 +44,14 @@ enum {
     PARENTS_MAX = 2,
     NAME_BYTES = 16,
     PARALLEL_ALL = 10000,
-    STAGES_MAX = 4, /* stages are below it */
+    STAGES_MAX = 4, /* stages are numbered from 0 to STAGES_MAX - 1 */
     JOURNAL_SKEW_MS = 500,
     TIME_BYTES = 24,
 };
 
 /* ---- job files ---- */
 
-/* A number of hosts, or a percentage of the undrained members. */
+/* A number of hosts, or a percentage of the undrained participants. */
 struct share {
     int amount;
     bool is_percent;
@@ -66,7 +83,7 @@ struct job_spec {
     int64_t pause_ms;
     bool stops_on_error;
     struct share max_failures;
-    enum stage_key stage_key; /* it and the number may differ between hosts */
+    enum stage_key stage_key; /* this and `stage` may differ between hosts */
     int stage;
     bool has_verify;
     bool has_reboot_if;
@@ -76,7 +93,7 @@ struct job_spec {
     int parents[PARENTS_MAX]; /* `after` */
     bool has_only_if;
     bool has_skip_if;
-    bool has_limit; /* it counts against `job_file.limit` */
+    bool has_limit; /* the job counts against `job_file.limit` */
 };
 
 struct job_file {
@@ -95,7 +112,7 @@ struct firing_id {
 };
 
 enum command_end {
-    COMMAND_RUNNING,   /* it never started, or still runs at the end */
+    COMMAND_RUNNING,   /* the command never started, or still runs when the journal ends */
     COMMAND_SUCCEEDED, /* it exited with 0 by itself */
     COMMAND_FAILED,    /* it exited with another code by itself */
     COMMAND_STOPPED,   /* baton ended it: a deadline, max_runtime, a revocation, or the agent's stop */
@@ -104,8 +121,8 @@ enum command_end {
 };
 
 enum lock_end {
-    LOCK_HELD,     /* at the end of the journal */
-    LOCK_RETURNED, /* given back, or lapsed unconfirmed: it was no attempt */
+    LOCK_HELD,     /* still held when the journal ends */
+    LOCK_RETURNED, /* given back, or lapsed unconfirmed; this uses no attempt */
     LOCK_RELEASED, /* with a result */
     LOCK_EXPIRED,
     LOCK_REVOKED, /* by the operator's `stop` or `revoke` */
@@ -114,8 +131,8 @@ enum lock_end {
 /* One grant of a job's lock, and the command that ran under it, if any. */
 struct run {
     int job;
-    int machine;     /* of two clones, the one that ran the command, or else the first. NONE for a one-off */
-    bool is_one_off; /* of the operator's `baton run`, not of an agent */
+    int machine;     /* the clone that ran the command, or else the host's first machine; NONE for a one-off run */
+    bool is_one_off; /* started by the operator's `baton run`, not by an agent */
     struct firing_id firing;
     uint64_t token;
     int64_t granted_ms;
@@ -123,9 +140,9 @@ struct run {
     int64_t ended_ms;   /* a frozen command ends only after the thaw */
     enum command_end command_end;
     bool needs_reboot;         /* reboot_if exited with 0 */
-    int64_t reboot_asked_ms;   /* when the service learned of that */
-    int64_t reboot_granted_ms; /* when the service made the host rebooting for this run, unless it was postponed */
-    int64_t rebooted_ms;       /* when its reboot_command began, if that worked. Turns may share one */
+    int64_t reboot_asked_ms;   /* when the service learned that a reboot is needed */
+    int64_t reboot_granted_ms; /* when the service allowed the reboot, unless that was then postponed */
+    int64_t rebooted_ms;       /* when a successful reboot_command began; turns may share one reboot */
     int64_t verified_ms;       /* when `verify` last exited with 0 */
     int64_t revoked_ms;        /* the slot stays taken until `unlocked_ms` */
     int64_t unlocked_ms;       /* when the service freed the slot */
@@ -153,13 +170,13 @@ enum verb {
     VERB_UNACK,
     VERB_SET_POLICY, /* schedule set --min-hold */
     VERB_RM_POLICY,
-    VERB_RUN,  /* a one-off `baton run JOB` on a holder that has no agent, possibly with --after or --group */
+    VERB_RUN,  /* `baton run JOB` by a holder without an agent, possibly with --after or --group */
     VERB_READ, /* any command that changes nothing */
 };
 
-/* A `baton` command. It took effect between `began_ms` and its entry's time if it exited with 0, and otherwise not, unless it is
- * VERB_RUN: the operator
- * types commands only while the service is up, and no fault begins during one. */
+/* A `baton` command that the operator typed. If it exited with 0, it took effect between `began_ms` and its entry's
+ * time. Otherwise it had no effect, except for VERB_RUN. The outcome is certain, because the operator types only while
+ * the service is up, and no fault begins during a command. */
 struct action {
     enum verb verb;
     int job;     /* NONE if it names none */
@@ -172,8 +189,8 @@ struct action {
     int64_t min_hold_ms;   /* of a policy */
     int64_t rerun_ms;      /* the instant of --firing; 0: none */
     uint64_t trigger;      /* N of the `trigger-N` that it opened */
-    bool is_advice;    /* it is the "Next:" of a finding, as printed, and the operator has repaired what caused that */
-    char *advised_for; /* the name of that finding */
+    bool is_advice;        /* the command is a finding's "Next:" as printed, typed after the fault was repaired */
+    char *advised_for;     /* the name of that finding */
     int64_t began_ms;
     int exit_code;
     char *line;
@@ -216,13 +233,13 @@ struct message {
     size_t change_count;
 };
 
-/* ---- entries ---- */
+/* ---- entries: the comment of each kind begins with the fields that it uses ---- */
 
-/* What a machine's commands would do now. All are false at first. */
+/* How a job's commands and checks behave on a machine. All conditions are false at first. */
 enum condition {
     CONDITION_BROKEN,     /* the job's command fails. Otherwise it succeeds, unless it is stopped */
-    CONDITION_HANGS,      /* it runs on until it is stopped, or the condition ends */
-    CONDITION_NO_PROGRAM, /* it cannot start */
+    CONDITION_HANGS,      /* the command runs until it is stopped, or the condition ends */
+    CONDITION_NO_PROGRAM, /* the command cannot start */
     CONDITION_DECLINES,   /* only_if exits with 1 */
     CONDITION_SKIPS,      /* skip_if exits with 0 */
     CONDITION_UNHEALTHY,  /* verify exits with 1 */
@@ -240,22 +257,22 @@ enum entry_kind {
     ENTRY_POWER,          /* machine, is_on. Machines are off at first. Nothing survives a power cut */
     ENTRY_FROZEN,         /* machine, is_on: all of its processes stand still */
     ENTRY_CUT_OFF,        /* machine, is_on: it cannot reach the service */
-    ENTRY_CLOCK,     /* machine, ahead_ms: its wall clock is set so far ahead of the true time. 0: it is right again */
-    ENTRY_CONDITION, /* machine, job, condition, is_on */
-    ENTRY_POSTPONED, /* machine, job, since_ms: the host was rebooting for that job since then, and waits again */
+    ENTRY_CLOCK,          /* machine, ahead_ms: its wall clock is set that far ahead of the true time; 0 corrects it */
+    ENTRY_CONDITION,      /* machine, job, condition, is_on */
+    ENTRY_POSTPONED, /* machine, job, since_ms: the host has counted as rebooting since then, and now waits again */
     ENTRY_SERVICE,   /* is_on: a leader serves requests. It is off at first, and during an election */
     ENTRY_NODE,      /* node, is_on: one batond runs */
     ENTRY_ACTION,    /* action, at its end */
     ENTRY_STAGE,     /* machine, job, stage: a stage command has printed it */
-    ENTRY_STATUS,    /* status: a probe, about once a minute, at its end. It takes seconds only if a node is silent */
+    ENTRY_STATUS,    /* status: a probe has ended, about once a minute. It takes seconds only if a node is silent */
     ENTRY_NOTIFIER,  /* node, is_on: one notifier runs, with --after 1 and the default --settle */
     ENTRY_RECEIVER,  /* is_on: the webhook accepts messages. It does at first */
     ENTRY_MESSAGE,   /* message: the webhook accepted it */
-    ENTRY_PING,      /* the dead man's switch was requested */
-    /* No fault begins from now on, and all that began have been repaired, but retired machines stay off. An agent may still be
-     * stopping, and the operator may still type what an outage has delayed. The operator ends the
-     * pauses and drains of the others, and then only follows "Next:", at least every 30 minutes. After an hour, they remove
-     * the hosts that are still down. */
+    ENTRY_PING,      /* a notifier pinged the dead man's switch */
+    /* The calm period begins. No fault begins from now on, and all earlier ones have been repaired, but retired
+     * machines stay off. An agent may still be stopping, and the operator may still type commands that an outage has
+     * delayed. The operator ends the pauses, and the drains of hosts that are not retired, and then only follows
+     * "Next:", at least every 30 minutes. After an hour, the operator removes the hosts that are still down. */
     ENTRY_CALM,
     ENTRY_NOTE, /* text: for the reader of an account. The judge ignores it */
 };
@@ -272,7 +289,7 @@ struct journal_entry {
     union {
         const struct job_file *file;
         const struct action *action;
-        const struct status *status; /* equal results share one */
+        const struct status *status; /* consecutive equal results share one struct */
         const struct message *message;
         const char *text;
         int64_t ahead_ms;
@@ -284,10 +301,9 @@ struct journal {
     int64_t begin_ms;
     int64_t end_ms;
     int machine_count;
-    char hosts[MACHINES_MAX]
-              [NAME_BYTES]; /* the holder of each machine. Clones have the same, and the same agent name */
+    char hosts[MACHINES_MAX][NAME_BYTES]; /* each machine's holder name; clones share it, and their agent name */
     int node_count;
-    int node_machines[NODES_MAX]; /* NONE: a machine without an agent */
+    int node_machines[NODES_MAX]; /* the machine of each node; NONE: one without an agent */
     int job_count;
     char jobs[JOBS_MAX][NAME_BYTES];
     struct journal_entry *entries; /* in order of time */
@@ -299,10 +315,10 @@ struct journal {
 /* Appends a copy. The journal never frees what entries point to: one process simulates one seed. */
 void journal_add(struct journal *journal, struct journal_entry entry);
 
-/* Appends a run of which nothing has happened but the grant. The result is valid until the next call. */
+/* Appends a run that has only been granted so far. The returned pointer is valid until the next call. */
 struct run *journal_add_run(struct journal *journal, uint64_t token, int64_t granted_ms);
 
-/* "2027-01-05 03:00:00" */
+/* Formats a time as "2027-01-05 03:00:00". */
 const char *journal_format_time(int64_t at_ms, char text[TIME_BYTES]);
 
 #endif

@@ -1,4 +1,5 @@
-/* One walk over the journal serves both directions. Structs are stored as they are, each followed by what it points to. */
+/* The same traversal saves and loads the journal. Structs are stored as raw bytes, each followed by the data that it
+ * points to. */
 #include "journal_file.h"
 
 #include <stdlib.h>
@@ -12,7 +13,7 @@ struct walk {
     const struct status *last_status;
 };
 
-/* Returns `memory`, or what was loaded in its place, with zeros behind it. */
+/* When saving, writes and returns `memory`. When loading, returns a new copy, followed by one zeroed item. */
 static void *walk_memory(const struct walk *walk, const void *memory, size_t count, size_t size)
 {
     void *result = walk->loads ? calloc(count + 1, size) : (void *)memory;
@@ -28,7 +29,7 @@ static size_t walk_number(const struct walk *walk, size_t number)
     return number;
 }
 
-/* A loaded pointer still shows whether it was NULL. */
+/* When loading, `text` is the stale pointer from the file. It only tells whether there was a string. */
 static char *walk_text(const struct walk *walk, const char *text)
 {
     return text != NULL ? walk_memory(walk, text, walk_number(walk, walk->loads ? 0 : strlen(text)), 1) : NULL;

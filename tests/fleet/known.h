@@ -1,4 +1,4 @@
-/* known: the list of breaches that today's product is known to commit. known_breaches.txt describes its format. */
+/* known: the list of breaches that are known bugs of the product. known_breaches.txt describes its format. */
 #ifndef BATON_FLEET_KNOWN_H
 #define BATON_FLEET_KNOWN_H
 
@@ -11,9 +11,9 @@ struct known_list {
     int count;
 };
 
-bool known_read(struct known_list *list, const char *path); /* false: it has printed why */
+bool known_read(struct known_list *list, const char *path); /* on failure, prints why and returns false */
 
-/* The first line that matches, or NONE. */
+/* Returns the index of the first pattern that matches the breach, or NONE. */
 int known_find(const struct known_list *list, const struct breach *breach);
 
 #endif

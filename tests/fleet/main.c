@@ -21,9 +21,9 @@
 enum {
     EXIT_USAGE = 64,
     WORKERS_MAX = 256,
-    CPU_LIMIT_S = 1800,  /* for one seed: a loop that never waits ends here */
-    COVERING_SEEDS = 16, /* so many must show every kind of event */
-    NIGHT_SEEDS = 4,     /* so many must show a firing in a maintenance night */
+    CPU_LIMIT_S = 1800,  /* per seed; ends a busy loop */
+    COVERING_SEEDS = 16, /* a run of this many seeds must produce every kind of event */
+    NIGHT_SEEDS = 4,     /* a run of this many seeds must have a firing in a maintenance night */
 };
 
 static const char usage[] =
@@ -65,7 +65,7 @@ struct totals {
     _Atomic uint64_t night_firings;
     _Atomic uint64_t events[EVENT_KINDS_MAX];
     _Atomic uint64_t known_counts[KNOWN_MAX];
-    _Atomic uint64_t known_seeds[KNOWN_MAX]; /* one that shows it */
+    _Atomic uint64_t known_seeds[KNOWN_MAX]; /* for each known breach, a seed that shows it */
 };
 
 /* ---- one seed ---- */
@@ -74,12 +74,12 @@ struct verdict {
     const struct options *options;
     struct totals *totals;
     FILE *report;
-    struct buffer signatures; /* that have been reported, each in a line */
+    struct buffer signatures; /* "rule [circumstances]" of each breach reported so far, one per line */
     unsigned known;
     unsigned unknown;
 };
 
-/* Only the first breach with a signature gets an account. */
+/* Counts a breach. Only the first breach with the same rule and circumstances is printed, with its account. */
 static void verdict_add(void *context, const struct breach *breach)
 {
     struct verdict *verdict = context;
@@ -141,7 +141,7 @@ static void journal_print(const struct journal *journal)
     }
 }
 
-/* The report is written in one piece, since other seeds print too. */
+/* Simulates and judges one seed. The report is written in one piece, since other seeds print at the same time. */
 static bool seed_simulate(const struct options *options, struct totals *totals)
 {
     const struct journal *journal = &fleet.journal;
@@ -215,7 +215,7 @@ static void count_print(const char *option, int count)
     }
 }
 
-/* Waits for one to end. False: its seed has failed. */
+/* Waits for any worker to exit. Returns false if its seed has failed. */
 static bool workers_wait(struct worker *workers, const struct fleet_options *given)
 {
     int status;
@@ -243,7 +243,7 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
     return status == 0;
 }
 
-/* False: a kind of event never happened, although there were enough seeds. */
+/* Prints the totals. Returns false if enough seeds ran, but a situation that they must cover never occurred. */
 static bool totals_print(const struct totals *totals, const struct options *options, uint64_t seeds)
 {
     bool is_covered = true;
@@ -255,7 +255,7 @@ static bool totals_print(const struct totals *totals, const struct options *opti
             printf("known, but not seen: %s\n", options->known.patterns[i]);
         }
     }
-    size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* by the last seed */
+    size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* those that the last seed draws from */
     bool draws_events = !options->replays && options->fleet.event == NULL;
     for (size_t kind = 0; seeds >= COVERING_SEEDS && draws_events && kind < kinds; kind++) {
         if (totals->events[kind] == 0 && !event_kinds[kind].is_rare) {

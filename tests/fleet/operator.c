@@ -1,4 +1,5 @@
-/* The operator types one command at a time. Now and then they look at the status, repair what is broken, and follow "Next:". */
+/* The simulated operator, who types one command at a time. Now and then the operator reads the status, repairs the
+ * faults, and follows "Next:". */
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,16 +13,16 @@ struct command {
     struct command *next;
     struct action action;
     int64_t for_ms;
-    bool waits; /* `trigger --wait`, which gets a terminal of its own once the trigger is open */
+    bool waits; /* `trigger --wait`, which moves to the background once the trigger is open */
     bool is_recorded;
     struct buffer printed; /* its standard output so far */
-    const char *rest;      /* the advice that follows its success */
+    const char *rest;      /* the rest of the advice, which is typed if this command succeeds */
     const char *words[WORDS_MAX + 1];
 };
 
 static struct {
     struct command *queue;
-    struct command *waiting; /* in terminals of their own */
+    struct command *waiting; /* the commands in the background */
     bool is_typing;
 } operator;
 
@@ -69,7 +70,7 @@ static void command_read_word(struct command *command, const char *word, const c
         action->min_hold_ms = strtol(value, NULL, 10) * SECOND_MS;
     } else if (strcmp(word, "rm") == 0 && strcmp(command->words[1], "schedule") == 0) {
         action->verb = VERB_RM_POLICY;
-    } else if (strcmp(word, "--timetable") == 0) { /* that leaves the policy alone */
+    } else if (strcmp(word, "--timetable") == 0) { /* `schedule rm --timetable` leaves the policy alone */
         action->verb = VERB_READ;
     } else if (strcmp(word, "--for") == 0) {
         command->for_ms = strtol(value, NULL, 10) * SECOND_MS;
@@ -116,7 +117,7 @@ static void host_undrain(void *arg)
     }
 }
 
-/* Every drain is ended sooner or later, also one that status has advised. */
+/* Schedules an undrain for every drain, including one that status has advised. */
 static void drain_track(const struct action *action)
 {
     struct host *host = &fleet.hosts[action->machine];
@@ -168,7 +169,8 @@ static void command_exited(void *context, int status, const char *output)
     }
 }
 
-/* A `--remaining` that opens nothing prints nothing while it waits for the round. */
+/* Moves a `trigger --wait` to the background once it has printed something, or after 10 s. A `--remaining` that opens
+ * no firing prints nothing while it waits for the round. */
 static void command_detach(void *arg)
 {
     struct command *command = arg;
@@ -237,7 +239,7 @@ bool operator_is_typing(void)
     return operator.is_typing;
 }
 
-/* ---- visits ---- */
+/* ---- reading the status and following its advice ---- */
 
 static bool is_problem(const struct finding *finding)
 {
@@ -305,7 +307,8 @@ static bool waiver_follow(const struct finding *finding)
     return true;
 }
 
-/* A retry that is still late minutes after the repair may have been dropped, so the operator triggers the job instead of looking. */
+/* If a retry is still late minutes after the repair, the agent may have dropped it. So the operator triggers the job
+ * instead of running the advised `baton history`. */
 static bool late_retry_follow(const struct finding *finding)
 {
     if (strstr(finding->next, "baton history") != finding->next ||
@@ -316,8 +319,9 @@ static bool late_retry_follow(const struct finding *finding)
     return true;
 }
 
-/* "Next:" is for after the repair, which a retired host never gets. And once skip_if is repaired, its retry has to be repeated.
- * Returns whether the operator has chosen the alternative for one of these reasons. */
+/* Departs from "Next:" where it can't help. "Next:" assumes that the fault is repaired, but a retired host never is.
+ * And a retry that skip_if has skipped must be triggered again. Returns whether the operator typed an alternative
+ * command. */
 static bool alternative_follow(const struct finding *finding)
 {
     if (strstr(finding->cause, "skipped by skip_if") != NULL &&
@@ -345,7 +349,8 @@ static bool alternative_follow(const struct finding *finding)
     return is_followed;
 }
 
-/* Jobs of one group may advise the same command. */
+/* Follows the advice of each problem in the newest probe. Jobs of one group may advise the same command, which is typed
+ * only once. */
 static void advice_follow(void *arg)
 {
     (void)arg;
@@ -363,7 +368,8 @@ static void advice_follow(void *arg)
     advice_await(NULL);
 }
 
-/* The repair for a host that is gone for good. It comes late, so that the advice about that host is tried first. */
+/* Removes the retired hosts. This waits for an hour of the calm period, so that the advice about those hosts is tested
+ * first. */
 static void dead_hosts_remove(const struct status *status)
 {
     for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
@@ -374,7 +380,8 @@ static void dead_hosts_remove(const struct status *status)
     }
 }
 
-/* The repair takes a few minutes to show in the status. No fault begins until the advice has been followed. */
+/* If status shows a problem, the operator repairs all faults, waits 3 minutes for status to reflect that, and follows
+ * the advice. No fault begins meanwhile. */
 static void operator_visit(void *arg)
 {
     (void)arg;

@@ -8,7 +8,7 @@
 enum { COLUMNS = 7, FINDINGS_MAX = JOBS_MAX + MACHINES_MAX + 8 };
 
 static struct {
-    char *output; /* of the newest */
+    char *output; /* the output of the newest probe */
     struct status *status;
     const struct status *recorded;
     bool is_repeated;
@@ -62,7 +62,8 @@ static void probe_record(void)
     after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, NULL);
 }
 
-/* False: the job has another state or cause in `jobs`, or is missing. */
+/* Copies the cause's code from `jobs` into the finding. Returns false if the job is missing there, or has another state
+ * or cause. */
 static bool finding_add_code(struct finding *finding, const json_t *jobs)
 {
     for (size_t i = 0; i < json_array_size(jobs); i++) {
@@ -78,7 +79,8 @@ static bool finding_add_code(struct finding *finding, const json_t *jobs)
     return false;
 }
 
-/* A change between the two commands mixes two states, so the probe starts over. It does so once, which hides no lasting difference. */
+/* If the state changed between `baton status` and `baton status --json`, the outputs disagree and the probe starts
+ * over. It does so only once, so that a lasting disagreement is still recorded. */
 static void codes_read(void *context, int status, const char *output)
 {
     (void)context, (void)status;

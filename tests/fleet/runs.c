@@ -1,4 +1,4 @@
-/* Plays the commands of jobs and their checks, and records each grant with what ran under it. */
+/* Simulates the commands of jobs and their checks, and records each grant with what ran under it. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -6,7 +6,7 @@
 
 #include "fleet.h"
 
-#include "core/model/event.h" /* last: it has a macro with the name of a constant of journal.h */
+#include "core/model/event.h" /* included last, because one of its macros has the name of a constant in journal.h */
 
 static struct run *run_find(uint64_t token)
 {
@@ -18,7 +18,7 @@ static struct run *run_find(uint64_t token)
     return NULL;
 }
 
-/* NULL: the operator's. */
+/* Returns NULL for the operator's machine. */
 static struct host *host_of(const struct machine *machine)
 {
     return machine != &fleet.office ? (struct host *)machine : NULL;
@@ -110,7 +110,7 @@ void runs_observe(const struct event *event)
     }
 }
 
-/* ---- commands: `id` is the token of a job's run, VERIFY_ID more for its `verify`, and 0 for other checks ---- */
+/* ---- commands: `id` is the run's token for a job, that token plus VERIFY_ID for `verify`, and otherwise 0 ---- */
 
 #define VERIFY_ID (UINT64_C(1) << 62)
 
@@ -139,7 +139,8 @@ static int reboot_play(struct host *host, int job, struct run *run)
     return 0;
 }
 
-/* The run that a check follows, or NULL. A check is told its firing, but no token, and runs of two firings may overlap. */
+/* Returns the run that a check belongs to, or NULL. A check's environment has no token, and runs of two firings may
+ * overlap, so the run is found by its firing. */
 static struct run *check_find_run(const struct host *host, int job, char *const *environment)
 {
     struct firing_id id = firing_parse(slice_of(variable_find(environment, "BATON_OCCURRENCE=")));
@@ -153,7 +154,7 @@ static struct run *check_find_run(const struct host *host, int job, char *const 
     return NULL;
 }
 
-/* Returns its exit code. */
+/* Simulates the check `name`, and returns its exit code. */
 static int check_play(struct host *host, int job, const char *name, char *const *environment, uint64_t *id)
 {
     if (strcmp(name, "only_if") == 0) {
