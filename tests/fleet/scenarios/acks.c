@@ -197,7 +197,7 @@ SCENARIO(an_ack_of_a_rolling_job_covers_only_the_hosts_that_had_failed)
     expect(!is_acknowledged("patch"));
 }
 
-SCENARIO(an_ack_ends_no_halt_and_covers_its_victims)
+SCENARIO(an_ack_ends_no_halt_and_covers_the_misses_of_the_halted_hosts)
 {
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
     agent_start("a", format(ROLLING, "stop"));

@@ -162,7 +162,7 @@ SCENARIO(a_forced_rerun_passes_a_firing_that_waits_for_the_pause)
     expect_text(execution_variable(execution("alert", 0), "BATON_PLANNED_AT"), tuesday);
 }
 
-SCENARIO(a_sound_check_that_the_end_of_the_window_overtakes_is_no_decline)
+SCENARIO(a_passing_check_that_outlasts_the_window_is_not_a_decline)
 {
     json_int_t token = peer_acquire("other", GROUP_SLOT);
     program_install(EVERY_HOST, "is-healthy", 5 * SECOND_MS, 0);

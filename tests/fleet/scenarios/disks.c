@@ -56,7 +56,7 @@ SCENARIO(an_agent_stops_while_a_file_hangs)
     expect_json(http("GET /hosts/a"), "{'state': 'stopped'}");
 }
 
-SCENARIO(a_check_waits_for_its_account)
+SCENARIO(a_check_waits_for_a_hung_user_lookup)
 {
     struct agent *a =
         agent_with("", "- {job: dump, " NIGHTLY ", window: 1h, user: root, only_if: 'true', shell: work 1m}\n");
@@ -65,7 +65,7 @@ SCENARIO(a_check_waits_for_its_account)
     expect_int(execution_count("work"), 1);
 }
 
-SCENARIO(on_failure_waits_for_its_account_within_its_time_limit)
+SCENARIO(on_failure_times_out_during_a_hung_user_lookup)
 {
     struct agent *a = agent_with("", "- {job: dump, " NIGHTLY ", user: root, shell: fail 2m, on_failure: 'true'}\n");
     advance_to("03:01");

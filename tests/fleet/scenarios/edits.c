@@ -201,7 +201,7 @@ SCENARIO(a_restart_resumes_a_firing_that_was_due_during_an_outage)
 }
 
 /* The jobs have an estimate of 45 minutes and a window of two hours. */
-SCENARIO(what_was_missed_is_made_up_for_while_its_window_lasts)
+SCENARIO(misfire_run_catches_up_on_a_missed_firing_within_its_window)
 {
 #define MADE_UP                                                                                                        \
     "defaults: {window: 2h, estimate: 45m, misfire: run, shell: work 10m}\n"                                           \

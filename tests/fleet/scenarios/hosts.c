@@ -68,7 +68,7 @@ SCENARIO(host_rm_says_that_a_host_remains_until_its_last_agent_is_down)
     expect(host_record("a") == NULL);
 }
 
-SCENARIO(namesakes_with_other_jobs_are_warned_of)
+SCENARIO(two_agents_with_the_same_name_and_different_jobs_log_a_warning)
 {
     const char *warning = "another agent has the same holder and name";
     struct agent *first = agent_start("a", "name: twin\n" AT_NOON);

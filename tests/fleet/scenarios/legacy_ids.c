@@ -68,7 +68,7 @@ SCENARIO(an_agent_without_events_changes_its_id_at_the_firing)
     expect_runs(LEGACY " 03:00 on any at 03:00", ID " 04:00 on a at 04:00");
 }
 
-SCENARIO(a_firing_waits_for_the_look_up)
+SCENARIO(a_firing_waits_for_the_lookup_of_the_legacy_id)
 {
     start_old();
     proxy_refuse("GET /timetables?prefix=", 429, "{}");
@@ -101,7 +101,7 @@ SCENARIO(the_members_of_a_rolling_line_with_a_prefix_share_the_id)
     expect_json(http("GET /hosts/a"), "{'jobs': ['db." LEGACY "@a']}");
 }
 
-SCENARIO(an_id_that_adopt_has_written_gives_way_too)
+SCENARIO(an_id_written_by_adopt_also_yields_to_the_legacy_id)
 {
     start("old", HEAD "# baton: schedule=cron.hunter2-0123456789ab\n" LINE);
     start("a", HEAD "# baton: schedule=cron.work-0123456789ab\n" LINE);

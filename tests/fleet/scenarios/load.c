@@ -88,7 +88,7 @@ SCENARIO(late_confirmations_slow_down_further_starts)
 
 /* Long-running jobs must not make the agent throttle its starts. The standby shows this: it polls for 10 s, and then
  * joins the queue only if the agent is not throttled. */
-SCENARIO(long_jobs_are_no_overload)
+SCENARIO(long_jobs_do_not_throttle_the_agent)
 {
     advance_to("03:00");
     peer_acquire("held",

@@ -49,7 +49,7 @@ static const char *run_for_the_day(const char *holder, const char *time)
     return errors_of(run);
 }
 
-SCENARIO(day_refused_hours_after_the_own_run_is_a_warning)
+SCENARIO(a_second_daily_run_hours_later_on_the_same_host_is_refused_with_a_warning)
 {
     expect_text(run_for_the_day("a", "03:00"), "");
     expect_text(run_for_the_day("a", "03:10"), "");

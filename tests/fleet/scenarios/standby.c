@@ -39,7 +39,7 @@ SCENARIO(the_ttl_is_the_window_only_with_one_attempt_and_no_estimate)
     expect_json(lock_of("plain"), "{'holders': [{'ttl_ms': 60000}]}");
 }
 
-SCENARIO(only_one_agent_runs_it_and_the_other_says_who)
+SCENARIO(only_one_agent_runs_a_job_and_the_other_logs_the_holder)
 {
     const char *yaml = "jobs: [{schedule: sync, every: 5m, shell: work 1h}]";
     struct agent *a = agent_start("a", yaml);

@@ -247,7 +247,7 @@ SCENARIO(a_restart_of_the_agent_is_no_reboot)
     expect(!has_recorded_reboot("patch"));
 }
 
-SCENARIO(the_next_agent_reboots_for_a_command_that_outlived_its_own)
+SCENARIO(a_new_agent_reboots_for_a_command_that_the_previous_agent_started)
 {
     struct agent *a = start_first(PATCH);
     process_signal(a->process, SIGUSR1);
@@ -261,7 +261,7 @@ SCENARIO(the_next_agent_reboots_for_a_command_that_outlived_its_own)
     expect_text(attempts_of("patch@a"), "a succeeded");
 }
 
-SCENARIO(a_late_host_fails_although_its_lock_is_left)
+SCENARIO(a_late_host_fails_although_its_lock_has_not_expired)
 {
     struct agent *a = start_first("jobs: [{job: patch, " NIGHTLY ", ttl: 2h, " PATCH_KEYS "}]");
     advance_to("03:01:10");
