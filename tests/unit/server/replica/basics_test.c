@@ -1,4 +1,4 @@
-/* A cluster founds itself, grants, reads, fails over, restarts. */
+/* The basics of a cluster: bootstrap, grants, reads, failover and restart. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -143,7 +143,7 @@ static void wiped_member_does_not_vote_and_no_lock_is_granted_again(void **state
     ask_acquire(&cluster.nodes[2], &ask, "job", "agent-2", 600000);
     ask_wait(&cluster, &ask);
     assert_int_equal(ask.status, OPERATION_NO_LEADER);
-    node_start(&cluster.nodes[0]); /* the majority that knows */
+    node_start(&cluster.nodes[0]); /* restores a majority that has the lock in its log */
     leader = cluster_wait_leader(&cluster);
     ask_acquire(leader, &ask, "job", "agent-2", 600000);
     ask_wait(&cluster, &ask);
@@ -166,7 +166,7 @@ static void data_directory_of_another_node_is_refused(void **state)
     cluster_close(&cluster);
 }
 
-/* The reserve is gone: what grows the state is refused, what shrinks it goes on. */
+/* When the disk's reserve is used up, commands that grow the state are refused. Commands that shrink it still work. */
 static void leader_without_its_reserve_refuses_what_grows(void **state)
 {
     (void)state;
@@ -178,7 +178,7 @@ static void leader_without_its_reserve_refuses_what_grows(void **state)
     ask_acquire(leader, &held, "job", "agent", 600000);
     ask_wait(&cluster, &held);
     sim_disk_set_capacity(leader->sim->disk, sim_disk_used(leader->sim->disk) + 4096);
-    cluster_run(&cluster, 3000); /* it looks each second */
+    cluster_run(&cluster, 3000); /* a node checks its free space each second */
     assert_false(node_status(leader).reserve_ok);
     struct ask ask;
     ask_acquire(leader, &ask, "job-2", "agent", 600000);
@@ -207,7 +207,7 @@ static void keyed_members_form_a_cluster(void **state)
     cluster_close(&cluster);
 }
 
-/* Advertised addresses travel in the hello and go before those of the configuration. */
+/* The address that a member advertises in its hello overrides the address in the Raft configuration. */
 static void advertised_addresses_are_told(void **state)
 {
     (void)state;

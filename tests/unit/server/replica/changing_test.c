@@ -1,5 +1,5 @@
-/* Members that come and go while the cluster runs, on the simulator's machines. That all members hold the same state at
- * equal index is looked at after every entry (cluster.c). */
+/* Adding and removing members of a running, simulated cluster. After every entry, cluster.c checks that all members
+ * have the same state at the same index. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@
 
 struct wanted_members {
     struct cluster *cluster;
-    const char *names; /* of the voters, with a space behind each, in the order of their ids */
+    const char *names; /* the voters' names in order of id, each followed by a space */
 };
 
 static void begin_keyed(struct cluster *cluster, unsigned n, unsigned founders, uint64_t seed, const uint8_t *key)
@@ -21,7 +21,7 @@ static void begin_keyed(struct cluster *cluster, unsigned n, unsigned founders, 
     cluster_open(cluster, n, seed);
     cluster->cluster_key = key;
     cluster->founders = founders;
-    if (seed % 2 == 1) { /* whoever comes, or comes back, is sent a snapshot */
+    if (seed % 2 == 1) { /* with odd seeds, a new or returning member needs a snapshot */
         cluster->snapshot_entry_bytes = 4096;
         cluster->snapshot_trailing = 8;
     }
@@ -30,7 +30,7 @@ static void begin_keyed(struct cluster *cluster, unsigned n, unsigned founders, 
     }
     cluster_start_all(cluster);
     (void)cluster_wait_leader(cluster);
-    cluster_run(cluster, 1500); /* rules 2 are in force, all streams are up */
+    cluster_run(cluster, 1500); /* feature version 2 is in force, and all streams are up */
 }
 
 static void begin(struct cluster *cluster, unsigned n, unsigned founders, uint64_t seed)
@@ -67,7 +67,7 @@ static bool is_so(void *arg)
     return has_leader && is_equal;
 }
 
-/* The change is over, and these are the voters. */
+/* Waits until the membership change is complete and the voters are `names`. */
 static void wait_members(struct cluster *cluster, const char *names)
 {
     struct wanted_members wanted = {.cluster = cluster, .names = names};
@@ -99,7 +99,7 @@ static void hold(struct node *node, const char *schedule, struct ask *ask)
     expect_code(node, ask, OUTCOME_DONE);
 }
 
-/* Entries for a snapshot. */
+/* Writes enough entries to trigger a snapshot. */
 static void work(struct node *node)
 {
     static struct ask asks[100];
@@ -142,7 +142,7 @@ static void one_node_grows_to_five(void **state)
     for (unsigned i = 0; i < 5; i++) {
         expect_held(&cluster.nodes[4], &held[i]);
     }
-    /* A joined node starts again without being told how. */
+    /* A node that has joined restarts without joining again. */
     node_kill(&cluster.nodes[4], SIM_POWER_LOSS);
     node_start(&cluster.nodes[4]);
     (void)cluster_wait_leader(&cluster);
@@ -161,7 +161,7 @@ static void a_new_leader_goes_on_with_what_was_wanted(void **state)
         hold(leader, "kept", &held);
         work(leader);
         node_join(&cluster.nodes[3], cluster_other(&cluster, leader));
-        cluster_run(&cluster, (seed - 710) * 12); /* as a spare, as a stand-by, as a voter … */
+        cluster_run(&cluster, (seed - 710) * 12); /* the seed varies how far the join gets: spare, standby or voter */
         leader = cluster_wait_leader(&cluster);
         node_kill(leader, SIM_KILLED);
         wait_members(&cluster, "n1 n2 n3 n4 ");
@@ -217,7 +217,7 @@ static bool has_joined(void *arg)
            leader->replica->raft.configuration.servers[3].role == RAFT_VOTER;
 }
 
-/* At any moment around the end of its joining. */
+/* The removal comes at various moments around the end of the join. */
 static void who_has_just_joined_can_be_removed(void **state)
 {
     (void)state;
@@ -236,7 +236,7 @@ static void who_has_just_joined_can_be_removed(void **state)
     }
 }
 
-/* The third voter can't be removed, unless it wasn't one yet when that was asked for. */
+/* Removing the third member succeeds only if it is not yet a voter when the request arrives. */
 static void who_is_joining_can_be_given_up_at_any_time(void **state)
 {
     (void)state;
@@ -272,7 +272,7 @@ static void what_would_go_wrong_is_refused(void **state)
     expect_code(n1, &ask, OUTCOME_NOT_FOUND);
     ask_add(n1, &ask, &cluster.spec[0], other);
     expect_code(n1, &ask, OUTCOME_NAME_IN_USE);
-    /* One that never comes blocks the others until it is given up; its id isn't used again. */
+    /* An added member that never starts blocks further additions until it is removed. Its id is not reused. */
     ask_add(n1, &ask, &cluster.spec[4], other);
     expect_code(n1, &ask, OUTCOME_DONE);
     uint64_t lost_id = ask.member_id;
@@ -300,7 +300,7 @@ static void what_would_go_wrong_is_refused(void **state)
     cluster_close(&cluster);
 }
 
-/* Its connections live on, but it can't be counted on. */
+/* A paused member keeps its connections open, but must not count towards the quorum that a change needs. */
 static void who_stands_still_is_no_part_of_a_quorum(void **state)
 {
     (void)state;
@@ -340,20 +340,20 @@ static void a_wiped_member_comes_back_under_its_name(void **state)
         hold(leader, "kept", &held);
         node_kill(lost, SIM_POWER_LOSS);
         sim_disk_wipe(lost->sim->disk);
-        cluster_run(&cluster, 5000); /* the others have noticed */
+        cluster_run(&cluster, 5000); /* the other members notice the loss */
         leader = cluster_wait_leader(&cluster);
         node_join(lost, leader);
         static const char *const names[] = {"n2 n3 n1 ", "n1 n3 n2 ", "n1 n2 n3 "};
         wait_members(&cluster, names[lost - cluster.nodes]);
         expect_held(lost, &held);
-        node_kill(cluster_wait_leader(&cluster), SIM_KILLED); /* its vote counts */
+        node_kill(cluster_wait_leader(&cluster), SIM_KILLED); /* the next election needs the rejoined member's vote */
         (void)cluster_wait_leader(&cluster);
         expect_held(cluster_wait_leader(&cluster), &held);
         cluster_close(&cluster);
     }
 }
 
-/* All that n1 remembers are gone or followers of one that it has never heard of. */
+/* While n1 is down, the membership changes so that the leader is a node that n1 has never heard of. */
 static void follow_an_unknown_leader(uint64_t seed)
 {
     struct cluster cluster;

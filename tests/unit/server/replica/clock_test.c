@@ -1,5 +1,5 @@
-/* Cluster time: locks end by it, late by a tick and early never; it stands still without a leader; a new leader samples it
- * once, and proposes nothing before. */
+/* Cluster time: a lock expires at most one tick late, and never early. The time stands still without a leader. A new
+ * leader samples the time once, and proposes no client command before that. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +14,7 @@
 #include "replica/state/cluster_time.h"
 
 #define TTL_MS  40000u
-#define RATE_MS (TTL_MS / 2000u + 1u) /* 500 ppm, and what rounding takes */
+#define RATE_MS (TTL_MS / 2000u + 1u) /* 500 ppm of clock drift, plus rounding */
 #define TICK_MS 150u                  /* a tick, its commit, and the simulator's late timers */
 
 static struct node *begin(struct cluster *cluster, uint64_t seed)
@@ -70,7 +70,7 @@ static void time_stands_still_without_a_leader(void **state)
         node_kill(&cluster.nodes[i], SIM_KILLED);
     }
     uint64_t away_ms = 3 * TTL_MS;
-    cluster_run(&cluster, away_ms); /* nothing happens, but time passes for whoever comes back */
+    cluster_run(&cluster, away_ms); /* real time passes while all nodes are down */
     cluster.world.now_ns += away_ms * SIM_MS;
     cluster_start_all(&cluster);
     leader = cluster_wait_leader(&cluster);
@@ -87,7 +87,7 @@ struct watch {
     unsigned samples;
 };
 
-/* Looked at after every event. */
+/* cluster_wait calls this check after every simulator event. */
 static bool clock_is_right(void *arg)
 {
     struct watch *watch = arg;
@@ -99,7 +99,7 @@ static bool clock_is_right(void *arg)
         }
         const struct clock *clock = &replica->clock;
         if (!clock->ready) {
-            assert_true(replica->operations->in_flight <= 1); /* its own entry */
+            assert_true(replica->operations->in_flight <= 1); /* only the new leader's own first entry */
             continue;
         }
         if (clock->term > watch->term) {
@@ -132,7 +132,7 @@ static void leader_samples_once_and_proposes_nothing_before(void **state)
             watch.until_ms = cluster_now_ms(&cluster) + 300;
             cluster_wait(&cluster, 1000, clock_is_right, &watch, "time to pass");
             node_kill(leader, SIM_KILLED);
-            watch.until_ms = cluster_now_ms(&cluster) + 8000; /* all asks are answered or over */
+            watch.until_ms = cluster_now_ms(&cluster) + 8000; /* long enough for every request to end */
             cluster_wait(&cluster, 9000, clock_is_right, &watch, "time to pass");
             node_start(leader);
             watch.until_ms = cluster_now_ms(&cluster) + 1000;
@@ -143,7 +143,7 @@ static void leader_samples_once_and_proposes_nothing_before(void **state)
     }
 }
 
-/* What is remembered for 40 days of a schedule has a deadline, too: it isn't worth an entry a second. */
+/* An idle schedule is kept for 40 days. That deadline must not make the leader write an entry each second. */
 static void remembered_schedules_tick_each_minute(void **state)
 {
     (void)state;
@@ -162,8 +162,7 @@ static void remembered_schedules_tick_each_minute(void **state)
     cluster_close(&cluster);
 }
 
-/* Forgetting has no ticks of its own, but it comes in its time. */
-/* Forgetting can wait for the next entry, be it the tick of a minute. */
+/* Deleting an idle schedule triggers no tick. It waits for the next entry, at the latest the tick of each minute. */
 static void what_is_only_to_be_forgotten_is_no_tick(void **state)
 {
     (void)state;
@@ -186,7 +185,7 @@ static void what_is_only_to_be_forgotten_is_no_tick(void **state)
     cluster_close(&cluster);
 }
 
-/* Counted by the proposer alone, so that the sum over the members is right. */
+/* Only the node that proposed the entry counts an expiry, so that the sum over all members is right. */
 static void expirations_are_counted_once(void **state)
 {
     (void)state;
@@ -217,7 +216,7 @@ static bool all_are_answered(void *arg)
     return true;
 }
 
-/* And a lock that is asked for meanwhile has its whole time. */
+/* A lock that is acquired during the mass expiry still gets its full TTL. */
 static void locks_that_end_together_end_in_portions(void **state)
 {
     (void)state;
@@ -289,7 +288,7 @@ static bool all_know_that_it_grows(void *arg)
     return all_say(arg, false);
 }
 
-/* Though nobody asks for anything: what the leader's disk is like comes with entries only. */
+/* Followers learn the state of the leader's disk only from entries, so the leader must write one even when idle. */
 static void every_member_soon_knows_that_the_leaders_disk_is_full(void **state)
 {
     (void)state;
@@ -307,7 +306,7 @@ static void every_member_soon_knows_that_the_leaders_disk_is_full(void **state)
     cluster_wait(&cluster, 5000, all_know_that_nothing_grows, &cluster, "all to know of the full disk");
     uint64_t applied = leader->applied;
     cluster_run(&cluster, 50000);
-    assert_uint_in_range(leader->applied - applied, 0, 1); /* once is enough */
+    assert_uint_in_range(leader->applied - applied, 0, 1); /* the leader doesn't repeat the announcement */
     sim_disk_set_capacity(disk, sim_disk_used(disk) + (UINT64_C(1) << 30));
     cluster_wait(&cluster, 5000, all_know_that_it_grows, &cluster, "all to know of its space");
     cluster_close(&cluster);

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-/* ---- what a member tells ---- */
+/* ---- callbacks from a member ---- */
 
 static int64_t log_wall_ms(void *data)
 {
@@ -54,7 +54,7 @@ static void on_replica_fatal(void *arg, enum replica_exit code, const char *sent
     complain(arg, code, sentence);
 }
 
-/* Equal index, equal state. */
+/* Checks that all members have the same state at the same index. */
 static void on_applied(void *arg, uint64_t index, const struct lock_table *table)
 {
     struct node *node = arg;
@@ -89,7 +89,7 @@ static void on_skipped(void *arg)
     node->told.skips++;
 }
 
-/* ---- life ---- */
+/* ---- starting and stopping ---- */
 
 void cluster_open(struct cluster *cluster, unsigned n, uint64_t seed)
 {
@@ -282,7 +282,7 @@ uint64_t cluster_now_ms(const struct cluster *cluster)
     return cluster->world.now_ns / SIM_MS;
 }
 
-/* The event that sim_step runs next: what falls into a pause waits for its end. */
+/* Returns the event that sim_step will run next. An event of a paused node is delayed until the pause ends. */
 static const struct sim_event *next_event(const struct sim_world *world)
 {
     const struct sim_event *next = NULL;
@@ -299,7 +299,7 @@ static const struct sim_event *next_event(const struct sim_world *world)
     return next;
 }
 
-/* The build that the next event belongs to. */
+/* Switches to the feature version of the node that the next event belongs to (see rules_steered.h). */
 static void enter_next(const struct cluster *cluster)
 {
     bool equal = true;

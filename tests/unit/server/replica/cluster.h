@@ -1,6 +1,6 @@
-/* cluster: members of the real replica, storage, peer and core on the simulator's machines, without faults unless a test
- * asks for one. Everything comes from the seed: what passes once passes always. Waiting is for a condition, in virtual
- * time. After every event the states of all members at equal index are compared. */
+/* cluster: members that run the real replica, storage, peer and core modules on simulated machines. There are no faults
+ * unless a test injects one. A run is determined by its seed, and tests wait for conditions in virtual time. The
+ * members' states at equal indexes are compared throughout. */
 #ifndef BATON_TESTS_REPLICA_CLUSTER_H
 #define BATON_TESTS_REPLICA_CLUSTER_H
 
@@ -19,7 +19,7 @@
 
 struct cluster;
 
-struct told {             /* what a process told of its table */
+struct told {             /* the table events that a process has reported */
     uint64_t fingerprint; /* of all events, in order */
     uint64_t events;
     uint64_t kinds[EVENT_HALT + 1];
@@ -32,16 +32,16 @@ struct node {
     struct storage *storage;
     struct replica *replica;
     struct log log;
-    uint32_t rules_newest; /* of its build */
-    unsigned watched;      /* lines that hold cluster.watch, and the newest of them */
+    uint32_t rules_newest; /* the newest feature version that its build supports */
+    unsigned watched;      /* counts the log lines that contain cluster.watch; `watched_line` is the newest */
     char watched_line[400];
-    bool joined; /* it came when the cluster was there */
+    bool joined; /* added after bootstrap */
     bool up;
-    bool closed; /* an orderly stop is over */
+    bool closed; /* an orderly stop has finished */
     char complaint[600];
     enum replica_exit exit;
     uint64_t applied; /* index of the newest entry */
-    uint64_t applies; /* calls since it was started */
+    uint64_t applies; /* calls of on_applied since the start */
     struct told told;
 };
 
@@ -50,7 +50,7 @@ struct cluster {
     struct node nodes[CLUSTER_NODES_MAX];
     struct replica_member spec[CLUSTER_NODES_MAX];
     unsigned n;
-    unsigned founders; /* the first so many */
+    unsigned founders; /* the first `founders` nodes bootstrap the cluster */
     bool verbose;
     const char *watch; /* what to look for in the log; NULL: nothing */
     /* For members that are started from now on. */
@@ -65,18 +65,18 @@ struct cluster {
 
 void cluster_open(struct cluster *cluster, unsigned n, uint64_t seed); /* nothing is started */
 void cluster_close(struct cluster *cluster);
-/* From here on its code is that of a build with these rules, also while it runs. */
+/* Makes the node behave as a build that supports feature versions up to `newest`. Works on a running node, too. */
 void node_set_rules(struct node *node, uint32_t newest);
-/* Before calling into its replica other than by a function of this file. */
+/* Selects the node's feature version. Call this before calling the node's replica directly. */
 void node_enter(const struct node *node);
 void node_start(struct node *node);
-/* Fresh, it asks to join by way of `via`, and starts; it needn't be a voter yet when this returns. */
+/* Adds a fresh node to the cluster through `via`, and starts it. The node may not be a voter yet on return. */
 void node_join(struct node *node, struct node *via);
 void node_kill(struct node *node, enum sim_death death);
-void node_stop(struct node *node); /* asks only; `closed` tells */
+void node_stop(struct node *node); /* only begins an orderly stop; `closed` is set when it ends */
 void cluster_start_all(struct cluster *cluster);
 
-/* Runs until `condition` holds, fails the test after that much virtual time. */
+/* Runs the cluster until `condition` holds. Fails the test after `within_ms` of virtual time. */
 void cluster_wait(struct cluster *cluster, uint64_t within_ms, bool (*condition)(void *arg), void *arg,
                   const char *what);
 void cluster_run(struct cluster *cluster, uint64_t ms);
@@ -100,15 +100,15 @@ struct ask {
     char schedule[64], holder[64], key[64], occurrence[64];
     struct cluster *cluster;
 };
-void ask_begin(struct node *node, struct ask *ask); /* before its operation is filled in and submitted */
+void ask_begin(struct node *node, struct ask *ask); /* call before filling in and submitting the operation */
 void ask_acquire(struct node *node, struct ask *ask, const char *schedule, const char *holder, uint64_t ttl_ms);
 void ask_renew(struct node *node, struct ask *ask, const char *schedule, uint64_t token);
 void ask_release(struct node *node, struct ask *ask, const char *schedule, uint64_t token);
-/* A policy with so many slots. */
+/* Sets a policy with `slots` slots. */
 void ask_put(struct node *node, struct ask *ask, const char *schedule, uint32_t slots);
 void ask_add(struct node *node, struct ask *ask, const struct replica_member *member, const uint8_t incarnation[16]);
 void ask_remove(struct node *node, struct ask *ask, const char *name);
-void ask_transfer(struct node *node, struct ask *ask, const char *to); /* NULL: anybody */
+void ask_transfer(struct node *node, struct ask *ask, const char *to); /* `to` NULL: any voter */
 void ask_wait(struct cluster *cluster, struct ask *ask);
 
 struct look {

@@ -1,4 +1,4 @@
-/* The containers of those that wait, against plain arrays. */
+/* The containers that hold waiters (list, heap and hash table), checked against plain arrays. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -31,7 +31,7 @@ static void chain_keeps_its_order(void **state)
         chain_append(&chain, &things[i].link);
     }
     chain_remove(&things[1].link);
-    chain_remove(&things[1].link); /* is in none */
+    chain_remove(&things[1].link); /* removing an unlinked node does nothing */
     chain_append(&chain, &things[1].link);
     chain_remove(&things[0].link);
     const unsigned order[] = {2, 3, 1};
@@ -92,7 +92,7 @@ static void heap_gives_the_smallest(void **state)
         struct thing *thing = &things[rng_below(&rng, THINGS)];
         bool grows = step % (STEPS / 4) < STEPS / 8;
         if (rng_chance(&rng, grows ? 800 : 300)) {
-            min_heap_put(&heap, &thing->node, rng_below(&rng, 50)); /* in it or not */
+            min_heap_put(&heap, &thing->node, rng_below(&rng, 50)); /* inserts, or updates the key */
             thing->is_in = true;
         } else {
             min_heap_remove(&heap, &thing->node);

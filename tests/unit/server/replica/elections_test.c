@@ -1,4 +1,4 @@
-/* Elections: a new leader soon after kill -9 of the old one, leadership handed over on a stop, living leaders left alone. */
+/* Elections: failover after kill -9 is fast, a stopping leader hands over, and a healthy leader is not deposed. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -32,7 +32,7 @@ static uint64_t kill_and_measure(uint64_t seed, uint64_t sync_ms)
     uint64_t begin = cluster.world.now_ns;
     node_kill(leader, SIM_KILLED);
     struct ask ask;
-    do { /* as a client does; what was passed on to the dead leader is unknown */
+    do { /* retries like a client: a request forwarded to the dead leader has an unknown outcome */
         ask_acquire(cluster_other(&cluster, leader), &ask, "job", "agent", 60000);
         ask_wait(&cluster, &ask);
     } while (ask.status != OPERATION_APPLIED);
@@ -56,7 +56,8 @@ static void grant_follows_soon_after_the_leader_was_killed(void **state)
     assert_true(took[RUNS - 1] < 1500);
 }
 
-/* The write of the foreseen vote outlasts the gap between two voters' turns. If both asked at once, each would yield. */
+/* Voters start their elections at staggered times. Here, storing the expected vote takes longer than the stagger. If
+ * both voters then campaigned at once, each would yield to the other. */
 static void voters_ask_in_turn_when_a_sync_takes_longer_than_their_gap(void **state)
 {
     (void)state;
@@ -102,7 +103,7 @@ static void stopping_leader_hands_over(void **state)
     }
 }
 
-/* Its machine stands still, so no stream ends, and it has taken what was asked. */
+/* The leader's machine is paused, so its streams stay open and the follower forwards the request to it. */
 static void what_a_silent_leader_was_asked_is_soon_unknown(void **state)
 {
     (void)state;

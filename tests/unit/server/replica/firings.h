@@ -1,4 +1,4 @@
-/* firings: a cluster under rules 4 whose wall clocks agree, and requests about timetables. */
+/* firings: a cluster at feature version 4 whose wall clocks agree, and helpers for requests about timetables. */
 #ifndef BATON_TESTS_REPLICA_FIRINGS_H
 #define BATON_TESTS_REPLICA_FIRINGS_H
 
@@ -7,7 +7,7 @@
 #define NOON_S INT64_C(1803902400) /* 2027-03-01T12:00:00Z */
 #define HOUR_S INT64_C(3600)
 
-/* Returns the leader. It is one second after NOON_S. */
+/* Starts the cluster and returns the leader. The wall clocks then show one second after NOON_S. */
 struct node *firings_begin(struct cluster *cluster, unsigned n, uint64_t seed);
 struct node *firings_begin_under(struct cluster *cluster, unsigned n, uint32_t rules, uint64_t seed);
 /* Sets every wall clock, and runs until the nodes have sampled each other. */
@@ -27,7 +27,7 @@ struct declaration declaration_cron(const char *cron, const char *zone);
 struct declaration declaration_every(uint64_t every_ms);
 
 void request_put(struct node *node, struct request *request, const char *schedule, struct declaration declaration);
-void declare(struct node *node, const char *schedule, struct declaration declaration); /* and waits until it is done */
+void declare(struct node *node, const char *schedule, struct declaration declaration); /* request_put, then waits */
 /* Fills in the holder, the key and a TTL. `acquire.declaration` is copied. */
 void request_acquire(struct node *node, struct request *request, struct acquire_command acquire, uint64_t wait_ms);
 

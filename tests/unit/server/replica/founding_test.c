@@ -1,4 +1,4 @@
-/* Who founded the cluster: every case of the rule, and what each says to people. */
+/* Bootstrap: each case of the decision about which nodes founded the cluster, and its message to the operator. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -25,13 +25,13 @@ static const uint8_t *incarnation_of(unsigned number)
     return incarnations[number];
 }
 
-/* n2 decides in these tests. Its incarnation is 2. */
+/* These tests take the view of n2, whose incarnation is 2. */
 static struct founding *n2_open(void)
 {
     return founding_open(members, 3, "n2", incarnation_of(2));
 }
 
-/* Incarnations of n1, n2 and n3 in a list. */
+/* A list of founders, given as the incarnations of n1, n2 and n3. */
 struct list {
     unsigned n1, n2, n3;
 };
@@ -53,7 +53,7 @@ static enum founding_verdict take(struct founding *founding, const char *from, u
         answer.n_founders = 3;
     }
     enum founding_verdict verdict = founding_take(founding, from, &answer);
-    memset(founders, 0xee, sizeof founders); /* it has copied */
+    memset(founders, 0xee, sizeof founders); /* founding_take must have made a copy */
     assert_int_equal(founding_verdict(founding), verdict);
     return verdict;
 }
@@ -129,7 +129,7 @@ static void test_newest_answer_of_a_member_counts(void **state)
     (void)state;
     struct founding *founding = n2_open();
     assert_int_equal(take_empty(founding, "n1", 1), FOUNDING_WAIT);
-    assert_int_equal(take_empty(founding, "n1", 9), FOUNDING_WAIT); /* wiped once more before it founded */
+    assert_int_equal(take_empty(founding, "n1", 9), FOUNDING_WAIT); /* n1 was wiped again before the bootstrap */
     assert_int_equal(take_empty(founding, "n3", 3), FOUNDING_DECIDED);
     expect_result(founding, (struct list){9, 2, 3});
     founding_close(founding);
@@ -148,7 +148,8 @@ static void test_list_outweighs_who_is_empty(void **state)
 {
     (void)state;
     struct founding *founding = n2_open();
-    assert_int_equal(take_empty(founding, "n1", 8), FOUNDING_WAIT); /* n1 was wiped: that is its own business */
+    /* n1 was wiped, which doesn't affect n2's decision. */
+    assert_int_equal(take_empty(founding, "n1", 8), FOUNDING_WAIT);
     assert_int_equal(take_list(founding, "n3", 3, (struct list){1, 2, 3}), FOUNDING_DECIDED);
     expect_result(founding, (struct list){1, 2, 3});
     founding_close(founding);
@@ -163,9 +164,9 @@ static void test_equal_lists_agree(void **state)
     founding_close(founding);
 }
 
-/* ---- lost ---- */
+/* ---- the node has lost its data ---- */
 
-/* n1 and n2 acknowledged a lock; n2's volume is lost, n1 is stopped, n2 starts empty from SPEC with n3. */
+/* n1 and n2 acknowledged a lock. Then n2 loses its disk and n1 stops. n2 restarts empty, and can reach only n3. */
 static void test_wiped_founder_never_founds_again(void **state)
 {
     (void)state;
@@ -176,7 +177,8 @@ static void test_wiped_founder_never_founds_again(void **state)
     founding_close(founding);
 
     founding = founding_open(members, 3, "n2", incarnation_of(22));
-    assert_int_equal(take_empty(founding, "n3", 3), FOUNDING_WAIT); /* n3 hadn't founded yet: n1 is waited for */
+    /* n3 had not bootstrapped yet, so n2 waits for n1. */
+    assert_int_equal(take_empty(founding, "n3", 3), FOUNDING_WAIT);
     expect_sentence(founding, "for n1 to respond");
     assert_int_equal(take_list(founding, "n1", 1, (struct list){1, 2, 3}), FOUNDING_LOST);
     founding_close(founding);
@@ -232,7 +234,8 @@ static void test_another_spec_waits_and_says_so(void **state)
         assert_int_equal(take(founding, "n1", 1, other_spec, states[i], (struct list){1, 2, 3}), FOUNDING_WAIT);
         expect_sentence(founding, "for n1, started with another SPEC, to be given the same --cluster as this node (");
         expect_sentence(founding, spec);
-        assert_int_equal(take_empty(founding, "n1", 1), FOUNDING_DECIDED); /* it was restarted with the right one */
+        /* n1 was restarted with the right --cluster. */
+        assert_int_equal(take_empty(founding, "n1", 1), FOUNDING_DECIDED);
         founding_close(founding);
     }
 }
@@ -266,7 +269,7 @@ static void test_list_that_does_not_fit_its_spec_waits_and_says_so(void **state)
         assert_int_equal(take_list(founding, "n3", 3, (struct list){1, 2, 3}), FOUNDING_WAIT);
         founding_close(founding);
     }
-    struct founding *founding = n2_open(); /* it doesn't hold its own sender */
+    struct founding *founding = n2_open(); /* the list below has another incarnation for its sender */
     assert_int_equal(take_list(founding, "n1", 5, (struct list){1, 2, 3}), FOUNDING_WAIT);
     expect_sentence(founding, "doesn't match its --cluster");
     founding_close(founding);
@@ -277,9 +280,9 @@ static void test_answers_of_nobody_are_not_counted(void **state)
     (void)state;
     struct founding *founding = n2_open();
     assert_int_equal(take_none(founding, "n7", 7), FOUNDING_WAIT);
-    assert_int_equal(take_none(founding, "n2", 2), FOUNDING_WAIT); /* itself */
+    assert_int_equal(take_none(founding, "n2", 2), FOUNDING_WAIT); /* a response from n2 itself */
     struct frame_founding_answer answer = {.spec = slice_of(spec), .name = slice_of("n3"), .state = FOUNDING_NONE};
-    assert_int_equal(founding_take(founding, "n1", &answer), FOUNDING_WAIT); /* in another's name */
+    assert_int_equal(founding_take(founding, "n1", &answer), FOUNDING_WAIT); /* n1 responds under n3's name */
     expect_sentence(founding, "for n1 and n3 to respond");
     founding_close(founding);
 }
@@ -369,7 +372,7 @@ static void test_all_members_compute_the_same_cluster_id(void **state)
 
 static enum error decode(struct slice bytes, struct arena *arena, const struct frame_member **founders, size_t *n)
 {
-    uint8_t *copy = malloc(bytes.len == 0 ? 1 : bytes.len); /* exactly as long: a read past it is seen */
+    uint8_t *copy = malloc(bytes.len == 0 ? 1 : bytes.len); /* exact size, so that an over-read is caught */
     memcpy(copy, bytes.base, bytes.len);
     enum error error = founding_decode_founders((struct slice){.base = copy, .len = bytes.len}, arena, founders, n);
     free(copy);
@@ -398,7 +401,7 @@ static void test_founders_come_back_from_their_bytes(void **state)
     founding_encode_founders(NULL, 0, &bytes); /* "no founder" */
     assert_int_equal(founding_decode_founders(buffer_slice(&bytes), &arena, &decoded, &n_decoded), ERROR_NONE);
     assert_int_equal(n_decoded, 0);
-    assert_non_null(decoded); /* NULL would be "empty" */
+    assert_non_null(decoded); /* NULL would mean that the node has not bootstrapped */
     buffer_close(&bytes);
     arena_close(&arena);
 }
@@ -427,7 +430,7 @@ static void test_bytes_that_are_no_founders_are_refused(void **state)
         uint8_t byte;
     } changes[] = {
         {0, 2},    {0, 4},   {0, LIMIT_MEMBERS + 1},
-        {3, 0xff}, /* number */
+        {3, 0xff}, /* the number of founders */
         {4, 0},    {4, 1},   {5, 0xff},
         {7, 0x80},           /* length of the first name */
         {9, '3'},  {9, '2'}, /* names out of order, or one twice */
@@ -467,7 +470,8 @@ static void test_reply_is_empty_or_the_list_or_no_founder(void **state)
     assert_int_equal(answer.n_founders, 0);
 }
 
-/* Three nodes by themselves: whoever hears of all first founds, and the others take its list, or the same answers. */
+/* Three empty nodes: the first to hear from both others bootstraps. The others adopt its list of founders, or compute
+ * the same list from the same responses. */
 static void test_three_empty_nodes_reach_one_list(void **state)
 {
     (void)state;

@@ -28,7 +28,7 @@ static void rig_start(struct rig *rig)
     struct cluster *cluster = &rig->cluster;
     struct ask held;
     for (unsigned i = 0; i < cluster->n; i++) {
-        node_set_rules(&cluster->nodes[i], RULES_VERSION_GROUPS); /* which membership changes need */
+        node_set_rules(&cluster->nodes[i], RULES_VERSION_GROUPS); /* membership changes need this version */
     }
     cluster_start_all(cluster);
     (void)cluster_wait_leader(cluster);
@@ -103,7 +103,7 @@ static enum outcome_code transfer(struct rig *rig, struct node *via, const struc
     return decided(rig, &ask);
 }
 
-/* Runs for a while, and asserts who leads then and how many elections that took since `term`. */
+/* Runs for 10 s, and asserts that `node` then leads and that `elections` elections took place since `term`. */
 static void assert_settles_on(struct rig *rig, struct node *node, uint64_t term, unsigned elections)
 {
     cluster_run(&rig->cluster, 10000);
@@ -131,7 +131,7 @@ static void full_leader_hands_over_to_the_voter_with_space(void **state)
         fill(rig.leader);
         cluster_run(&rig.cluster, NOTICE_MS);
         assert_int_equal(acquire_new(&rig, rig.leader), OUTCOME_DONE);
-        empty(rig.leader); /* no reason to hand back */
+        empty(rig.leader); /* free space on the old leader is no reason to hand back */
         assert_settles_on(&rig, healthy, term, 1);
         cluster_close(&rig.cluster);
     }
@@ -167,13 +167,14 @@ static void full_leader_stays_while_the_voter_with_space_is_down_or_behind(void 
         if (is_down) {
             node_kill(healthy, SIM_KILLED);
         } else {
-            sim_disk_set_write_ns(healthy->sim->disk, 15 * SIM_S); /* it answers heartbeats, and stores nothing */
+            /* The voter responds to heartbeats, but stores nothing. */
+            sim_disk_set_write_ns(healthy->sim->disk, 15 * SIM_S);
         }
         renew(&rig, rig.leader, 1);
         fill(rig.others[1]);
         cluster_run(&rig.cluster, NOTICE_MS);
         fill(rig.leader);
-        for (unsigned i = 0; i < 50; i++) { /* no attempt holds requests up */
+        for (unsigned i = 0; i < 50; i++) { /* no attempt at a handover may delay a request */
             uint64_t begin_ms = cluster_now_ms(&rig.cluster);
             renew(&rig, rig.leader, 1);
             assert_false(rig.leader->replica->leaving);
@@ -210,7 +211,7 @@ static void leadership_does_not_follow_space_that_comes_and_goes(void **state)
     cluster_close(&rig.cluster);
 }
 
-/* The successor reaches only the leader, so it deposes that and can't win. */
+/* The chosen successor can reach only the leader, so each handover deposes the leader and then fails. */
 static void handovers_that_fail_become_rare(void **state)
 {
     (void)state;
@@ -396,8 +397,8 @@ static void transfer_goes_only_to_a_voter_with_space(void **state)
 
 /* ---- a follower needs the leader's snapshot ---- */
 
-/* After so many renewals a follower is cut off, and the leader's state grows and its log is compacted. The follower comes
- * back with `free_bytes` of disk, which is less than the leader's snapshot. */
+/* Cuts a follower off after `renewals` renewals, while the leader's state grows and its log is compacted. The follower
+ * returns with `free_bytes` of disk space, which is too little for the leader's snapshot. */
 static struct node *outgrow_follower(struct rig *rig, unsigned renewals, uint64_t snapshot_entry_bytes,
                                      uint64_t free_bytes)
 {
@@ -460,7 +461,8 @@ static void follower_that_cannot_make_room_waits_for_it(void **state)
     assert_false(node_status(follower).ready);
     uint64_t before = node_status(rig.leader).last_snapshot_index;
     renew(&rig, rig.leader, 600);
-    assert_true(node_status(rig.leader).last_snapshot_index > before); /* the leader doesn't wait for it */
+    /* The leader compacts without waiting for the follower. */
+    assert_true(node_status(rig.leader).last_snapshot_index > before);
     empty(follower);
     assert_catches_up(&rig, follower);
 }

@@ -1,5 +1,5 @@
-/* docs/internals/libraft.md, "Calls": how the replica calls libraft, and what it does when libraft says no.
- * The watch judges each call. */
+/* Tests for "Calls" in docs/internals/libraft.md: how the replica calls libraft, and how it handles libraft's errors.
+ * guards_watch.c checks each call. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -34,7 +34,7 @@ static void call_apply_one_buffer_of_eights_without_callback(void **state)
     struct cluster cluster;
     struct node *leader = open_three(&cluster, 200);
     char holder[40] = "";
-    for (unsigned i = 0; i < 17; i++) { /* all remainders by 8 */
+    for (unsigned i = 0; i < 17; i++) { /* covers every entry length modulo 8 */
         struct ask ask;
         char schedule[16];
         (void)snprintf(schedule, sizeof schedule, "job-%02u", i);
@@ -56,7 +56,7 @@ static void call_apply_index_is_last_applied_plus_one(void **state)
     cluster_run(&cluster, 200);
     for (unsigned i = 0; i < 3; i++) {
         const struct node *node = &cluster.nodes[i];
-        assert_int_equal(node->applied, watch_of(node)->next_apply); /* what the table was told */
+        assert_int_equal(node->applied, watch_of(node)->next_apply); /* the index that the table was given */
         assert_int_equal(node->applied, node->replica->raft.last_applied);
         assert_int_equal(node->applied, raft_last_index(&cluster.nodes[i].replica->raft));
     }
@@ -68,13 +68,13 @@ static void call_request_lives_until_the_step_has_returned(void **state)
     (void)state;
     struct cluster cluster;
     struct node *leader = open_three(&cluster, 202);
-    watch_propose(&cluster, leader, 20); /* applied: the watch looks inside each step */
+    watch_propose(&cluster, leader, 20); /* guards_watch.c checks the request during each apply */
     watch_isolate(&cluster, leader, true);
     struct ask ask;
     ask_acquire(leader, &ask, "lost", "agent", 60000);
     cluster_run(&cluster, 2);
     assert_int_equal(leader->replica->operations->in_flight, 1);
-    cluster_run(&cluster, 2000); /* leadership is lost with the request in libraft's hands */
+    cluster_run(&cluster, 2000); /* leadership is lost while libraft still holds the request */
     assert_int_equal(node_status(leader).role, REPLICA_CANDIDATE);
     assert_int_equal(leader->replica->operations->in_flight, 0);
     watch_isolate(&cluster, leader, false);
@@ -113,7 +113,7 @@ static void call_proposal_after_a_pause_leaves_at_once(void **state)
     for (uint64_t seed = 210; seed < 220; seed++) {
         struct cluster cluster;
         struct node *leader = open_three(&cluster, seed);
-        cluster_run(&cluster, 1000 + 7 * (seed - 210)); /* any place between two heartbeats */
+        cluster_run(&cluster, 1000 + 7 * (seed - 210)); /* the seed varies the position between two heartbeats */
         uint64_t begin = cluster.world.now_ns;
         struct ask ask;
         ask_acquire(leader, &ask, "job", "agent", 60000);
@@ -146,7 +146,7 @@ static void call_no_barrier_but_a_command_entry(void **state)
     assert_int_equal(look.status, OPERATION_APPLIED);
     assert_int_equal(raft_last_index(&leader->replica->raft), last + 1);
     assert_int_equal(watch_of(leader)->proposals, proposals + 1);
-    assert_int_equal(leader->applies, applies + 1); /* the state machine saw it: a command, no RAFT_BARRIER */
+    assert_int_equal(leader->applies, applies + 1); /* the state machine saw the entry, so it was no RAFT_BARRIER */
     close_three(&cluster);
 }
 
@@ -209,12 +209,12 @@ static void call_transfer_no_proposal_until_it_ends(void **state)
     (void)state;
     struct cluster cluster;
     struct node *leader = open_three(&cluster, 235);
-    watch_propose(&cluster, leader, 1); /* a deadline is pending, so that time must be moved now and then */
+    watch_propose(&cluster, leader, 1); /* a held lock makes the leader propose ticks */
     struct watch *watch = watch_of(leader);
     node_stop(leader);
     cluster_wait(&cluster, 1000, is_transferring, leader, "the transfer");
     unsigned proposals = watch->proposals;
-    leader->replica->clock.proposed_mono_ns = 0; /* long ago */
+    leader->replica->clock.proposed_mono_ns = 0; /* makes a tick overdue */
     replica_want_turn(leader->replica);
     cluster_wait(&cluster, 3000, is_down, leader, "the end of the leader");
     assert_int_equal(watch->proposals, proposals);

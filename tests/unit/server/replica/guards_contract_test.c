@@ -1,6 +1,5 @@
-/* docs/internals/libraft.md, "The raft_io contract": each row of the table.
- * What holds at every call is judged by the watch; what needs
- * a special moment is brought about here, often by calling the function as libraft would. */
+/* Tests for each row of "The raft_io contract" in docs/internals/libraft.md. guards_watch.c checks the rules that hold
+ * for every call. These tests set up the special cases, often by calling a raft_io function as libraft would. */
 #include <limits.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -70,7 +69,7 @@ static void propose_until_snapshot(struct cluster *cluster, struct node *leader)
 
 /* ---- set_term, set_vote ---- */
 
-/* What a lone survivor finds after the power was lost in the moment that `change` returned. */
+/* Cuts the power as soon as `change` returns, restarts the node alone, and returns the term and vote that it loads. */
 static void survive(uint64_t seed, void (*change)(struct watch *watch), raft_term *term, raft_id *vote)
 {
     struct cluster cluster;
@@ -172,8 +171,7 @@ static void contract_start_ticks_every_10_ms(void **state)
     struct node *leader = open_members(&cluster, 3, 411, false);
     unsigned before = watch_of(leader)->ticks;
     cluster_run(&cluster, 2000);
-    assert_uint_in_range(watch_of(leader)->ticks - before, 150,
-                         205); /* the simulator's timers are late, never early twice */
+    assert_uint_in_range(watch_of(leader)->ticks - before, 150, 205); /* timers can be late */
     close_members(&cluster);
 }
 
@@ -263,7 +261,7 @@ static void contract_truncate_in_order_with_appends(void **state)
     leader = node_status(leader).role == REPLICA_LEADER ? leader : cluster_wait_leader(&cluster);
     watch_propose(&cluster, leader, 10);
     watch_isolate(&cluster, deposed, false);
-    cluster_wait_applied(&cluster, deposed, leader->applied); /* equal index, equal state: the cluster compares */
+    cluster_wait_applied(&cluster, deposed, leader->applied); /* cluster.c checks that the states are equal */
     ask_wait(&cluster, &asks[0]);
     ask_wait(&cluster, &asks[1]);
     uint64_t applied = deposed->applied;
@@ -310,7 +308,7 @@ struct get {
     int status;
     raft_index index;
     size_t n_bufs;
-    int sent; /* what the send answered */
+    int sent; /* the status of the send */
 };
 
 static void send_done(struct raft_io_send *send, int status)
@@ -319,7 +317,7 @@ static void send_done(struct raft_io_send *send, int status)
     (void)status;
 }
 
-/* As libraft does: the snapshot goes on to a send. */
+/* Starts a send from inside the snapshot_get callback, as libraft does. */
 static void get_done(struct raft_io_snapshot_get *request, struct raft_snapshot *snapshot, int status)
 {
     struct get *get = request->data;
@@ -339,7 +337,7 @@ static void get_snapshot(struct watch *watch)
     struct get *get = watch->data;
     *get = (struct get){.request.data = get, .watch = watch, .status = -1, .sent = -1};
     assert_int_equal(watch->io.snapshot_get(watch->raft->io, &get->request, get_done), 0);
-    assert_int_equal(get->status, -1); /* not from inside */
+    assert_int_equal(get->status, -1); /* the callback must not run synchronously */
 }
 
 static void contract_snapshot_get_gives_the_newest_snapshot(void **state)
@@ -356,7 +354,7 @@ static void contract_snapshot_get_gives_the_newest_snapshot(void **state)
     assert_int_equal(get.n_bufs, 1);
     assert_int_equal(get.index, node_status(leader).last_snapshot_index);
     assert_int_equal(get.sent, 0);
-    /* What guard 9 goes by. */
+    /* Workaround 9 relies on these two fields. */
     assert_int_equal(leader->replica->guards.snapshot_index, get.index);
     assert_int_equal(leader->replica->guards.snapshot_term, leader->replica->raft.trail.snapshot.term);
     close_members(&cluster);
@@ -376,7 +374,7 @@ static void contract_snapshot_get_never_fails_not_even_at_close(void **state)
     cluster_wait(&cluster, 3000, is_down, leader, "the end of the process");
     assert_int_equal(get.status, 0);
     assert_int_equal(get.n_bufs, 1);
-    assert_int_not_equal(get.sent, 0); /* the one send that fails, so that libraft frees */
+    assert_int_not_equal(get.sent, 0); /* the only case in which send fails, so that libraft frees the snapshot */
     close_members(&cluster);
 }
 
@@ -395,16 +393,17 @@ static void contract_send_never_fails_synchronously(void **state)
     size_t before = watch_frames();
     struct ask ask;
     ask_acquire(leader, &ask, "job", "agent", 60000);
-    cluster_run(&cluster, 5000); /* leads on for a while, then asks for votes; nobody is there */
+    cluster_run(&cluster, 5000); /* the leader steps down and campaigns, but no peer responds */
     size_t refused = 0;
     for (size_t i = before; i < watch_frames(); i++) {
         refused += !watch_frame(i)->queued;
     }
-    assert_true(refused > 10); /* by the streams; libraft was told that all is well, says the watch */
+    assert_true(refused > 10); /* the streams refused frames, yet libraft saw no error (guards_watch.c checks that) */
     close_members(&cluster);
 }
 
-/* Whoever asks for votes, or leads, may be ahead of the log here; what libraft looks up in its configuration may not. */
+/* A candidate or leader may be unknown here, because the local configuration can be outdated. A result from an unknown
+ * member must be dropped, because libraft looks its sender up in the configuration. */
 static void contract_recv_of_a_strangers_results_is_dropped(void **state)
 {
     (void)state;
@@ -422,7 +421,8 @@ static void contract_recv_of_a_strangers_results_is_dropped(void **state)
     close_members(&cluster);
 }
 
-/* A member that lagged behind gets entries in heaps: the watch looks at how they lie in memory. */
+/* A lagging member receives many entries per message. guards_watch.c checks that their payloads share one
+ * allocation. */
 static void contract_recv_payloads_share_one_batch(void **state)
 {
     (void)state;

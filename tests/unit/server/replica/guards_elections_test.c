@@ -1,5 +1,5 @@
-/* docs/internals/replication.md, "Elections": silent candidates and ranks after the leader's end,
- * living leaders left alone, and leaving. */
+/* Tests for "Elections" in docs/internals/replication.md: staggered candidacies after a leader dies, no election while
+ * the leader is healthy, and the handover when a leader stops. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -61,7 +61,8 @@ static bool is_down(void *arg)
     return !((struct node *)arg)->up;
 }
 
-/* Timers of the simulator are late by up to a millisecond usually, and by up to 30 seldom; early by one at most. */
+/* Returns whether a timer of `ms` fired promptly. Simulated timers are usually up to 1 ms late, rarely up to 30 ms, and
+ * at most 1 ms early. */
 static unsigned is_soon(uint64_t took_ns, uint64_t ms)
 {
     assert_true(took_ns >= (ms - 1) * SIM_MS);
@@ -98,7 +99,7 @@ static void election_silent_candidate_waits_4_ms_and_the_first_one_wins(void **s
         led += leads(alive.first) || leads(alive.second);
         close_three(&cluster);
     }
-    assert_true(led >= 19); /* a late timer may make two ask at once, and each votes for itself */
+    assert_true(led >= 19); /* a late timer can cause a split vote */
     assert_true(soon >= 15);
     assert_true(unrivalled >= 15);
 }
@@ -191,7 +192,7 @@ static bool is_quiet(void *arg)
     return ((struct node *)arg)->replica->failover->stage == ELECTION_QUIET;
 }
 
-/* All streams break, and the line to the leader as well: nobody is there to refuse. */
+/* All streams break and the leader is unreachable, so a redial is never refused. That doesn't prove the leader dead. */
 static void election_only_a_refused_redial_is_proof(void **state)
 {
     (void)state;
@@ -262,12 +263,12 @@ static void leaving_transfers_to_a_caught_up_voter_only(void **state)
         sim_network_slow(&cluster.world, leader->sim->index, slow->sim->index, 100 * SIM_MS, 0);
         watch_propose(&cluster, leader, 3);
         struct ask ask;
-        ask_acquire(leader, &ask, "last", "agent", 60000); /* nobody has it yet */
+        ask_acquire(leader, &ask, "last", "agent", 60000); /* no follower has this entry yet */
         cluster_run(&cluster, 1);
         node_stop(leader);
         cluster_wait(&cluster, 3000, is_down, leader, "the end of the leader");
         assert_int_equal(watch->transfers, 1);
-        assert_int_equal(watch->transfer_to, watch_id(quick)); /* and the watch saw that it had everything */
+        assert_int_equal(watch->transfer_to, watch_id(quick)); /* guards_watch.c checked that its log was complete */
         assert_true(ask.answered);
         (void)cluster_wait_leader(&cluster);
         close_three(&cluster);

@@ -1,4 +1,4 @@
-/* The guards of a leader that sends snapshots and entries: 8, 9, 12 and 18. */
+/* Workarounds 8, 9, 12 and 18 of docs/internals/libraft.md, which concern a leader that sends snapshots and entries. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,7 +9,8 @@
 
 #include "guards_rig.h"
 
-/* Leader 1 in term 2, whose snapshot ends at 10 and whose log begins at 9; 3 is with it, 2 knows entry 1 only. */
+/* Opens server 1 as the leader of term 2, with a snapshot at index 10 and a log from index 9. Server 3 is up to date,
+ * and server 2 has only entry 1. */
 static void open_leader(struct rig *rig, unsigned off)
 {
     rig_open(rig, 1, off);
@@ -26,7 +27,7 @@ static void open_leader(struct rig *rig, unsigned off)
     rig_drop(rig, 0);
 }
 
-/* One entry that 3 acknowledges, so that it is committed. */
+/* Appends an entry, and commits it with an acknowledgement from server 3. */
 static void commit_one(struct rig *leader)
 {
     rig_apply(leader, raft_last_index(&leader->raft) + 1);
@@ -35,7 +36,7 @@ static void commit_one(struct rig *leader)
     assert_int_equal(leader->raft.last_applied, raft_last_index(&leader->raft));
 }
 
-/* Takes a snapshot when the guards let it. */
+/* Makes a snapshot due. Returns whether the workarounds allowed it. */
 static bool snapshot_due(struct rig *leader)
 {
     raft_set_snapshot_threshold(&leader->raft, 1);
@@ -48,10 +49,11 @@ static bool snapshot_due(struct rig *leader)
     return taken;
 }
 
-/* ---- 8 ---- */
+/* ---- workaround 8 ---- */
 
-/* A member that is busy with the snapshot rejects whatever else comes. Ticks apart from this make libraft ask again, too
- * (it takes a peer that was quiet for a tick for unreachable); that is what keeping the running transfer is for. */
+/* A follower that is receiving a snapshot rejects every AppendEntries, and each rejection makes libraft send the
+ * snapshot again. A tick without a response has the same effect, which the replica handles by keeping the running
+ * transfer. */
 static void reject_ten_times(struct rig *leader)
 {
     for (unsigned i = 0; i < 10; i++) {
@@ -69,7 +71,7 @@ static void guard_08_storm_one_transfer_is_enough(void **state)
     rig.transfer_to = 2;
     reject_ten_times(&rig);
     assert_int_equal(rig.gets_total, 1);
-    rig.transfer_to = 0; /* it ended more than a second ago, and 2 still has nothing */
+    rig.transfer_to = 0; /* the transfer ended over a second ago, and server 2 still lacks the snapshot */
     rig_reject(&rig, 2, 10, 1);
     assert_int_equal(rig.gets_total, 2);
     rig_close(&rig);
@@ -93,9 +95,9 @@ static void guard_08_other_rejections_count(void **state)
     rig_close(&rig);
 }
 
-/* ---- 9 ---- */
+/* ---- workaround 9 ---- */
 
-/* While libraft's wish to send the snapshot at 10 (term 1) is answered, one at 12 (term 2) takes its place. */
+/* libraft requests the snapshot at index 10 (term 1). Before it is loaded, a snapshot at 12 (term 2) replaces it. */
 static void send_a_newer_snapshot(struct rig *leader, unsigned off)
 {
     open_leader(leader, off);
@@ -108,7 +110,7 @@ static void send_a_newer_snapshot(struct rig *leader, unsigned off)
     rig_answer_gets(leader);
 }
 
-/* What the receiver makes of it. */
+/* Delivers the InstallSnapshot to a follower, and returns whether the follower can continue from it. */
 static bool install_is_usable(struct rig *leader)
 {
     struct rig follower;
@@ -138,7 +140,7 @@ static void guard_09_snapshot_term_is_that_of_the_snapshot(void **state)
     send_a_newer_snapshot(&rig, RIG_OFF(9));
     install = &rig_newest(&rig, RAFT_INSTALL_SNAPSHOT)->install_snapshot;
     assert_int_equal(install->last_index, 12);
-    assert_int_equal(install->last_term, 1); /* that of the older one */
+    assert_int_equal(install->last_term, 1); /* the term of the older snapshot */
     assert_false(install_is_usable(&rig));
     rig_close(&rig);
 }
@@ -174,7 +176,7 @@ static void guard_09_nothing_goes_to_strangers_or_from_followers(void **state)
     rig_close(&rig);
 }
 
-/* ---- 12 ---- */
+/* ---- workaround 12 ---- */
 
 /* Follower 2 gets a snapshot while entries keep coming and a snapshot is due all the time. True: it has caught up within
  * five transfers. */
@@ -203,7 +205,7 @@ static bool catches_up(unsigned off, unsigned *transfers)
             rig_put_done(&follower);
         }
         rig_converse(&leader, &follower);
-        (void)snapshot_due(&leader); /* not a second after the end either */
+        (void)snapshot_due(&leader); /* still within a second of the transfer's end */
         leader.transfer_to = 0;
         caught_up = raft_last_index(&follower.raft) == raft_last_index(&leader.raft);
     }
@@ -239,7 +241,7 @@ static void guard_12_snapshot_waits_for_a_member_that_needs_the_entries(void **s
     struct rig rig;
     open_with_lagging(&rig, 0);
     assert_false(snapshot_due(&rig));
-    rig_acknowledge(&rig, 2, 14); /* the rest is within what stays behind a snapshot */
+    rig_acknowledge(&rig, 2, 14); /* the remaining entries are within the trailing log */
     assert_true(snapshot_due(&rig));
     rig_close(&rig);
 
@@ -247,7 +249,7 @@ static void guard_12_snapshot_waits_for_a_member_that_needs_the_entries(void **s
     assert_true(snapshot_due(&rig));
     rig_reject(&rig, 2, raft_last_index(&rig.raft), 10);
     rig_tick(&rig, 60);
-    assert_true(rig.gets_total > 0); /* six entries would have done */
+    assert_true(rig.gets_total > 0); /* a snapshot is sent, although six entries would have sufficed */
     rig_close(&rig);
 }
 
@@ -273,7 +275,7 @@ static void guard_12_snapshot_does_not_wait_in_vain(void **state)
     rig_close(&rig);
 }
 
-/* ---- 18 ---- */
+/* ---- workaround 18 ---- */
 
 /* Commits five entries, one per heartbeat, while follower 2 is silent. Returns how many entries were sent to it. */
 static unsigned send_to_silent_follower(struct rig *leader, unsigned off)

@@ -1,5 +1,5 @@
-/* The guards around the state machine and the log on the disk: 11, 13, 14 and 15, and the check that the packaged library
- * is the one that all of them are about. */
+/* The workarounds of docs/internals/libraft.md that concern the state machine and the stored log (11, 13, 14, 15 and
+ * 17), and the check that the installed libraft is the version that they were written for. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -11,14 +11,15 @@
 
 #include "guards_rig.h"
 
-/* ---- 11 ---- */
+/* ---- workaround 11 ---- */
 
 static void want_snapshot(struct rig *rig)
 {
     raft_set_snapshot_threshold(&rig->raft, 1);
 }
 
-/* A restarted follower whose log holds two changes (3 and 5), and hears at once that both are committed. */
+/* A restarted follower has configuration changes at indexes 3 and 5, and learns from one message that both
+ * committed. */
 static void hear_of_two_commits(struct rig *rig, unsigned off)
 {
     rig_open(rig, 1, off);
@@ -45,7 +46,7 @@ static void guard_11_busy_while_a_change_is_uncommitted(void **state)
     assert_string_equal(rig_snapshot_members(&rig.put), "vvvs");
     rig_close(&rig);
 
-    /* libraft asks between the two: the snapshot is of 6 and lacks the change at 5. */
+    /* Without the workaround, libraft takes a snapshot at index 6 that lacks the configuration change at 5. */
     hear_of_two_commits(&rig, RIG_OFF(11));
     assert_int_equal(rig.put.configuration_index, 3);
     assert_string_equal(rig_snapshot_members(&rig.put), "vvvp");
@@ -71,12 +72,12 @@ static void guard_11_busy_while_applied_is_not_the_commit_index(void **state)
 {
     (void)state;
     struct rig rig;
-    open_follower(&rig, RIG_OFF(5)); /* what would lower the commit index */
+    open_follower(&rig, RIG_OFF(5)); /* without workaround 5, the commit index can decrease */
     rig_receive_append(&rig, (struct rig_append_entries){.from = 2, .term = 2, .prev = 3, .prev_term = 2, .commit = 6});
     assert_int_equal(rig.raft.commit_index, 3);
     want_snapshot(&rig);
     rig_tick(&rig, 10);
-    assert_false(rig.has_put); /* without 11: see guard 5 */
+    assert_false(rig.has_put); /* the tests of workaround 5 show the result without 11 */
     rig_close(&rig);
 }
 
@@ -132,8 +133,8 @@ static void guard_17_nothing_unstored_is_applied_while_a_snapshot_waits(void **s
     assert_false(snapshot_is_taken_under_load(RIG_OFF(17)));
 }
 
-/* After a restart libraft takes the last but one change for committed. A new leader replaces the last one, and knows of
- * commits up to 2 only. */
+/* After a restart, libraft assumes that the second newest configuration change is committed. A new leader then
+ * overwrites the newest change, and announces a commit index of only 2. */
 static void replace_the_last_change(struct rig *rig, unsigned off)
 {
     const struct rig_item item = {3, 5, NULL};
@@ -166,11 +167,11 @@ static void guard_11_busy_until_the_newest_change_is_applied(void **state)
 
     replace_the_last_change(&rig, RIG_OFF(11));
     assert_int_equal(rig.put.index, 2);
-    assert_int_equal(rig.put.configuration_index, 3); /* of an entry behind the snapshot */
+    assert_int_equal(rig.put.configuration_index, 3); /* an index beyond the snapshot's own */
     rig_close(&rig);
 }
 
-/* ---- 13 ---- */
+/* ---- workaround 13 ---- */
 
 /* The log on the disk is one entry ahead of what libraft counts. */
 static void append_with_a_skew(struct rig *rig, unsigned off)
@@ -196,7 +197,7 @@ static void guard_13_append_index_of_libraft_and_disk_are_equal(void **state)
     rig_close(&rig);
 }
 
-/* ---- 15 ---- */
+/* ---- workaround 15 ---- */
 
 /* A crash can leave an installed snapshot beside the log that it replaces. */
 static void open_with_short_log(struct rig *rig, unsigned off)
@@ -239,7 +240,7 @@ static void guard_15_log_that_ends_before_the_snapshot_is_dropped(void **state)
 
     open_with_short_log(&rig, RIG_OFF(15));
     assert_int_equal(rig.raft.commit_index, 10);
-    assert_int_equal(raft_last_index(&rig.raft), 8); /* entry 11 would be the ninth in its eyes */
+    assert_int_equal(raft_last_index(&rig.raft), 8); /* libraft would store entry 11 at index 9 */
     rig_close(&rig);
     assert_int_equal(rig_death_of(short_log_unguarded), SIGSEGV);
 }
@@ -266,7 +267,7 @@ static void guard_15_log_with_another_term_at_the_snapshot_is_dropped(void **sta
     assert_int_equal(raft_last_index(&rig.raft), 11);
     rig_close(&rig);
 
-    /* What the snapshot has overruled is still there, and nothing of the leader can be compared with it. */
+    /* Without the workaround, the stale log survives, and the leader's entries can't be matched against it. */
     open_with_other_term(&rig, RIG_OFF(15));
     assert_int_equal(raft_last_index(&rig.raft), 12);
     assert_non_null(rig.fatal);
@@ -290,14 +291,15 @@ static void guard_15_log_that_agrees_is_kept(void **state)
     rig_close(&rig);
 }
 
-/* ---- 14 ---- */
+/* ---- workaround 14 ---- */
 
 struct divergence {
     uint64_t leader, standby; /* what each applied at the same index */
-    raft_term term;           /* of the restarted leader */
+    raft_term term;           /* the restarted leader's term */
 };
 
-/* The only voter crashes before an entry is on its disk, which its standby has already, restarts and writes another. */
+/* The only voter crashes after sending an entry to its standby, but before storing it. The voter then restarts, and
+ * writes another entry at that index. */
 static struct divergence restart_the_only_voter(unsigned off)
 {
     struct rig leader;
@@ -378,7 +380,7 @@ static void guard_14_only_the_newest_configuration_counts(void **state)
     assert_false(is_sole_voter("sv", NULL));
     assert_true(is_sole_voter(NULL, "vs"));
     assert_false(is_sole_voter(NULL, "vv"));
-    assert_false(is_sole_voter("vv", "v")); /* the log's is newer */
+    assert_false(is_sole_voter("vv", "v")); /* the configuration in the log overrides the snapshot's */
 }
 
 /* ---- the version ---- */
@@ -391,14 +393,14 @@ static void version_check_knows_the_layout(void **state)
     assert_int_equal(RAFT_VERSION_NUMBER, 2201);
     rig_found(&rig, "vvv");
     rig_start(&rig);
-    assert_false(guards_layout_known(&rig.raft)); /* fields that are not what they must be before raft_start */
+    assert_false(guards_layout_known(&rig.raft)); /* raft_start has changed the fields that are checked */
     rig_crash(&rig);
     struct raft fresh;
     assert_int_equal(raft_init(&fresh, &rig.io, &rig.fsm, 1, "n1"), 0);
     struct raft before = fresh;
     assert_true(guards_layout_known(&fresh));
     assert_memory_equal(&before, &fresh, sizeof fresh);
-    fresh.trail.offset = 1; /* as if something else were there */
+    fresh.trail.offset = 1; /* simulates another struct layout */
     assert_false(guards_layout_known(&fresh));
     fresh.trail.offset = 0;
     raft_close(&fresh, NULL);

@@ -1,4 +1,5 @@
-/* The guards on receiving that are about installs and votes, 6, 7 and 16, and the one on sending refused votes, 10. */
+/* Workarounds of docs/internals/libraft.md: 6, 7 and 16, for received snapshots and votes, and 10, for refused
+ * votes. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -26,7 +27,7 @@ static void open_follower(struct rig *rig, unsigned off)
 static const struct rig_install at_50 = {.from = 2, .term = 2, .index = 50, .index_term = 2, .members = "vvv"};
 static const struct rig_install at_60 = {.from = 2, .term = 2, .index = 60, .index_term = 2, .members = "vvv"};
 
-/* ---- 6 ---- */
+/* ---- workaround 6 ---- */
 
 static void guard_06_second_install_is_dropped(void **state)
 {
@@ -52,7 +53,7 @@ static void install_twice_unguarded(void)
     long before = rig_blocks();
     rig_receive_install(&rig, at_60);
     if (rig_blocks() > before) {
-        (void)raise(SIGUSR1); /* libraft has forgotten the second one's memory */
+        (void)raise(SIGUSR1); /* libraft has leaked the second snapshot */
     }
 }
 
@@ -134,10 +135,11 @@ static void guard_06_held_install_ends_with_its_stream(void **state)
     rig_close(&rig);
 }
 
-/* ---- 7 ---- */
+/* ---- workaround 7 ---- */
 
-/* The term of a follower in term 2 after a late answer to a pre-vote of a past candidacy. The word that libraft takes for
- * "is in a pre-vote" is then the second byte of the address of the leader's address, which `byte` chooses. */
+/* Returns the term of a follower in term 2 after a late pre-vote response from an earlier candidacy. libraft reads the
+ * wrong union member, so its `in_pre_vote` flag is the second byte of the pointer to the leader's address. `byte` sets
+ * that byte. */
 static raft_term term_after_late_pre_vote(unsigned off, size_t byte)
 {
     struct rig rig;
@@ -164,7 +166,7 @@ static void guard_07_late_votes_change_nothing(void **state)
     (void)state;
     assert_int_equal(term_after_late_pre_vote(0, 0), 2);
     assert_int_equal(term_after_late_pre_vote(0, 1), 2);
-    /* Where malloc put a text decides whether a living leader is deposed. */
+    /* Without the workaround, the address that malloc returned decides whether a healthy leader is deposed. */
     assert_int_equal(term_after_late_pre_vote(RIG_OFF(7), 0), 7);
     assert_int_equal(term_after_late_pre_vote(RIG_OFF(7), 1), 2);
 }
@@ -179,7 +181,7 @@ static void guard_07_votes_reach_a_candidate(void **state)
     rig_close(&rig);
 }
 
-/* ---- 10 ---- */
+/* ---- workaround 10 ---- */
 
 /* Lets two members talk for `ms`, until one of them leads. */
 static struct rig *find_leader(struct rig *a, struct rig *b, unsigned ms)
@@ -204,7 +206,8 @@ static struct rig *find_leader(struct rig *a, struct rig *b, unsigned ms)
     return NULL;
 }
 
-/* 1 has seen a later term, 2 has the longer log, 3 is gone. */
+/* Returns the elected leader, or 0, when server 1 has the higher term, server 2 the longer log, and server 3 is
+ * down. */
 static raft_id leader_of_a_split(unsigned off)
 {
     struct rig ahead;
@@ -232,9 +235,9 @@ static void guard_10_refused_pre_vote_tells_our_term(void **state)
     assert_int_equal(leader_of_a_split(RIG_OFF(10)), 0); /* both refuse each other for ever */
 }
 
-/* ---- 16 ---- */
+/* ---- workaround 16 ---- */
 
-/* Leader 1 and voter 2 promote standby 3 with raft_assign; the entry reaches 2, and commits, but not 3. Then 1 is gone. */
+/* Leader 1 promotes standby 3. The entry commits with voter 2, but never reaches 3. Then the leader crashes. */
 static void promote_and_crash(struct rig *voter, struct rig *standby, unsigned off)
 {
     struct rig leader;
@@ -276,7 +279,8 @@ static raft_id leader_after_promotion(unsigned off)
         rig_converse(&voter, &standby);
         assert_string_equal(rig_members(&standby.raft.configuration), "vvv");
     } else {
-        assert_string_equal(rig_members(&standby.raft.configuration), "vvs"); /* the own role is put back each time */
+        /* The standby's own role is restored after each vote. */
+        assert_string_equal(rig_members(&standby.raft.configuration), "vvs");
     }
     rig_close(&voter);
     rig_close(&standby);
@@ -320,7 +324,7 @@ static void guard_16_standby_keeps_a_leader_that_it_hears(void **state)
     rig_tick(&rig, RIG_ELECTION_MS - 10);
     assert_false(is_granted(&rig, 2));
     assert_int_equal(rig.raft.follower_state.current_leader.id, 1);
-    assert_true(is_granted(&rig, 1)); /* who asks doesn't lead */
+    assert_true(is_granted(&rig, 1)); /* the leader itself is campaigning, so it no longer leads */
     rig_receive_append(&rig, heartbeat);
     rig_tick(&rig, RIG_ELECTION_MS);
     assert_true(is_granted(&rig, 2));

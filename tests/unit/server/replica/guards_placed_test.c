@@ -1,5 +1,5 @@
-/* That the guards stand where they must: every message of a running member passes them in both directions, and storage,
- * snapshots and start ask them. What each guard does is tested around libraft alone. */
+/* Checks that the libraft workarounds (guards) are wired into the replica: for received and sent messages, storage,
+ * snapshots and startup. Other guards_* tests check each workaround's logic on libraft alone. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -50,7 +50,7 @@ static void propose_until_snapshot(struct cluster *cluster, struct node *leader)
     cluster_wait(cluster, 5000, has_taken, leader, "a snapshot");
 }
 
-/* Guard 1 sees what arrives; its correction of the reply sees what leaves. */
+/* Workaround 1 acts in both directions: it inspects a received message, and corrects the response. */
 static void placed_received_and_sent_messages_pass_the_guards(void **state)
 {
     (void)state;
@@ -68,7 +68,7 @@ static void placed_received_and_sent_messages_pass_the_guards(void **state)
     close_members(&cluster);
 }
 
-/* Guard 10, on the way out. */
+/* Workaround 10 acts on sent messages. */
 static void placed_refused_pre_votes_carry_our_term(void **state)
 {
     (void)state;
@@ -84,14 +84,15 @@ static void placed_refused_pre_votes_carry_our_term(void **state)
     close_members(&cluster);
 }
 
-/* ---- 6: an install that arrives while a snapshot is taken ---- */
+/* ---- workaround 6: an install that arrives while a snapshot is taken ---- */
 
 static bool holds(void *arg)
 {
     return is_running(arg) && ((struct node *)arg)->replica->guards.has_held;
 }
 
-/* A member that was away, in libraft's eyes busy with a snapshot of its own, has been sent one and holds it. */
+/* Returns a member that was down and has been sent a snapshot. Workaround 6 holds the install back, because libraft
+ * believes that the member is taking a snapshot of its own. */
 static struct node *hold_an_install(struct cluster *cluster, uint64_t seed)
 {
     struct node *leader = open_members(cluster, 3, seed, true);
@@ -140,11 +141,11 @@ static void placed_held_install_ends_with_its_stream(void **state)
     assert_int_equal(watch_of(away)->installs_heard, 0);
     away->replica->raft.legacy.snapshot_taking = false;
     node_start(leader);
-    cluster_wait_applied(&cluster, away, cluster_wait_leader(&cluster)->applied); /* from another one */
+    cluster_wait_applied(&cluster, away, cluster_wait_leader(&cluster)->applied); /* by a new transfer */
     close_members(&cluster);
 }
 
-/* ---- 9 and 12: transfers ---- */
+/* ---- workarounds 9 and 12: transfers ---- */
 
 static bool receives(void *arg)
 {
@@ -162,7 +163,7 @@ static unsigned transfers_begun(const struct node *leader, uint64_t to)
     return n;
 }
 
-/* While chunks can't pass libraft asks for the snapshot again at each heartbeat: one transfer is offered. */
+/* While the chunks are delayed, libraft requests the snapshot again at each heartbeat. Only one transfer may start. */
 static void placed_one_transfer_to_a_member_and_no_snapshot_meanwhile(void **state)
 {
     (void)state;
@@ -181,7 +182,7 @@ static void placed_one_transfer_to_a_member_and_no_snapshot_meanwhile(void **sta
     sim_network_heal(&cluster.world);
     cluster_wait(&cluster, 10000, has_installed, away, "the install");
     cluster_run(&cluster, 100);
-    assert_non_null(guards_snapshot_busy(&leader->replica->guards)); /* and a second after the end */
+    assert_non_null(guards_snapshot_busy(&leader->replica->guards)); /* still busy for a second after the transfer */
     cluster_run(&cluster, 1500);
     assert_null(guards_snapshot_busy(&leader->replica->guards));
     close_members(&cluster);
@@ -201,12 +202,12 @@ static void placed_snapshot_waits_for_a_lagging_member_that_is_reachable(void **
     node_kill(slow, SIM_KILLED);
     watch_propose(&cluster, leader, 1);
     cluster_run(&cluster, 500);
-    assert_null(guards_snapshot_busy(&leader->replica->guards)); /* who is away gets a snapshot */
+    assert_null(guards_snapshot_busy(&leader->replica->guards)); /* a member that is down doesn't delay compaction */
     leader->replica->guards.trailing = leader->replica->raft.legacy.snapshot_trailing;
     close_members(&cluster);
 }
 
-/* ---- 11, 13, 14, 15 ---- */
+/* ---- workarounds 11, 13, 14 and 15 ---- */
 
 static void placed_snapshot_asks_the_guards(void **state)
 {
@@ -217,7 +218,7 @@ static void placed_snapshot_asks_the_guards(void **state)
     struct raft_buffer *bufs;
     unsigned n;
     watch_propose(&cluster, leader, 1);
-    cluster_run(&cluster, 500); /* it is on the disk, too */
+    cluster_run(&cluster, 500); /* until the entry is stored */
     assert_null(guards_snapshot_busy(&leader->replica->guards));
     raft->configuration_uncommitted_index = 1;
     assert_int_equal(watch_of(leader)->fsm.snapshot(raft->fsm, &bufs, &n), RAFT_BUSY);
@@ -241,7 +242,7 @@ static void placed_append_checks_the_index(void **state)
     const struct raft_entry entry = {
         .term = raft->current_term, .type = RAFT_COMMAND, .buf = {.base = &payload, .len = sizeof payload}};
     struct raft_io_append request;
-    /* libraft doesn't count this one. */
+    /* This append bypasses libraft, so libraft's last index and the disk's differ. */
     assert_int_equal(watch_of(leader)->io.append(raft->io, &request, &entry, 1, append_done), 0);
     assert_true(leader->replica->dead);
     assert_string_not_equal(leader->complaint, "");
@@ -274,7 +275,7 @@ static void placed_load_drops_a_log_that_contradicts_the_snapshot(void **state)
     for (unsigned i = 0; i < 3; i++) {
         node_kill(&cluster.nodes[i], SIM_POWER_LOSS);
     }
-    watch_shorten_log(true); /* storage finds such a log itself; here it lets one through */
+    watch_shorten_log(true); /* storage normally drops such a log itself */
     node_start(leader);
     cluster_wait(&cluster, 1000, is_running, leader, "the restart");
     watch_shorten_log(false);

@@ -1,5 +1,5 @@
-/* The guards on receiving that are about the log and the members: 1 to 5. Each test runs one schedule twice: with all
- * guards the right thing happens; with the guard off libraft shows the defect that it stands for. */
+/* Workarounds 1 to 5 of docs/internals/libraft.md, for received entries and configurations. Each test runs one sequence
+ * of events twice: with the workaround, and without it to show libraft's defect. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -27,7 +27,7 @@ static void open_follower(struct rig *rig, unsigned off)
     rig_drop(rig, 0);
 }
 
-/* The same with a snapshot at 5 in place of the entries. */
+/* Like open_follower, but with a snapshot at index 5 in place of the entries. */
 static void open_behind_snapshot(struct rig *rig, unsigned off)
 {
     rig_open(rig, 1, off);
@@ -38,7 +38,7 @@ static void open_behind_snapshot(struct rig *rig, unsigned off)
     rig_start(rig);
 }
 
-/* ---- 1 ---- */
+/* ---- workaround 1 ---- */
 
 static void guard_01_stale_install_snapshot_gets_no_reply(void **state)
 {
@@ -54,7 +54,7 @@ static void guard_01_stale_install_snapshot_gets_no_reply(void **state)
 
     open_follower(&rig, RIG_OFF(1));
     rig_receive_install(&rig, stale);
-    /* A success, with an index that nobody has set. */
+    /* Without the workaround, libraft reports success, with an uninitialized index. */
     assert_int_equal(rig_newest(&rig, RAFT_APPEND_ENTRIES_RESULT)->append_entries_result.rejected, 0);
     assert_int_equal(rig.raft.trail.snapshot.index, 0);
     rig_close(&rig);
@@ -110,7 +110,7 @@ static void guard_01_looks_again_when_a_held_install_is_delivered(void **state)
     rig_close(&rig);
 }
 
-/* ---- 2 ---- */
+/* ---- workaround 2 ---- */
 
 static void receive_from_the_beginning(struct rig *rig, unsigned off)
 {
@@ -161,7 +161,7 @@ static void guard_02_probe_below_the_snapshot_is_answered_with_it(void **state)
     struct raft_append_entries_result with = reply_to_old_probe(0, 1);
     assert_int_equal(with.rejected, 0);
     assert_int_equal(with.last_log_index, 5);
-    /* The leader has all that we need, and is led away from it. */
+    /* Without the workaround, the follower rejects the probe, and sends the leader further back in the log. */
     struct raft_append_entries_result without = reply_to_old_probe(RIG_OFF(2), 1);
     assert_int_equal(without.rejected, 3);
     assert_int_equal(without.last_log_index, 2);
@@ -187,7 +187,7 @@ static void guard_02_another_term_at_the_snapshot_ends_the_process(void **state)
     rig_close(&rig);
 }
 
-/* ---- 3 and 4: changes of the members, made by a leader with raft_add and raft_assign ---- */
+/* ---- workarounds 3 and 4: changes of the members, made by a leader with raft_add and raft_assign ---- */
 
 /* Leader 1 and follower 2, which together are a quorum; voter 3 hears nothing. */
 static void open_pair(struct rig *leader, struct rig *follower, unsigned off)
@@ -202,7 +202,7 @@ static void open_pair(struct rig *leader, struct rig *follower, unsigned off)
     rig_elect(leader);
 }
 
-/* The follower hears of a command and of the change behind it in one message. */
+/* The follower receives a command and the configuration change after it in one message. */
 static void hear_of_late_change(struct rig *leader, struct rig *follower, unsigned off)
 {
     open_pair(leader, follower, off);
@@ -248,8 +248,8 @@ static void guard_03_without_it_the_change_is_forgotten_at_the_next_restart(void
     (void)state;
     struct rig leader;
     struct rig follower;
-    hear_of_late_change(&leader, &follower, RIG_OFF(3) | RIG_OFF(11));  /* 11 would never take a snapshot again */
-    assert_int_equal(follower.raft.configuration_uncommitted_index, 2); /* a command's */
+    hear_of_late_change(&leader, &follower, RIG_OFF(3) | RIG_OFF(11));  /* workaround 11 would block all snapshots */
+    assert_int_equal(follower.raft.configuration_uncommitted_index, 2); /* wrong: index 2 is the command */
     assert_int_equal(follower.raft.configuration_committed_index, 1);
     raft_set_snapshot_threshold(&follower.raft, 1);
     rig_tick(&follower, 10);
@@ -261,8 +261,8 @@ static void guard_03_without_it_the_change_is_forgotten_at_the_next_restart(void
     rig_close(&leader);
 }
 
-/* The follower has the first change, and hears in one message that it is committed and of a second one. Then 3 leads,
- * which never had the second one. */
+/* The follower has the first configuration change. One message tells it that this change is committed, and brings a
+ * second one. Then server 3, which never had the second change, becomes the leader. */
 static void hear_of_two_changes(struct rig *follower, unsigned off)
 {
     struct rig leader;
@@ -295,9 +295,9 @@ static void guard_04_commit_first_keeps_the_change_before(void **state)
     rig_close(&follower);
 
     hear_of_two_changes(&follower, RIG_OFF(4));
-    assert_int_equal(follower.raft.last_applied, 2); /* it is applied, … */
+    assert_int_equal(follower.raft.last_applied, 2); /* the first change was applied */
     assert_int_equal(follower.raft.configuration_committed_index, 1);
-    assert_string_equal(rig_members(&follower.raft.configuration), "vvv"); /* … and forgotten */
+    assert_string_equal(rig_members(&follower.raft.configuration), "vvv"); /* but is lost */
     rig_close(&follower);
 }
 
@@ -317,7 +317,7 @@ static void guard_04_commits_the_uncommitted_change_itself(void **state)
     rig_close(&rig);
 }
 
-/* ---- 5 ---- */
+/* ---- workaround 5 ---- */
 
 static raft_index commit_after_an_old_probe(struct rig *rig, unsigned off)
 {
@@ -335,7 +335,7 @@ static void guard_05_clamp_commit_index_never_falls(void **state)
     assert_int_equal(commit_after_an_old_probe(&rig, RIG_OFF(5)), 3);
     rig_close(&rig);
 
-    /* What it leads to: a snapshot that says 3 and holds what was applied up to 5. */
+    /* The consequence: a snapshot that is labelled with index 3, but holds the state at index 5. */
     (void)commit_after_an_old_probe(&rig, RIG_OFF(5) | RIG_OFF(11));
     raft_set_snapshot_threshold(&rig.raft, 1);
     rig_tick(&rig, 10);
@@ -358,7 +358,7 @@ static void asserted_only_malformed_append_entries_is_dropped(void **state)
         {2, 3, 0, 2, 5, &item, 1},       /* a term without an index */
         {2, 3, 5, 4, 5, &item, 1},       /* prev of a later term than the message's */
         {2, 3, 5, 2, 5, &no_term, 1},    /* an entry without a term */
-        {2, 3, 5, 2, 5, &later_term, 1}, /* … of a later one than the message's */
+        {2, 3, 5, 2, 5, &later_term, 1}, /* an entry with a later term than the message's */
         {2, 3, 5, 2, 5, falling, 2},     /* terms that fall */
         {2, 3, UINT64_MAX, 2, 5, &item, 1},
     };

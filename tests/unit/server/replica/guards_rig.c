@@ -1,4 +1,4 @@
-/* libraft's disk, network and state machine, and a rig's life. */
+/* The rig's fake disk, network and state machine for libraft, and the rig's start and stop. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -11,7 +11,7 @@
 #include "base/slice.h"
 #include "guards_rig_inside.h"
 
-/* ---- what the guards ask ---- */
+/* ---- callbacks of the guards ---- */
 
 static void world_deliver(void *arg, struct raft_message *message)
 {
@@ -49,7 +49,7 @@ static void world_fatal(void *arg, const char *sentence)
     rig->fatal = sentence;
 }
 
-/* ---- raft_io: life ---- */
+/* ---- raft_io: start and stop ---- */
 
 static int io_init(struct raft_io *io, raft_id id, const char *address)
 {
@@ -330,7 +330,7 @@ static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
     return 0;
 }
 
-/* ---- life ---- */
+/* ---- start and stop ---- */
 
 static void rig_configure(struct rig *rig)
 {
@@ -355,7 +355,7 @@ static void rig_configure(struct rig *rig)
     raft_set_capacity_threshold(&rig->raft, 0);
 }
 
-/* After every entry into libraft. */
+/* Must be called after every call into libraft. */
 void rig_settle(struct rig *rig)
 {
     for (unsigned i = 0; i < rig->n_sends; i++) {

@@ -1,11 +1,11 @@
-/* guards_rig: the packaged libraft with the guards around it, and everything else in the test's hands.
+/* guards_rig: the packaged libraft with the server's workarounds (guards), and with all I/O controlled by the test.
  *
- * A rig is one server: a struct raft, a disk in memory that finishes a write when it is told to, a clock that stands still
- * between ticks, and letters that wait until the test passes or drops them. What a rig does between libraft and the
- * guards is what raft_io.c does, in the same order; the guards are those of the server. Each guard can be switched off.
+ * A rig is one Raft server: a struct raft, an in-memory disk that completes writes on request, a clock that moves only
+ * in rig_tick, and outgoing messages ("letters") that wait until the test passes or drops them. The rig calls libraft
+ * and the guards in the same order as raft_io.c. Each guard can be switched off.
  *
- * Members are named by a text, one letter for each id from 1 on: "vvs" are voters 1 and 2 and the standby 3 ("p": spare,
- * ".": nobody). Commands carry a number. */
+ * A configuration is a string with one character per id, starting at 1: "v" for a voter, "s" for a standby, "p" for a
+ * spare and "." for no member. Each command carries a number. */
 #ifndef BATON_TESTS_REPLICA_GUARDS_RIG_H
 #define BATON_TESTS_REPLICA_GUARDS_RIG_H
 
@@ -48,7 +48,7 @@ struct rig_snapshot {
     struct rig_state state;
 };
 
-struct rig_disk { /* what a crash leaves */
+struct rig_disk { /* the state that survives a crash */
     raft_term term;
     raft_id vote;
     raft_index first; /* index of entries[0] */
@@ -87,7 +87,7 @@ struct rig {
     raft_io_recv_cb recv;
     raft_io_close_cb close;
     raft_index next_index;
-    raft_index skew; /* of the disk's next index: a mistake */
+    raft_index skew; /* added to the disk's next index, to inject a mismatch */
     struct rig_append *appends[RIG_REQUESTS];
     unsigned n_appends;
     struct raft_io_send *sends[RIG_LETTERS];
@@ -108,10 +108,10 @@ struct rig {
 
     struct rig_state state; /* of the state machine */
     uint64_t values[RIG_ENTRIES];
-    const char *fatal; /* what guards complained about */
+    const char *fatal; /* the fatal error that the guards reported */
 
-    /* What the guards ask about. */
-    raft_id transfer_to; /* a snapshot goes there, or went a moment ago; 0: none */
+    /* Values that the guards' callbacks return. */
+    raft_id transfer_to; /* the receiver of a running or just finished snapshot transfer; 0: none */
     raft_id unreachable;
     uint64_t log_bytes;
 
@@ -124,7 +124,7 @@ struct rig {
 void rig_open(struct rig *rig, raft_id id, unsigned off); /* an empty disk */
 void rig_found(struct rig *rig, const char *members);     /* term 1, entry 1 */
 void rig_disk_entry(struct rig *rig, struct rig_item item);
-/* A snapshot; the log on the disk stays as it is (rig_disk_cut drops what is below `first`). */
+/* Stores a snapshot, and leaves the log unchanged. rig_disk_cut drops the entries below `first`. */
 void rig_disk_snapshot(struct rig *rig, raft_index index, raft_term term, const char *members);
 void rig_disk_cut(struct rig *rig, raft_index first);
 
@@ -134,14 +134,14 @@ void rig_close(struct rig *rig);
 
 /* ---- time, disk, network ---- */
 void rig_tick(struct rig *rig, unsigned ms); /* in steps of 10 ms */
-void rig_persist(struct rig *rig);           /* all appends that are under way */
+void rig_persist(struct rig *rig);           /* completes all pending appends */
 void rig_put_done(struct rig *rig);
 void rig_answer_gets(struct rig *rig);
-void rig_pass(struct rig *from, struct rig *to); /* all letters to that one, oldest first */
-void rig_drop(struct rig *rig, raft_id to);      /* 0: to anybody */
-/* Letters of that type that wait. */
+void rig_pass(struct rig *from, struct rig *to); /* delivers all letters for `to`, oldest first */
+void rig_drop(struct rig *rig, raft_id to);      /* drops the letters for `to`; 0: all letters */
+/* Returns the number of waiting letters of this type. */
 unsigned rig_count(const struct rig *rig, enum raft_message_type type);
-/* The newest one. Fails the test when there is none. */
+/* Returns the newest waiting letter of this type. Fails the test if there is none. */
 const struct raft_message *rig_newest(const struct rig *rig, enum raft_message_type type);
 
 /* ---- messages made by the test ---- */
@@ -166,19 +166,19 @@ void rig_receive_install(struct rig *rig, struct rig_install install);
 void rig_receive(struct rig *rig, raft_id from, struct raft_message message); /* without a payload */
 
 /* ---- what servers do ---- */
-void rig_elect(struct rig *rig); /* by votes of 2 (and 3) that the test makes up; heartbeats wait as letters */
+void rig_elect(struct rig *rig); /* wins an election with faked votes; its heartbeats remain as letters */
 void rig_apply(struct rig *rig, uint64_t value);
 void rig_add(struct rig *rig, raft_id id);
 void rig_assign(struct rig *rig, raft_id id, int role);
-/* A follower's answers that the test makes up. */
+/* Fake a follower's response to AppendEntries. */
 void rig_acknowledge(struct rig *leader, raft_id from, raft_index index);
 void rig_reject(struct rig *leader, raft_id from, raft_index rejected, raft_index last);
-/* Passes everything in both directions, writing what is to be written, until both are quiet. */
+/* Delivers letters in both directions and completes disk writes, until both rigs are idle. */
 void rig_converse(struct rig *a, struct rig *b);
 
-/* "vvs", of a configuration. Valid until the next call. */
+/* Returns a configuration as a string such as "vvs", which is valid until the next call. */
 const char *rig_members(const struct raft_configuration *configuration);
-/* … of the bytes in a snapshot. */
+/* Like rig_members, for the encoded configuration in a snapshot. */
 const char *rig_snapshot_members(const struct rig_snapshot *snapshot);
 
 /* Calls `run` in a child process, in which an access beyond a block of libraft's memory raises SIGSEGV. `run` must open

@@ -1,4 +1,4 @@
-/* guards_rig_inside: what the rig's files know of each other. */
+/* guards_rig_inside: declarations shared by the guards_rig*.c files. */
 #ifndef BATON_TESTS_REPLICA_GUARDS_RIG_INSIDE_H
 #define BATON_TESTS_REPLICA_GUARDS_RIG_INSIDE_H
 
@@ -16,6 +16,6 @@ struct raft_snapshot *rig_snapshot_new(const struct rig_snapshot *from);
 /* Gives the message entries of its own, all payloads in one batch. */
 void rig_copy_entries(struct raft_append_entries *append);
 void rig_append_free(struct rig_append *append);
-void rig_settle(struct rig *rig); /* after every entry into libraft */
+void rig_settle(struct rig *rig); /* call after every call into libraft */
 
 #endif

@@ -1,4 +1,4 @@
-/* What a rig is made of: libraft's memory (counted), configurations, entries, and the disk before the first start. */
+/* Parts of the rig: a counting allocator for libraft, configurations, entries, and the disk's initial contents. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -139,7 +139,7 @@ int rig_death_of(void (*run)(void))
         (void)setrlimit(RLIMIT_CORE, &no_core);
         const int signals[] = {SIGSEGV, SIGBUS, SIGABRT, SIGILL, SIGFPE};
         for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++) {
-            (void)signal(signals[i], SIG_DFL); /* the test framework's and the sanitizer's would turn it into an exit */
+            (void)signal(signals[i], SIG_DFL); /* the handlers of cmocka and the sanitizer would hide the signal */
         }
         has_guard_pages = true;
         run();

@@ -1,4 +1,4 @@
-/* Time, letters, and what servers say and do. */
+/* The rig's clock, message delivery, and Raft actions such as elections and proposals. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* docs/internals/libraft.md, "Settings": what libraft is told before it starts, and what that does. */
+/* Tests for "Settings" in docs/internals/libraft.md: the options set before raft_start, and their effects. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -165,7 +165,7 @@ static void setting_threshold_one_snapshot_and_not_two(void **state)
     struct watch *watch = watch_of(leader);
     assert_int_equal(watch->raft->legacy.snapshot_threshold, 1u << 30);
     for (unsigned i = 0; i < 500 && watch->taken == 0; i++) {
-        struct ask asks[2]; /* the second one is proposed while the first one's step takes the snapshot */
+        struct ask asks[2]; /* the second is proposed while applying the first triggers the snapshot */
         char schedule[2][32];
         for (unsigned j = 0; j < 2; j++) {
             (void)snprintf(schedule[j], sizeof schedule[j], "threshold-%u-%u", i, j);
@@ -177,7 +177,7 @@ static void setting_threshold_one_snapshot_and_not_two(void **state)
     }
     assert_int_equal(watch->taken, 1);
     assert_int_equal(watch->raft->legacy.snapshot_threshold, 1u << 30);
-    watch_propose(&cluster, leader, 1); /* libraft asks at the end of the put, and entries have come since */
+    watch_propose(&cluster, leader, 1); /* libraft checks the threshold again when the snapshot is stored */
     cluster_wait(&cluster, 5000, is_not_putting, leader, "the snapshot's end");
     watch_propose(&cluster, leader, 3);
     cluster_run(&cluster, 100);
@@ -192,7 +192,7 @@ static void setting_threshold_is_asked_for_again_while_busy(void **state)
     struct node *leader = open_with_small_snapshots(&cluster, 107);
     struct watch *watch = watch_of(leader);
     struct node *slow = cluster_other(&cluster, leader);
-    slow->replica->raft.configuration_uncommitted_index = 1; /* guard 11 says busy */
+    slow->replica->raft.configuration_uncommitted_index = 1; /* makes workaround 11 return RAFT_BUSY */
     for (unsigned i = 0; i < 500 && watch_of(slow)->snapshots_asked == 0; i++) {
         watch_propose(&cluster, leader, 1);
         cluster_run(&cluster, 60);
@@ -240,7 +240,7 @@ static void setting_snapshot_is_due_by_the_bytes_of_segments(void **state)
     storage_figures(leader->storage, &figures);
     leader->replica->options.snapshot_log_bytes = figures.log_bytes_since_snapshot;
     cluster_run(&cluster, 200);
-    assert_int_equal(watch_of(leader)->snapshots_asked, 0); /* not more than that */
+    assert_int_equal(watch_of(leader)->snapshots_asked, 0); /* the log is at the limit, but not above it */
     leader->replica->options.snapshot_log_bytes--;
     cluster_run(&cluster, 200);
     assert_int_equal(watch_of(leader)->taken, 1);
@@ -269,7 +269,7 @@ static void setting_snapshot_is_not_due_before_half_its_size(void **state)
     }
     assert_int_equal(watch->taken, before + 1);
     assert_uint_in_range(figures.entry_bytes_since_snapshot, newest.size / 2 - 400,
-                         newest.size / 2); /* one entry before */
+                         newest.size / 2); /* within one entry */
     close_three(&cluster);
 }
 

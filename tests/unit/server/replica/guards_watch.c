@@ -14,7 +14,7 @@
 
 #define WATCHES 32u
 
-/* libraft's callbacks get nothing but their request: whose it is stands beside it. */
+/* libraft's callbacks receive only their request, so this record maps a request to its watch and original callback. */
 struct request {
     const void *key;
     struct watch *watch;

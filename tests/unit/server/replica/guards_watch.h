@@ -1,9 +1,9 @@
-/* guards_watch: stands between libraft and the replica while a cluster runs, and holds both to
+/* guards_watch: intercepts all calls between libraft and the replica in a running cluster, and checks them against
  * docs/internals/libraft.md.
  *
- * raft_start and the other calls of libraft are wrapped by the linker; raft_start puts a watching function in front of
- * each of struct raft_io's and struct raft_fsm's. Every breach of the contract is noted, and the first one fails the test
- * in watch_end. What can't be judged at once (how often, when, how many) is counted. */
+ * The linker wraps raft_start and libraft's other functions. The wrapper of raft_start also wraps each function of
+ * struct raft_io and struct raft_fsm. A breach of the contract is recorded, and fails the test in watch_end. Calls are
+ * also counted, so that tests can check their number and timing. */
 #ifndef BATON_TESTS_REPLICA_GUARDS_WATCH_H
 #define BATON_TESTS_REPLICA_GUARDS_WATCH_H
 
@@ -19,7 +19,7 @@ struct watch { /* one process's libraft */
     raft_io_tick_cb tick;
     raft_io_recv_cb recv;
     raft_io_close_cb close;
-    unsigned depth;       /* calls of libraft that run */
+    unsigned depth;       /* the nesting depth of calls into libraft */
     bool closing, closed; /* raft_close was called; its callback came */
     bool putting;
 
@@ -27,17 +27,17 @@ struct watch { /* one process's libraft */
     unsigned snapshots_asked, taken, installed, restored;
     unsigned installs_heard; /* InstallSnapshots that libraft got */
     unsigned canceled;       /* callbacks with RAFT_CANCELED */
-    unsigned gets_closing;   /* snapshot_gets answered with status 0 while closing, … */
-    unsigned sends_refused;  /* … and sends refused then */
-    unsigned most_entries;   /* in an AppendEntries that libraft sent */
+    unsigned gets_closing;   /* snapshot_get calls that succeeded while closing */
+    unsigned sends_refused;  /* sends that were refused while closing */
+    unsigned most_entries;   /* the most entries in one AppendEntries that libraft sent */
     raft_id transfer_to;
-    raft_index next_apply; /* what raft_last_applied + 1 was in the newest apply */
+    raft_index next_apply; /* raft_last_applied() + 1 during the latest apply */
     size_t loaded_entries, loaded_snapshots;
     bool pre_vote_at_start;
     unsigned election_ms_at_start, heartbeat_ms_at_start;
-    int next_proposal_fails;               /* raft_apply answers with this error, once; 0: it doesn't */
-    void (*at_close)(struct watch *watch); /* the test's; just before raft_close */
-    void *data;                            /* the test's */
+    int next_proposal_fails;               /* the next raft_apply returns this error; 0: none */
+    void (*at_close)(struct watch *watch); /* a test's hook, called just before raft_close */
+    void *data;                            /* for the test's use */
 };
 
 struct watch_frame { /* a Raft message that was given to a stream */
@@ -46,9 +46,9 @@ struct watch_frame { /* a Raft message that was given to a stream */
     enum frame_kind kind;
     size_t n_entries;
     bool pre_vote;
-    bool queued;                                  /* the stream took it */
-    struct frame_append_entries_result result;    /* of that kind */
-    struct frame_request_vote_result vote_result; /* of that kind */
+    bool queued;                                  /* the stream accepted the frame */
+    struct frame_append_entries_result result;    /* set for an AppendEntries result */
+    struct frame_request_vote_result vote_result; /* set for a RequestVote result */
 };
 
 void watch_begin(struct cluster *cluster); /* before any member is started */
@@ -61,10 +61,10 @@ void watch_shorten_log(bool on);
 
 size_t watch_frames(void);
 const struct watch_frame *watch_frame(size_t i); /* oldest first */
-/* The first one from `from` (0: any), not older than at_ns. NULL: none. */
+/* Returns the first frame of this kind that `from` (0: any member) sent at or after `at_ns`, or NULL. */
 const struct watch_frame *watch_find(enum frame_kind kind, uint64_t from, uint64_t at_ns);
 
-/* `n` locks with different names, one after the other; each is one entry at least. Fails unless all are granted. */
+/* Acquires `n` different locks in sequence, which writes at least `n` entries. Fails unless all are granted. */
 void watch_propose(struct cluster *cluster, struct node *node, unsigned n);
 struct node *watch_node(struct cluster *cluster, uint64_t id); /* the member that libraft knows under this id */
 uint64_t watch_id(const struct node *node);

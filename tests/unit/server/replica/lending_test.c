@@ -1,4 +1,5 @@
-/* The table, lent to a backup: snapshots wait for it, an install doesn't, and it is back before the replica has closed. */
+/* Lending the table's copy-on-write view to a backup. A local snapshot waits until the view is returned, the install of
+ * a received snapshot doesn't, and the replica closes only after the return. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -97,7 +98,7 @@ static void a_snapshot_waits_until_it_is_back(void **state)
     cluster_close(&cluster);
 }
 
-/* Who reads a backup slowly doesn't keep the log from the segments that a snapshot gives back. */
+/* On a full disk the log needs the segments that a snapshot frees, so a slow backup must not delay the snapshot. */
 static void on_a_full_disk_it_is_wanted_back_at_once(void **state)
 {
     (void)state;
@@ -111,12 +112,12 @@ static void on_a_full_disk_it_is_wanted_back_at_once(void **state)
     struct node *node = cluster_wait_leader(&cluster);
     ask_acquire(node, &held, "kept", "agent", 6000000);
     ask_wait(&cluster, &held);
-    cluster_run(&cluster, 3000); /* the second segment is there */
+    cluster_run(&cluster, 3000); /* until the second segment is allocated */
     borrow(&cluster, node, &loan);
     struct sim_disk *disk = node->sim->disk;
     sim_disk_set_capacity(disk, sim_disk_used(disk) + 65536 - 1);
     cluster_run(&cluster, 3000);
-    for (unsigned i = 0; i < 500; i++) { /* a block each: eight segments */
+    for (unsigned i = 0; i < 500; i++) { /* each renewal writes a block: eight segments in all */
         struct ask ask;
         ask_renew(node, &ask, "kept", held.token);
         ask_wait(&cluster, &ask);
@@ -137,7 +138,7 @@ static bool has_another_table(void *arg)
     return node->replica->table != node->replica->backup_view->table;
 }
 
-/* A member that is cut off while it lends, and is then sent a snapshot. */
+/* A member is cut off while a backup holds its view, and then receives a snapshot. */
 static void an_installed_snapshot_leaves_it_alone(void **state)
 {
     (void)state;

@@ -1,6 +1,5 @@
-/* Changes of the members under load: a member is demoted and promoted again and again while entries flow, snapshots are
- * taken and members die. Nobody's configuration may end up another than the others'. (The operations that change members
- * come with a later version; here libraft is called as they will.) */
+/* Membership changes under load: a member is repeatedly demoted and promoted while entries are written, snapshots are
+ * taken and members crash. All members must end with the same configuration. The test calls libraft directly. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -22,7 +21,7 @@ struct churn {
     unsigned changes;
 };
 
-/* The other role for the last member; false when it can't be changed now. */
+/* Toggles the last member's role. Returns false if the role can't be changed now. */
 static bool change_role(struct churn *churn, struct node *leader)
 {
     struct raft *raft = &leader->replica->raft;
@@ -80,7 +79,7 @@ static void churned_configurations_stay_equal(void **state)
         cluster.snapshot_trailing = 8;
         cluster_start_all(&cluster);
         struct churn churn = {.cluster = &cluster};
-        static struct ask asks[ROUNDS * 4]; /* each used once: a killed member never answers */
+        static struct ask asks[ROUNDS * 4]; /* never reused: a killed member leaves its requests pending */
         for (unsigned round = 0; round < ROUNDS; round++) {
             struct node *leader = cluster_wait_leader(&cluster);
             for (unsigned i = 0; i < 4; i++) {
@@ -170,7 +169,7 @@ static void encoded_configurations_are_checked_to_the_byte(void **state)
     assert_false(guards_configuration_valid(NULL, 0));
 }
 
-/* libraft refuses to decode such a one, and frees the entry that carries it twice. */
+/* libraft fails to decode a configuration with a duplicate member, and then frees its entry twice. */
 static void encoded_configurations_name_nobody_twice(void **state)
 {
     (void)state;
@@ -186,7 +185,7 @@ static void encoded_configurations_name_nobody_twice(void **state)
     assert_false(guards_configuration_valid(same_address, sizeof same_address));
 }
 
-/* Of a member that is being replaced. */
+/* A name appears twice while its member is being replaced. */
 static void encoded_configurations_may_give_a_name_twice(void **state)
 {
     (void)state;
@@ -222,8 +221,8 @@ static void expect_member(struct replica *replica, uint64_t id, const char *name
     }
 }
 
-/* An install may skip the entries between, so that the new one of a name comes with the old one's going; and whoever
- * leads may be wrong about names. */
+/* An installed snapshot can skip configurations, so a name can move to another id in one step. A leader may also send a
+ * configuration with unexpected names. */
 static void names_change_hands_in_one_step(void **state)
 {
     (void)state;
@@ -255,7 +254,7 @@ static void names_change_hands_in_one_step(void **state)
     members_sync(replica, &own);
     assert_int_equal(replica->members.n, 3);
     assert_null(member_by_id(replica, 7)->peer);
-    assert_null(member_by_id(replica, 1)->peer); /* whoever this node is, it knows itself */
+    assert_null(member_by_id(replica, 1)->peer); /* the node always keeps a record of itself */
     members_sync(replica, &replica->raft.configuration);
     assert_int_equal(replica->members.n, 3);
     assert_non_null(member_by_id(replica, 3)->peer);
@@ -265,8 +264,8 @@ static void names_change_hands_in_one_step(void **state)
     cluster_close(&cluster);
 }
 
-/* This node is no member any more, its name is, and with the others of a full configuration they are one more than that
- * has. */
+/* The configuration has LIMIT_MEMBERS members, and gives this node's name to another id. The node also keeps a record
+ * of itself, so it needs room for LIMIT_MEMBERS + 1. */
 static void full_configuration_with_this_name_under_another_id_fits(void **state)
 {
     (void)state;

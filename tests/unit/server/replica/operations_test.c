@@ -1,4 +1,5 @@
-/* Operations: packed by turns, passed on once, answered with the truth, or with "unknown" when nobody can know it. */
+/* Operations: those of one turn share an entry, and a follower forwards each at most once. The response is the real
+ * outcome, or "unknown" if the node can't determine it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -39,7 +40,7 @@ static bool crowd_is_answered(void *arg)
     return true;
 }
 
-/* `n` operations in one turn of `node`. */
+/* Submits `n` operations to `node` within one turn. */
 static void crowd_ask(struct crowd *crowd, struct cluster *cluster, struct node *node, size_t n)
 {
     *crowd = (struct crowd){.cluster = cluster, .asks = calloc(n, sizeof(struct ask)), .n = n};
@@ -181,7 +182,7 @@ static void frame_is_taken_once(void **state)
     frame.sequence += 5;
     frame.run_id[0] ^= 1;
     forward_take_operations(leader->replica, member_named(leader, follower), &frame);
-    assert_int_equal(operations->undecided, 1); /* of another process than the one at the other end */
+    assert_int_equal(operations->undecided, 1); /* a frame with the run id of another process */
     cluster_run(&cluster, 200);
     assert_int_equal(operations->undecided, 0);
     cluster_close(&cluster);
@@ -313,7 +314,7 @@ static bool another_leads(void *arg)
     return false;
 }
 
-/* The members got the entry and the leader never heard of it: the next leader commits it. */
+/* The followers stored the entry, but their acknowledgements never reached the leader. The next leader commits it. */
 static void entry_that_a_later_leader_commits_gets_its_true_answer(void **state)
 {
     (void)state;
@@ -343,7 +344,7 @@ static void entry_that_a_later_leader_commits_gets_its_true_answer(void **state)
     assert_true(truths > 5);
 }
 
-/* Nobody got the entry: its place is taken by another one. */
+/* No follower received the entry, so the next leader overwrites it. */
 static void entry_that_was_replaced_is_unknown_at_once(void **state)
 {
     (void)state;
@@ -376,7 +377,7 @@ static void undecided_entry_is_unknown_when_its_time_is_over(void **state)
     block(&cluster, leader, true, true);
     uint64_t begin_ms = cluster_now_ms(&cluster);
     ask_wait(&cluster, &ask);
-    if (ask.status != OPERATION_APPLIED) { /* it was on its way already */
+    if (ask.status != OPERATION_APPLIED) { /* APPLIED is possible if the entry had already been sent */
         assert_int_equal(ask.status, OPERATION_UNKNOWN);
         assert_uint_in_range(cluster_now_ms(&cluster) - begin_ms, CLUSTER_COMMIT_MS - 5, CLUSTER_COMMIT_MS + 100);
     }
@@ -440,7 +441,7 @@ static void repeated_acquire_is_granted_once_across_a_change_of_leader(void **st
     assert_true(n_repeated >= 2);
 }
 
-/* The repeat finds no leader. On its own it would end early, and with a status that says that nothing was changed. */
+/* The retry finds no leader. A first attempt would fail early with "nothing changed", which is wrong for a retry. */
 static void repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout(void **state)
 {
     (void)state;
@@ -466,7 +467,8 @@ static void repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeou
     cluster_close(&cluster);
 }
 
-/* The leader is gone, and the stream to it with it: what waits was surely not sent. */
+/* The stream to the dead leader is down, so the queued operation was never sent, and is safe to send to the next
+ * one. */
 static void waiting_operation_goes_to_the_next_leader(void **state)
 {
     (void)state;
@@ -488,7 +490,7 @@ static bool is_copy(struct slice copy, struct slice of)
     return slice_equal(copy, of) && copy.base != of.base;
 }
 
-/* What is passed on, and what is answered to a member, outlives the frame and the table that it came from. */
+/* Forwarded commands and their outcomes outlive the frame or table that they came from, so they need deep copies. */
 static void copies_point_into_nothing_of_the_original(void **state)
 {
     (void)state;

@@ -29,7 +29,7 @@ static void beat(struct node *node)
     assert_true(ask.status == OPERATION_APPLIED && ask.code == OUTCOME_DONE);
 }
 
-/* NULL: it is forgotten. */
+/* Returns the agent of host h1, or NULL if the host has been forgotten. */
 static const struct agent_image *agent_at(struct node *node)
 {
     struct host_view host;

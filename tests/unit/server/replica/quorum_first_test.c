@@ -1,4 +1,4 @@
-/* Under load, the followers that a quorum doesn't need get their entries together. Times are the simulator's. */
+/* Under load, followers that the quorum doesn't need receive their entries in batches. All times are simulated. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* Reads: one barrier for all that wait, on any member, and never an answer from the past. */
+/* Linearizable reads: one barrier serves all waiting reads, any member can serve them, and no response is stale. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -89,7 +89,7 @@ static bool another_leads(void *arg)
     return false;
 }
 
-/* The others have moved on, and the old leader doesn't know it yet. */
+/* The other members have elected a new leader, and the old leader doesn't know it yet. */
 static void cut_off_leader_answers_no_read(void **state)
 {
     (void)state;
@@ -152,7 +152,7 @@ struct stubborn {
     struct replica_read read;
     struct node *node;
     unsigned refusals;
-    uint64_t step; /* of the newest */
+    uint64_t step; /* the simulator step of the latest refusal */
 };
 
 static void ask_at_once_again(struct replica_read *read, enum operation_status status)
@@ -172,7 +172,7 @@ static bool has_no_requests(void *arg)
     return ((const struct node *)arg)->replica->reads->n_requests == 0;
 }
 
-/* A member that asks without end. */
+/* A follower floods the leader with read-index requests. */
 static void more_questions_than_the_bound_are_refused(void **state)
 {
     (void)state;
@@ -194,7 +194,7 @@ static void more_questions_than_the_bound_are_refused(void **state)
         assert_int_equal(reads->n_requests, i < LIMIT_READ_REQUESTS ? i : LIMIT_READ_REQUESTS);
     }
     cluster_wait(&cluster, 5000, has_no_requests, leader, "answers");
-    cluster_run(&cluster, 100); /* they arrive at who hasn't asked */
+    cluster_run(&cluster, 100); /* the follower receives responses that it never requested */
     struct look look;
     look_at(asking, &look, "job");
     cluster_run(&cluster, 1000);
@@ -208,7 +208,8 @@ static bool is_down(void *arg)
     return !((const struct node *)arg)->up;
 }
 
-/* Who asks again inside `done` is answered in the next turn, not in an endless loop. */
+/* A read that is resubmitted from its `done` callback is handled in the next turn, so it can't cause an endless
+ * loop. */
 static void refused_read_may_be_asked_for_again_at_once(void **state)
 {
     (void)state;

@@ -1,5 +1,5 @@
-/* Refusals of full schedules with many slots: each shows all holders, and so they are more than the queue to a member holds
- * when each carries its own. */
+/* Refusals for full schedules with many slots. Each refusal lists all holders, so the responses would overflow the send
+ * queue to a follower if they didn't share that list. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -31,7 +31,7 @@ static bool crowd_is_answered(void *arg)
     return true;
 }
 
-/* As long as `struct ask` holds. */
+/* Writes a name of the maximum length that `struct ask` can hold. */
 static void long_name(char name[64], const char *what, size_t i)
 {
     int len = snprintf(name, 64, "%s-%zu-", what, i);
@@ -95,7 +95,7 @@ static void all_refusals_of_a_full_schedule_reach_the_follower_that_asked(void *
     cluster_close(&cluster);
 }
 
-/* As clients of many jobs come: refusals of several full schedules in turn, with others of one slot between them. */
+/* Refusals for several full schedules alternate, mixed with refusals for schedules that have one slot. */
 static void refusals_of_several_schedules_share_each_its_own(void **state)
 {
     (void)state;

@@ -1,5 +1,5 @@
-/* A member that restarts from an old copy of its data directory is named by the others and exits; a member that has merely
- * crashed is not. tests/sim fails on any accusation, under all its faults. */
+/* A member that restarts from an old copy of its data directory is reported by the others, and exits. A member that has
+ * merely crashed is not reported. tests/sim also checks, under all its faults, that no report is false. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -111,7 +111,7 @@ static void roll_back_a_follower(unsigned grants)
     struct sim_disk *current = start_from(node, copy);
     for (unsigned start = 0; start < 2; start++) {
         assert_exits(&cluster, node);
-        assert_true(node->applied <= copied); /* it took nothing from the leader */
+        assert_true(node->applied <= copied); /* the node applied nothing from the leader */
         assert_true(names(leader, node) && names(third(&cluster, leader, node), node));
         assert_int_equal(leader->watched, 1);
         node_start(node);
@@ -151,7 +151,7 @@ static void a_follower_remembers_when_the_leader_is_gone(void **state)
     sim_disk_close(start_from(node, copy));
     assert_exits(&cluster, node);
     assert_true(names(witness, node));
-    assert_null(node_status(witness).leader); /* the copy's vote made no majority */
+    assert_null(node_status(witness).leader); /* the rolled-back node's vote must not elect a leader */
     node_start(leader);
     grant(&cluster, 1);
     cluster_close(&cluster);

@@ -1,6 +1,6 @@
-/* rules_steered: core's rules for a cluster of several builds in one process. Linked in front of core, whose own feature_version.c then
- * isn't taken. `rules_steered_newest` is what the build knows whose code runs now; cluster.c sets it. Setting a policy
- * needs rules 2, and an acquire with `lets_expire` rules 3; what is granted under is the same in all. */
+/* rules_steered: replaces core's feature_version.c at link time, so that one process can simulate different builds.
+ * cluster.c sets `rules_steered_newest` to the newest feature version of the node that runs next. Here, setting a
+ * policy needs version 2, and an acquire with `lets_expire` version 3. Grants work alike in all versions. */
 #ifndef BATON_TESTS_REPLICA_RULES_STEERED_H
 #define BATON_TESTS_REPLICA_RULES_STEERED_H
 

@@ -1,5 +1,6 @@
-/* Rules: raised once when every member can apply them, asked for by nobody before; and what a build does that meets newer
- * ones than it knows. The members of one cluster are of different builds (rules_steered.h). */
+/* Feature versions: the leader raises the version once all members support it, and commands that need it are refused
+ * until then. A build exits when it meets data of a newer version. The members run different builds
+ * (rules_steered.h). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -36,7 +37,7 @@ static void restart_with_rules(struct node *node, uint32_t newest)
     node_start(node);
 }
 
-/* A member other than these two, which don't lead; NULL may stand for one. */
+/* Returns a running member other than `one` and `two`, either of which may be NULL. */
 static struct node *other_than(struct cluster *cluster, const struct node *one, const struct node *two)
 {
     for (unsigned i = 0; i < cluster->n; i++) {
@@ -48,7 +49,7 @@ static struct node *other_than(struct cluster *cluster, const struct node *one, 
     return NULL;
 }
 
-/* The leader, which isn't this one. */
+/* Forces elections until a node other than `not_this` leads, and returns that leader. */
 static struct node *let_another_lead(struct cluster *cluster, struct node *not_this)
 {
     struct node *leader = cluster_wait_leader(cluster);
@@ -119,7 +120,7 @@ static void rules_are_raised_when_the_last_member_knows_them(void **state)
     uint64_t last = 0;
     for (unsigned i = 0; i < 3; i++) {
         struct node *node = &cluster.nodes[i];
-        assert_int_equal(rules_of(node), 2); /* n2 doesn't know 3 */
+        assert_int_equal(rules_of(node), 2); /* n2 doesn't support version 3 */
         assert_null(waits_for(node));
         assert_int_equal(node->watched, 1);
         assert_non_null(strstr(node->watched_line, "level=info"));
@@ -142,7 +143,7 @@ static void what_needs_newer_rules_is_refused_by_whoever_is_asked(void **state)
         struct node *node = &cluster.nodes[i];
         uint64_t sequence = node->replica->operations->next_sequence;
         expect_put(&cluster, node, OPERATION_NOT_READY);
-        assert_int_equal(node->replica->operations->next_sequence, sequence); /* it wasn't passed on */
+        assert_int_equal(node->replica->operations->next_sequence, sequence); /* the command wasn't forwarded */
         struct ask ask;
         ask_acquire(node, &ask, "job", "agent", 60000);
         ask_wait(&cluster, &ask);
@@ -180,7 +181,8 @@ static struct member *member_of(struct node *of, const struct node *other)
     return NULL;
 }
 
-/* The member's own table may be ahead of the leader's; and nobody but the leader raises rules. */
+/* The leader checks forwarded commands itself, because a follower's table may be ahead of its own. It also refuses a
+ * forwarded command that raises the feature version. */
 static void leader_refuses_what_is_passed_on_too_early(void **state)
 {
     (void)state;
@@ -205,7 +207,7 @@ static void leader_refuses_what_is_passed_on_too_early(void **state)
     node_enter(leader);
     forward_take_operations(leader->replica, member, &frame);
     assert_int_equal(leader->replica->operations->undecided, 2);
-    operations_turn(leader->replica); /* up to its end, when the answers leave */
+    operations_turn(leader->replica); /* finishes the turn, which sends the responses */
     assert_int_equal(leader->replica->operations->undecided, 1);
     assert_int_equal(leader->replica->operations->in_flight, 1);
     cluster_run(&cluster, 300);
@@ -265,7 +267,6 @@ static void member_that_said_nothing_yet_is_waited_for(void **state)
     cluster_close(&cluster);
 }
 
-/* A spare gets no entries, but may be given a role at any time. */
 /* A restarted node's table has version 1 until a leader commits the log again. */
 static void node_that_replays_its_log_blames_no_member(void **state)
 {
@@ -302,6 +303,7 @@ static void node_without_a_majority_blames_no_member(void **state)
     cluster_close(&cluster);
 }
 
+/* A spare gets no entries, but may be given a role at any time. */
 static void spare_is_waited_for(void **state)
 {
     (void)state;
@@ -328,7 +330,7 @@ static void spare_is_waited_for(void **state)
     cluster_close(&cluster);
 }
 
-/* Five members: n1 holds the rules back and doesn't lead; the one that is returned is another follower. */
+/* Starts five members, of which the follower n1 supports only feature version 1. Returns another follower. */
 static struct node *open_held_back(struct cluster *cluster, uint64_t seed)
 {
     open_with_rules(cluster, seed, (const uint32_t[]){1, 2, 2, 2, 2}, 5);
@@ -349,7 +351,7 @@ static void member_that_is_away_keeps_what_it_said(void **state)
     cluster_close(&cluster);
 }
 
-/* Only newer rules know how to replace it. */
+/* Replacing a dead member needs feature version 2, so that member must not block the upgrade forever. */
 static void member_that_is_gone_for_good_is_not_waited_for(void **state)
 {
     (void)state;
@@ -390,7 +392,7 @@ static void entries_name_the_rules_that_they_need(void **state)
     rules_steered_newest = 1;
 }
 
-/* No leader proposes such an entry, but a file that was made for it may hold one. */
+/* No leader proposes such an entry, but a crafted log file could contain one. */
 static void entry_that_comes_before_its_rules_ends_the_node(void **state)
 {
     (void)state;
@@ -414,7 +416,7 @@ static void entry_that_comes_before_its_rules_ends_the_node(void **state)
     cluster_close(&cluster);
 }
 
-/* ---- newer rules than this build's ---- */
+/* ---- feature versions newer than the build's ---- */
 
 static bool has_ended(void *arg)
 {
@@ -443,9 +445,9 @@ static void older_build_refuses_its_own_log(void **state)
         node_kill(&cluster.nodes[i], SIM_KILLED);
     }
     node_set_rules(&cluster.nodes[0], 1);
-    node_start(&cluster.nodes[0]); /* alone: at start, before anybody says what is committed */
+    node_start(&cluster.nodes[0]); /* started alone, so it fails on load, before any entry is known to be committed */
     expect_end(&cluster, &cluster.nodes[0], "of the log can't be decoded");
-    node_set_rules(&cluster.nodes[0], 2); /* nothing was changed */
+    node_set_rules(&cluster.nodes[0], 2); /* the failed start changed nothing on disk */
     cluster_start_all(&cluster);
     cluster_wait(&cluster, 10000, all_have_rules_2, &cluster, "rules 2");
     cluster_close(&cluster);
@@ -475,13 +477,14 @@ static void older_build_refuses_its_own_snapshot(void **state)
     cluster_wait(&cluster, 10000, leader_has_rules_2, &cluster, "rules 2");
     fill(&cluster, &cluster.nodes[0], 100);
     cluster_run(&cluster, 500);
-    assert_true(node_status(&cluster.nodes[0]).last_snapshot_index > 30); /* the log has no newer entry any more */
+    /* The log holds no entry of version 2 any more. */
+    assert_true(node_status(&cluster.nodes[0]).last_snapshot_index > 30);
     restart_with_rules(&cluster.nodes[0], 1);
     expect_end(&cluster, &cluster.nodes[0], "the snapshot can't be loaded");
     cluster_close(&cluster);
 }
 
-/* It said that it could, to the leader: as a build does that was taken back while the leader still counts on the newer. */
+/* A follower announces feature version 2 and is then downgraded, while the leader still relies on the announcement. */
 static void older_build_ends_at_an_entry_from_the_leader(void **state)
 {
     (void)state;

@@ -1,5 +1,5 @@
-/* Elections with slow disks: whichever members are slow and however the leader goes, another one is elected within 10 s,
- * stays, and commits. */
+/* Elections with slow disks: whichever members are slow and however the leader is lost, a new leader is elected within
+ * 10 s, stays the leader, and commits. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@
 #include "replica/state/member.h"
 
 #define ELECTION_LIMIT_MS 10000u
-#define SEEDS             12u /* for each size and each way to go; SLOW_DISK_SEEDS overrides it */
+#define SEEDS             12u /* per cluster size and enum leader_end; SLOW_DISK_SEEDS overrides it */
 
 enum leader_end { KILLED, STOPPED, SILENT, COLD_START };
 
@@ -28,7 +28,7 @@ static struct node *leader_other_than(struct cluster *cluster, const struct node
     return NULL;
 }
 
-/* Each subset is as likely as any other; half of the slow disks take the full second. */
+/* Slows down the disks of a random subset of the nodes. Half of the slow disks take a full second per sync. */
 static void slow_down(struct cluster *cluster, struct rng *rng)
 {
     uint64_t subset = rng_between(rng, 1, (1u << cluster->n) - 1);
@@ -262,7 +262,7 @@ static void the_status_names_a_slow_disk_until_it_recovers(void **state)
     struct node *leader = cluster_wait_leader(&cluster);
     struct node *slow = cluster_other(&cluster, leader);
     sim_disk_set_sync_delay(slow->sim->disk, 500 * SIM_MS);
-    assert_grants(&cluster, leader, "job"); /* while it is held, there is an entry each second */
+    assert_grants(&cluster, leader, "job"); /* a held lock causes an entry each second */
     cluster_run(&cluster, 4000);
     assert_true(node_status(slow).slow_write_ms >= 500);
     assert_int_equal(node_status(leader).slow_write_ms, 0);

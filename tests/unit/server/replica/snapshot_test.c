@@ -1,4 +1,4 @@
-/* Snapshots: taken when due, loaded at start, sent to a member that was away, taken up again where it broke off. */
+/* Snapshots: taken when due, loaded at start, sent to a member that was down, and resumed after a broken transfer. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -21,7 +21,7 @@ static void open_with_small_snapshots(struct cluster *cluster, uint64_t seed)
     cluster_start_all(cluster);
 }
 
-/* Locks and releases, one after the other; returns the newest token. */
+/* Acquires and releases locks in sequence. Returns the newest fencing token. */
 static uint64_t work_hard(struct cluster *cluster, struct node *node, unsigned rounds)
 {
     uint64_t token = 0;
@@ -98,7 +98,7 @@ static void member_that_was_away_gets_a_snapshot(void **state)
         assert_true(node_status(leader).last_snapshot_index > last + 8);
         node_start(away);
         cluster_wait(&cluster, 20000, caught_up, &cluster, "the member to catch up");
-        assert_true(away->applies < 300); /* it didn't get all entries */
+        assert_true(away->applies < 300); /* the member got a snapshot instead of all entries */
         (void)work_hard(&cluster, leader, 20);
         cluster_wait(&cluster, 5000, caught_up, &cluster, "the member to stay");
         node_kill(away, SIM_POWER_LOSS);
@@ -167,7 +167,7 @@ static void transfer_survives_a_cut_and_a_crash_of_the_receiver(void **state)
     }
 }
 
-/* As if another leader offered another snapshot, which never comes: the one on its way is dropped for it. */
+/* Fakes an offer of another snapshot, whose chunks never come. The node drops its running transfer for that offer. */
 static void offer_another(struct node *node, const struct node *from)
 {
     struct raft_buffer configuration;
@@ -190,8 +190,8 @@ static bool is_following(void *arg)
     return node_status(arg).role == REPLICA_FOLLOWER;
 }
 
-/* One that was away, and then alone: what it is offered is up to the test. `from` is the id of the leader that was, whose
- * newest snapshot of two chunks is in `offer` and `bytes`. */
+/* Returns a member that lags behind and is the only one running, so the test controls what it is offered. `from` is set
+ * to the former leader. `offer` and `bytes` are set to that leader's newest snapshot, which has two chunks. */
 static struct node *open_with_one_alone(struct cluster *cluster, uint64_t seed, struct frame_install_snapshot *offer,
                                         struct buffer *configuration, struct buffer bytes[2], struct member **from)
 {
@@ -241,7 +241,7 @@ static void take_chunk(struct cluster *cluster, struct node *node, struct member
     cluster_run(cluster, 200);
 }
 
-/* The chunks are whole and can be decoded, and aren't those that were announced. */
+/* The chunks are intact and can be decoded, but don't match the offer. */
 static void received_snapshot_is_verified_before_it_is_installed(void **state)
 {
     (void)state;
@@ -331,9 +331,9 @@ static void dropped_transfer_is_cleared_away_whatever_comes_then(void **state)
     }
 }
 
-/* All members' disks are full but for what a snapshot needs: the log lives on segments that snapshots give back. Members
- * that have just begun have two segments; `before` makes the log longer than that. In one seed of four a follower falls
- * behind the leader's log, and has no free segment to install a snapshot with. */
+/* Each disk has only enough free space for a snapshot, so the log must reuse the segments that snapshots free. A new
+ * member has two segments; `before` makes the log longer first. With one seed in four, a follower falls behind the
+ * leader's log, and has no free segment for installing a snapshot. */
 static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
 {
     struct cluster cluster;
@@ -356,7 +356,7 @@ static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
     cluster_run(&cluster, 3000);
     leader = cluster_wait_leader(&cluster);
     assert_false(node_status(leader).reserve_ok);
-    for (unsigned i = 0; i < 2500; i++) { /* a block each: forty segments */
+    for (unsigned i = 0; i < 2500; i++) { /* each renewal writes a block: forty segments in all */
         struct ask ask;
         ask_renew(leader, &ask, "kept", held.token);
         ask_wait(&cluster, &ask);
@@ -395,7 +395,8 @@ static void renew(struct cluster *cluster, struct node *node, uint64_t token, un
 
 enum { SLOW_WRITE_MS = 40 };
 
-/* The two others commit, so that under a load without a pause one member has always applied more than it has stored. */
+/* A cluster with one slow disk. The two other members form the quorum, so under steady load the slow member has always
+ * applied more entries than it has stored. */
 struct uneven {
     struct cluster cluster;
     struct node *leader;
@@ -447,8 +448,8 @@ static void leader_whose_disk_hangs_before_a_snapshot_goes_on(void **state)
     cluster_close(&u.cluster);
 }
 
-/* It is due, by what was written, and the log has a segment to go on with. `free_bytes`: what is left of the disk; a snapshot
- * takes more, and of the first one nobody can tell. */
+/* A snapshot is due but doesn't fit into `free_bytes`, while the log still has room. With `before` 0 it is the node's
+ * first snapshot, whose size can't be estimated. The node must keep running, and take the snapshot later. */
 static void a_snapshot_without_room_ends_nothing(uint64_t seed, unsigned before, uint64_t free_bytes)
 {
     struct cluster cluster;
@@ -503,7 +504,7 @@ static void trailing_log_is_bounded_in_bytes(void **state)
     node_set_rules(&cluster.nodes[0], RULES_VERSION_GROUPS);
     cluster_start_all(&cluster);
     struct node *node = cluster_wait_leader(&cluster);
-    cluster_run(&cluster, 1000); /* these rules are in force */
+    cluster_run(&cluster, 1000); /* until the feature version is raised */
     for (unsigned i = 0; i < 160; i++) {
         struct ask ask = {0};
         ask_begin(node, &ask);
@@ -562,8 +563,8 @@ static bool has_held(void *arg)
     return node->replica != NULL && node->replica->guards.has_held;
 }
 
-/* The member's own snapshot takes so long that the leader offers a newer one than the one that guard 6 holds, whose file
- * and table make room for it. */
+/* The member's own snapshot takes so long that the leader offers a newer snapshot than the one that workaround 6 holds
+ * back. The held snapshot's file and table are discarded. */
 static void newer_snapshot_replaces_one_that_waits(void **state)
 {
     (void)state;
@@ -576,7 +577,7 @@ static void newer_snapshot_replaces_one_that_waits(void **state)
     node_start(away);
     struct progress progress = {.node = away};
     cluster_wait(&cluster, 20000, has_received, &progress, "a transfer to begin");
-    away->replica->raft.legacy.snapshot_taking = true; /* as if */
+    away->replica->raft.legacy.snapshot_taking = true; /* pretends that a local snapshot is running */
     cluster_wait(&cluster, 20000, has_held, away, "an install that is held");
     struct storage_snapshot_info info;
     storage_snapshot_newest(leader->storage, &info);
@@ -598,7 +599,7 @@ static void newer_snapshot_replaces_one_that_waits(void **state)
     cluster_wait(&cluster, 20000, caught_up, &cluster, "the member to catch up");
     cluster_run(&cluster, 100);
     assert_string_equal(away->complaint, "");
-    assert_null(away->replica->receiving); /* what nobody needs any more isn't kept */
+    assert_null(away->replica->receiving); /* the obsolete transfer was freed */
     cluster_close(&cluster);
 }
 

@@ -1,4 +1,5 @@
-/* Acquires on schedules with a timetable: the leader's facts, the bound on standbys, and what wakes those that wait. */
+/* Acquires on schedules with a timetable: the leader's facts, the limit on standbys, and the events that wake
+ * waiters. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -72,7 +73,8 @@ static void surplus_standbys_are_tried_once(void **state)
     declare(leader, "job", with_attempts(3600000, 0));
     uint64_t token = take_firing(leader, of_firing(NOON));
     struct request standbys[LIMIT_STANDBYS + 3];
-    for (unsigned i = 0; i <= LIMIT_STANDBYS; i++) { /* on every node, and however the firing is named */
+    /* The limit spans all nodes, and all spellings of the occurrence. */
+    for (unsigned i = 0; i <= LIMIT_STANDBYS; i++) {
         struct acquire_command acquire = i % 2 == 0 ? named() : of_firing("2027-03-01T13:00:00+01:00");
         acquire.is_standby = true;
         request_acquire(&cluster.nodes[i % cluster.n], &standbys[i], acquire, WAIT_MS);
@@ -81,7 +83,7 @@ static void surplus_standbys_are_tried_once(void **state)
     expect_refused(&cluster, &standbys[LIMIT_STANDBYS].ask, OUTCOME_LOCK_HELD);
     assert_true(standbys[LIMIT_STANDBYS].notes.is_surplus_standby);
 
-    struct acquire_command next = of_firing("2027-03-01T13:00:00Z"); /* has its own bound */
+    struct acquire_command next = of_firing("2027-03-01T13:00:00Z"); /* another firing has its own limit */
     next.is_standby = true;
     request_acquire(leader, &standbys[LIMIT_STANDBYS + 1], next, WAIT_MS);
     expect_waiting(leader, "job", LIMIT_STANDBYS + 1);
@@ -229,7 +231,7 @@ static void a_newcomer_makes_old_standbys_ask_again(void **state)
     request_acquire(leader, &newcomer, provisional_standby("job"), WAIT_MS);
     expect_dismissed(&cluster, standbys, LIMIT_STANDBYS);
     expect_waiting(leader, "job", 1);
-    for (unsigned i = 0; i < LIMIT_STANDBYS; i++) { /* all come back, and the last one is surplus */
+    for (unsigned i = 0; i < LIMIT_STANDBYS; i++) { /* all ask again, and the last exceeds the limit */
         request_acquire(leader, &standbys[i], provisional_standby("job"), WAIT_MS);
     }
     expect_refused(&cluster, &standbys[LIMIT_STANDBYS - 1].ask, OUTCOME_LOCK_HELD);
@@ -303,7 +305,7 @@ static void a_waiter_keeps_its_name_until_the_window_ends(void **state)
     assert_string_equal(first.granted, NOON);
     expect_refused(&cluster, &second.ask, OUTCOME_OUTSIDE_WINDOW);
     assert_uint_in_range(firings_now_ms(&cluster), (NOON_S + 25) * 1000, (NOON_S + 27) * 1000 + LATE_MS);
-    /* It was parked behind another waiter, and its refusal was recorded all the same. */
+    /* The second request waited behind another waiter, but the ledger still records why it was refused. */
     firings_run_until(&cluster, NOON_S + 28, 0);
     assert_int_equal(ledger_record(leader, "job", 1).planned_s, NOON_S + 10);
     assert_int_equal(ledger_record(leader, "job", 1).reason, FIRING_REASON_PREVIOUS_RUNNING);

@@ -99,7 +99,7 @@ static void an_outage_of_a_year_is_one_record(void **state)
     struct cluster cluster;
     struct node *leader = firings_begin(&cluster, 3, 923);
     struct declaration kept = declaration_cron("*/10 * * * * *", "America/New_York");
-    kept.is_admin = kept.definition.is_enforced = true; /* so that it doesn't lapse */
+    kept.is_admin = kept.definition.is_enforced = true; /* so that the timetable doesn't expire */
     declare(leader, "job", kept);
     kept.definition.window_ms = LIMIT_WINDOW_MS;
     declare(leader, "long", kept);
@@ -260,7 +260,7 @@ static void requests_do_not_wait_for_many_ticks(void **state)
     free(requests);
 }
 
-/* The pass reaches the last of many timetables long after the change. */
+/* After an outage the leader catches up on many timetables in portions. Three of them change before it gets there. */
 static void a_change_right_after_an_outage_keeps_its_records(void **state)
 {
     (void)state;
@@ -316,14 +316,14 @@ static void an_unchanged_declaration_writes_nothing(void **state)
     cluster_run(&cluster, 500);
     assert_int_equal(node_status(leader).applied_index, index);
 
-    /* Behind a change that is on its way, the same declaration is a change. */
+    /* While a change is uncommitted, a declaration that equals the stored one must be written, too. */
     request_put(leader, &other, "job", declaration_cron("@hourly", "UTC"));
     request_put(leader, &same, "job", daily);
     expect_done(&cluster, &same.ask);
     assert_false(same.repeated);
     assert_int_equal(cursor_s(leader, "job"), NOON_S + 12 * HOUR_S);
 
-    /* A leader without a majority doesn't vouch for its table. */
+    /* A leader without a majority may have a stale table, so it must not confirm the declaration as unchanged. */
     node_kill(cluster_other(&cluster, leader), SIM_KILLED);
     node_kill(cluster_other(&cluster, leader), SIM_KILLED);
     cluster_run(&cluster, 100);
@@ -333,7 +333,7 @@ static void an_unchanged_declaration_writes_nothing(void **state)
     cluster_close(&cluster);
 }
 
-/* An acquire brings the marker in the last minutes of summer time, while a firing is open. */
+/* An acquire adds "DST=cron" to the timetable in the last minutes of summer time, while a firing is open. */
 static void the_dst_marker_plans_the_repeated_hour(void **state)
 {
     (void)state;
@@ -356,7 +356,7 @@ static void the_dst_marker_plans_the_repeated_hour(void **state)
     assert_string_equal(request.granted, "2027-10-31T00:58:00Z");
     assert_int_equal(cursor_s(leader, "job"), back_s);
 
-    /* A host without the marker is named by the timetable that stays in force. */
+    /* A host that declares the timetable without the marker still gets its firing from the stored timetable. */
     firings_run_until(&cluster, back_s, LATE_MS);
     expect_record(ledger_record(leader, "job", 0), back_s, FIRING_OPEN, FIRING_REASON_NOBODY_ASKED);
     acquire.declaration = &plain;

@@ -1,5 +1,5 @@
-/* What a replica tells of its table besides answers: events, equal on every node; what a snapshot skipped; how many wait.
- * And that the commands of rules 2 and their outcomes cross between members whole. */
+/* What a replica reports besides outcomes: events (the same on every node), gaps in the events after a snapshot, and
+ * the number of waiters. Also checks that the commands and outcomes of feature version 2 survive forwarding intact. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -100,7 +100,7 @@ static void what_a_snapshot_skips_is_told(void **state)
     uint64_t events = away->told.events;
     (void)take(leader, "more", "agent");
     cluster_wait(&cluster, 20000, all_have_applied, &cluster, "all to have applied it");
-    assert_int_equal(away->told.events, events + 1); /* the table that came is heard, too */
+    assert_int_equal(away->told.events, events + 1); /* the installed table emits events, too */
     cluster_close(&cluster);
 }
 
@@ -118,7 +118,7 @@ static void estimate_of_cluster_time_is_near(void **state)
     cluster_close(&cluster);
 }
 
-/* ---- how many wait ---- */
+/* ---- the number of waiters ---- */
 
 struct count {
     struct replica_read read;
@@ -169,7 +169,7 @@ static void every_node_counts_those_that_wait(void **state)
         for (unsigned j = 0; j < 4; j++) {
             count_at(&cluster.nodes[i], &counts[j], schedules[j]);
         }
-        look_at(&cluster.nodes[i], &look, "job"); /* which doesn't ask */
+        look_at(&cluster.nodes[i], &look, "job"); /* a read that requests no count */
         for (unsigned j = 0; j < 4; j++) {
             cluster_wait(&cluster, 5000, is_counted, &counts[j], "a count");
             assert_int_equal(counts[j].status, OPERATION_APPLIED);
@@ -210,9 +210,9 @@ static void more_counts_than_one_question_holds_take_two(void **state)
     free(counts);
 }
 
-/* ---- commands and outcomes of rules 2 ---- */
+/* ---- commands and outcomes of feature version 2 ---- */
 
-struct full { /* what an answer had in it */
+struct full { /* a request, with a full copy of its outcome */
     struct ask ask;
     struct outcome outcome;
     struct arena arena;

@@ -1,4 +1,5 @@
-/* Refusals that change nothing: answered after a round of confirmations, without an entry, and never from the past. */
+/* Refusals that change no state need no log entry. The leader responds after a round that confirms its leadership, so a
+ * refusal is never stale. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -98,8 +99,8 @@ static void a_deposed_leader_refuses_nothing(void **state)
     cluster_close(&cluster);
 }
 
-/* The first copy is in the log, behind another grant and its revocation. By the table alone, the retry would be refused as soon as that
- * grant is applied, one entry before the first copy gets the lock. */
+/* A request is in the log, after another grant and its revocation, when its retry arrives. Judged by the table alone,
+ * the retry would be refused once that other grant is applied, just before the original request gets the lock. */
 static void a_retry_follows_its_first_copy(void **state)
 {
     (void)state;
@@ -134,11 +135,11 @@ static void a_refusal_that_is_overturned_is_proposed(void **state)
     }
     ask_wanted(leader, &ask, &rival);
     cluster_wait(&cluster, 10, holds_back, leader, "the lock is still held");
-    expect_granted(&cluster, &ask); /* it has expired when the round is confirmed, though no entry says so yet */
+    expect_granted(&cluster, &ask); /* the lock expires during the round, before any entry records that */
     cluster_close(&cluster);
 }
 
-/* Without a lock the table's time moves only once a minute. */
+/* While no lock is held, state time advances only once a minute. */
 static void a_cool_down_ends_between_entries(void **state)
 {
     (void)state;

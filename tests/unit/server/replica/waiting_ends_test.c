@@ -1,4 +1,4 @@
-/* How waiting ends without a grant: its time is over, its client goes, a leader, a stream or a node goes. */
+/* How a wait ends without a grant: by timeout, by cancellation, or by the loss of a leader, a stream or a node. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -42,7 +42,7 @@ static struct node *third(struct cluster *cluster, const struct node *one, const
     return NULL;
 }
 
-/* Nothing is left of anybody. */
+/* Asserts that the node keeps no state for any waiter. */
 static void expect_empty(const struct node *node)
 {
     const struct waiters *waiters = node->replica->waiters;
@@ -179,7 +179,7 @@ static void who_goes_leaves_the_queue(void **state)
         ask_queued(nodes[1 - i], &stays, &second, 2);
         replica_cancel(nodes[i]->replica, &goes.operation);
         replica_cancel(nodes[i]->replica, &goes.operation);
-        assert_false(goes.answered); /* never from inside */
+        assert_false(goes.answered); /* replica_cancel never calls back synchronously */
         expect_status(&cluster, &goes, OPERATION_CANCELLED);
         expect_waiting(leader, "job", 1);
         ask_released(leader, "job", token, RUN_SUCCEEDED);
@@ -189,7 +189,7 @@ static void who_goes_leaves_the_queue(void **state)
     finish(&cluster);
 }
 
-/* At once after it was submitted, before anything was done for it. */
+/* The request is cancelled right after its submission, before the replica's next turn. */
 static void who_goes_at_once_was_never_proposed(void **state)
 {
     (void)state;
@@ -215,7 +215,7 @@ static bool is_proposed(void *arg)
     return ((const struct replica *)arg)->waiters->n_states[WAITER_PROPOSED] > 0;
 }
 
-/* In an entry already: a grant is the answer, a refusal isn't waited out. */
+/* The request is already in an entry when it is cancelled. A grant is still reported, and a refusal ends the wait. */
 static void who_goes_too_late_hears_what_became_of_it(void **state)
 {
     (void)state;
@@ -229,7 +229,7 @@ static void who_goes_too_late_hears_what_became_of_it(void **state)
         cluster_wait(&cluster, 1000, is_proposed, leader->replica, "the operation to be proposed");
         replica_cancel(nodes[i]->replica, &goes.operation);
         expect_granted(&cluster, &goes);
-        ask_wanted(nodes[i], &other, &want); /* the first that waits for it is proposed */
+        ask_wanted(nodes[i], &other, &want); /* a schedule's first waiter is always proposed */
         cluster_wait(&cluster, 1000, is_proposed, leader->replica, "the operation to be proposed");
         replica_cancel(nodes[i]->replica, &other.operation);
         expect_status(&cluster, &other, OPERATION_CANCELLED);
@@ -250,24 +250,24 @@ static void cancel_that_crosses_an_answer_does_no_harm(void **state)
     (void)take(leader, "job", "first");
     ask_queued(follower, &stays, &want, 1);
     for (size_t i = 0; i < LIMIT_CANCELS; i++) {
-        numbers[i] = stays.operation.number + 1 + i; /* not yet given, or over */
+        numbers[i] = stays.operation.number + 1 + i; /* numbers of no pending operation */
     }
     memcpy(frame.run_id, follower->replica->run_id, sizeof frame.run_id);
     wait_cancel_take(leader->replica, member_of(leader, follower), &frame);
     numbers[0] = stays.operation.number;
-    frame.run_id[0] ^= 1; /* of another process */
+    frame.run_id[0] ^= 1; /* the run id of another process */
     wait_cancel_take(leader->replica, member_of(leader, follower), &frame);
     struct ask *const others[] = {&stays};
     expect_silence(&cluster, others, 1);
     frame.run_id[0] ^= 1;
-    /* The leader has it for cancelled and its own client is there: to that it is as if no leader had been. */
+    /* The leader cancels a waiter whose client has not cancelled it. That client gets OPERATION_NO_LEADER. */
     wait_cancel_take(leader->replica, member_of(leader, follower), &frame);
     outbox_flush_all(leader->replica);
     expect_status(&cluster, &stays, OPERATION_NO_LEADER);
     finish(&cluster);
 }
 
-/* More than go into one frame. */
+/* There are more cancellations than fit into one frame. */
 static void thousands_may_go_at_once(void **state)
 {
     (void)state;
@@ -342,7 +342,7 @@ static void hand_over(struct node *leader, struct node *next)
     replica_after_step(leader->replica);
 }
 
-/* All streams stay up. Whoever waits is told that nothing was changed, and not kept waiting at the end of another queue. */
+/* All streams stay up. Each waiter is told that nothing was changed, and is not moved to the new leader's queue. */
 static void leader_that_steps_down_tells_all(void **state)
 {
     (void)state;
@@ -367,7 +367,7 @@ static void leader_that_steps_down_tells_all(void **state)
     finish(&cluster);
 }
 
-/* What never was looked at may go to the next leader with what is left of its wait. */
+/* A request that no leader has seen may go to the next leader, with the rest of its waiting time. */
 static void wait_without_a_leader_goes_to_the_next(void **state)
 {
     (void)state;
@@ -429,8 +429,8 @@ static void block(struct cluster *cluster, const struct node *from, bool out, bo
     }
 }
 
-/* It is in an entry that the members got and the leader never heard of: the next leader commits it. What is parked isn't
- * in any. */
+/* One waiter is in an entry that the followers stored, but whose acknowledgements the leader never got. The next leader
+ * commits that entry. A parked waiter is in no entry. */
 static void undecided_wait_gets_its_true_answer(void **state)
 {
     (void)state;
@@ -464,7 +464,7 @@ static void undecided_wait_gets_its_true_answer(void **state)
     assert_true(truths > 5);
 }
 
-/* … and one of another member: whatever it comes to there, its own node has taken it for lost. */
+/* A follower dies while its waiter is in an uncommitted entry. The leader drops the waiter, whatever the outcome. */
 static void undecided_wait_of_a_lost_member_is_forgotten(void **state)
 {
     (void)state;
@@ -483,8 +483,8 @@ static void undecided_wait_of_a_lost_member_is_forgotten(void **state)
     finish(&cluster);
 }
 
-/* … and of one that stands still, so that it is told nothing: a refusal that comes out of the log doesn't end its wait
- * before its time, but says that nothing was changed. */
+/* A follower is paused while its waiter is in an uncommitted entry, and the leader gives the waiter up. The entry's
+ * refusal must not be reported as if the wait had timed out. The response says that nothing was changed. */
 static void undecided_wait_of_a_silent_member_ends_as_given_up(void **state)
 {
     (void)state;
@@ -503,7 +503,7 @@ static void undecided_wait_of_a_silent_member_ends_as_given_up(void **state)
         sim_node_pause(follower->sim, 60 * SIM_S);
         cluster_run(&cluster, 11 * CLUSTER_ELECTION_MS); /* by then the follower counts as silent */
         node_start(down);
-        assert_ptr_equal(cluster_wait_leader(&cluster), leader); /* nobody else has that entry */
+        assert_ptr_equal(cluster_wait_leader(&cluster), leader); /* only the leader has the entry */
         sim_node_resume(follower->sim);
         ask_wait(&cluster, &ask);
         assert_int_not_equal(ask.status, OPERATION_APPLIED);
@@ -531,7 +531,7 @@ static void member_that_dies_takes_its_waiters_along(void **state)
     struct wanted want = wanted("job", "stays");
     ask_queued(stays, &waiter, &want, 5);
     node_kill(gone, SIM_POWER_LOSS); /* its streams fall silent */
-    node_start(gone);                /* … and another process of it connects */
+    node_start(gone);                /* a new process of the member connects */
     expect_waiting(leader, "job", 1);
     ask_released(leader, "job", token, RUN_SUCCEEDED);
     expect_granted(&cluster, &waiter);
@@ -625,7 +625,7 @@ static void node_that_crashes_frees_its_waiters(void **state)
         want.occurrence = i < 3 ? "o" : "p";
         ask_queued(i % 2 == 0 ? leader : follower, &asks[i], &want, i + 1);
     }
-    node_kill(leader, SIM_KILLED); /* the sanitizer tells of what is left */
+    node_kill(leader, SIM_KILLED); /* the sanitizer reports any leak */
     node_kill(follower, SIM_KILLED);
     cluster_close(&cluster);
 }

@@ -1,4 +1,4 @@
-/* Thousands that wait: what each of them costs, that no turn of the loop pays for all, and that there is an end to it. */
+/* Thousands of waiters: the cost per waiter, bounded work per iteration of the event loop, and the limit on waiters. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -29,7 +29,7 @@ static struct ask *queue_many(struct node *const nodes[], unsigned n_nodes, cons
     return asks;
 }
 
-/* After each event: how many looks the turns took. */
+/* Counts the leader's probes of waiters ("looks"): the most per simulator event, and the total. */
 struct watch {
     struct node *leader;
     const char *schedule;
@@ -68,8 +68,8 @@ static void release_among_ten_thousand_looks_at_one(void **state)
     uint64_t applied = leader->applied;
     struct ask *asks = queue_many(&leader, 1, "job", MANY);
     struct watch watch = watch_until(leader, "job", MANY);
-    assert_uint_in_range(watch.all, MANY - 1, 2 * MANY); /* each was looked at when it came … */
-    assert_true(leader->applied - applied < 4);          /* … and but one never proposed */
+    assert_uint_in_range(watch.all, MANY - 1, 2 * MANY); /* each waiter was probed on arrival */
+    assert_true(leader->applied - applied < 4);          /* only the first waiter was proposed */
     for (unsigned i = 0; i < 100; i++) {
         struct ask release;
         ask_release(leader, &release, "job", token);
@@ -83,7 +83,7 @@ static void release_among_ten_thousand_looks_at_one(void **state)
     free(asks);
 }
 
-/* All are to be looked at, which takes as many turns as it takes; and somebody else's request isn't kept waiting. */
+/* A policy change makes the leader probe every waiter. The work is spread over many turns, so other requests go on. */
 static void policy_that_concerns_ten_thousand_takes_its_turns(void **state)
 {
     (void)state;
@@ -114,7 +114,8 @@ static void policy_that_concerns_ten_thousand_takes_its_turns(void **state)
     free(asks);
 }
 
-/* A thousand schedules of one group, all busy: a slot of the group is looked for by one of those that could use it only. */
+/* A group has many schedules whose locks are held. When a slot of the group comes free, the leader doesn't probe their
+ * waiters, because those couldn't use it. */
 static void group_of_many_schedules_looks_at_few(void **state)
 {
     (void)state;
@@ -151,9 +152,9 @@ struct proposals {
     struct node *leader;
     struct ask *asks;
     size_t n;
-    uint64_t most; /* called and proposed at once */
+    uint64_t most; /* the most waiters that were called or proposed at once */
     uint64_t before;
-    uint64_t most_more; /* … and so many more after one event */
+    uint64_t most_more; /* the largest increase of that number in one event */
 };
 
 static bool proposals_are_answered(void *arg)
@@ -173,7 +174,7 @@ static bool proposals_are_answered(void *arg)
     return true;
 }
 
-/* All could use it; one is called. */
+/* Every waiter could use the group's free slot, but the leader proposes only one. */
 static void slot_of_a_group_calls_one(void **state)
 {
     (void)state;
@@ -234,7 +235,7 @@ static void waits_that_end_at_once_take_their_turns(void **state)
     free(proposals.asks);
 }
 
-/* Those with one occurrence are found at once, however it is written, without a look at the others. */
+/* The waiters for a finished occurrence are found however it is spelled, without probing the other waiters. */
 static void finished_occurrence_looks_at_its_own(void **state)
 {
     (void)state;
@@ -261,7 +262,7 @@ static void finished_occurrence_looks_at_its_own(void **state)
     uint64_t begin_ms = cluster_now_ms(&cluster);
     ask_release(leader, &release, "job", first.token);
     struct watch watch = watch_until(leader, "job", MANY - 1);
-    assert_true(watch.all <= 10 + 3 + 10 * TICK_LOOKS); /* and what ticks look at */
+    assert_true(watch.all <= 10 + 3 + 10 * TICK_LOOKS); /* includes the periodic probes */
     for (unsigned i = 0; i < 10; i++) {
         expect_refused(&cluster, &own[i], OUTCOME_OCCURRENCE_DONE);
         assert_true(own[i].answered_ns / SIM_MS - begin_ms < 200);
@@ -271,7 +272,7 @@ static void finished_occurrence_looks_at_its_own(void **state)
     free(asks);
 }
 
-/* At the leader, its own and those of members; what doesn't wait isn't concerned. */
+/* The leader's limit counts local and forwarded waiters. Requests that don't wait are unaffected. */
 static void more_than_may_wait_are_overloaded(void **state)
 {
     (void)state;
@@ -304,7 +305,7 @@ static void more_than_may_wait_are_overloaded(void **state)
     free(asks);
 }
 
-/* … and elsewhere as many. */
+/* A follower applies the same limit to the waiters that it forwards. */
 static void more_than_may_be_passed_on_are_overloaded(void **state)
 {
     (void)state;

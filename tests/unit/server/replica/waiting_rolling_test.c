@@ -1,4 +1,4 @@
-/* The members of a rolling job in their one queue: order, cost, and what wakes or answers them. */
+/* The participants of a rolling job share one queue of waiters: its order, its cost, and what wakes or refuses them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -21,7 +21,7 @@ struct round {
     struct cluster cluster;
     struct node *leader;
     struct declaration declaration;
-    struct acquire_command acquire; /* what the next host asks */
+    struct acquire_command acquire; /* the template for the next host's request */
     struct ask hosts[MANY];
 };
 
@@ -64,7 +64,7 @@ static void apply(struct round *r, struct command command)
     expect_done(&r->cluster, &ask);
 }
 
-/* Without constraints it asks for plain "job". */
+/* Submits host i's acquire. Without constraints, the request is for the plain schedule "job". */
 static void ask_host(struct round *r, struct node *node, unsigned i)
 {
     struct ask *ask = &r->hosts[i];
@@ -115,7 +115,7 @@ static void expect_waits(struct round *r, unsigned i)
     expect_silence(&r->cluster, (struct ask *const[]){&r->hosts[i]}, 1);
 }
 
-/* Ticks would find in the end what an event must find at once, and they add looks. */
+/* Disables the periodic probes, which would hide a missing wake-up and inflate the count of probes. */
 static void without_ticks(struct round *r)
 {
     const struct chain *rotating = &r->leader->replica->waiters->rotating;
@@ -138,7 +138,7 @@ static void a_release_looks_at_few_of_many(void **state)
     const struct waiters *waiters = r->leader->replica->waiters;
     const unsigned parallel = r->acquire.constraints.parallel;
     const uint64_t pause_ms = r->acquire.constraints.pause_ms;
-    r->acquire.is_standby = true; /* their limit is per schedule */
+    r->acquire.is_standby = true; /* the limit on standbys is per schedule */
     for (unsigned i = 0; i < MANY; i++) {
         ask_host(r, r->leader, i);
     }
@@ -190,7 +190,7 @@ static void plain_job_and_its_group_wait_in_order(void **state)
     }
 }
 
-/* It arrives with the release, and at each moment up to the next grant. */
+/* The newcomer arrives together with the release, or at any moment up to the next grant. */
 static void a_newcomer_is_recorded_and_does_not_overtake(void **state)
 {
     struct round *r = *state;
@@ -392,7 +392,7 @@ static void a_tick_finds_a_change_without_an_event(void **state)
     expect_granted(&r->cluster, &r->hosts[1]);
 }
 
-/* h0 has "job" too. The end of the reboot is no event of that job. */
+/* Host h0 takes part in "job", and reboots for the job "other". The end of the reboot causes no event for "job". */
 static void reboot_for_other_job(struct round *r)
 {
     start(r, 0);

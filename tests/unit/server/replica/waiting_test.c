@@ -1,5 +1,5 @@
-/* Who of those that wait is granted a lock, by what, and who is answered at once. Through the leader and through a follower
- * it is the same. */
+/* Which waiter is granted a lock, on which event, and which requests get a response at once. The behaviour must be the
+ * same through the leader and through a follower. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -19,7 +19,7 @@
 struct ways {
     struct cluster cluster;
     struct node *leader;
-    struct node *nodes[2]; /* in which order the waiting ones are asked for */
+    struct node *nodes[2]; /* the nodes that receive the waiters' requests, in order */
 };
 
 static void begin(struct ways *ways, uint64_t seed, bool through_follower)
@@ -30,7 +30,7 @@ static void begin(struct ways *ways, uint64_t seed, bool through_follower)
     ways->nodes[1] = through_follower ? ways->leader : other;
 }
 
-/* `test` once with the first that waits at the leader, and once with it at a follower. */
+/* Runs `test` twice: with the first waiter at the leader, and with the first waiter at a follower. */
 static void both_ways(uint64_t seed, void (*test)(struct ways *ways))
 {
     for (unsigned i = 0; i < 2; i++) {
@@ -90,7 +90,7 @@ static void check_places(struct ways *ways)
     ask_queued(ways->nodes[1], &asks[3], &(struct wanted){.schedule = "job", .holder = "w3", .wait_ms = HOUR}, 4);
     struct waiter *oldest =
         OWNER_OF(waiters_queue(ways->leader->replica->waiters, slice_of("job"))->waiters.first, struct waiter, place);
-    waiter_call(ways->leader->replica->waiters, oldest, CALL_HOPEFUL); /* though there is no room */
+    waiter_call(ways->leader->replica->waiters, oldest, CALL_HOPEFUL); /* forces a proposal, although no slot is free */
     replica_want_turn(ways->leader->replica);
     cluster_run(&ways->cluster, 300);
     assert_int_equal(oldest->state, WAITER_PARKED);
@@ -130,7 +130,7 @@ static void who_comes_later_is_behind(void **state)
     both_ways(1020, check_newcomers);
 }
 
-/* The holder of a slot waits for a second one: what comes free is the next one's. */
+/* The oldest waiter already holds a slot and can't have a second, so a freed slot goes to the next waiter. */
 static void check_pass_on(struct ways *ways)
 {
     struct ask policy, stuck, lucky;
@@ -164,8 +164,8 @@ static bool two_are_in_flight(void *arg)
     return ((struct replica *)arg)->operations->in_flight == 2;
 }
 
-/* The slot comes free while the oldest is in an entry that is undecided, and which it can't use: so the next one isn't
- * called before, and not forgotten after. */
+/* A slot comes free while the oldest waiter, which can't use it, is in an uncommitted entry. The next waiter must be
+ * woken once that entry is decided. If `goes` is set, the oldest waiter is cancelled meanwhile. */
 static void check_wake_up_goes_on(struct ways *ways, bool goes)
 {
     struct ask policy, stuck, lucky, release;
@@ -195,7 +195,6 @@ static void check_refused_passes_on(struct ways *ways)
     check_wake_up_goes_on(ways, false);
 }
 
-/* … or its client has gone meanwhile. */
 static void check_cancelled_passes_on(struct ways *ways)
 {
     check_wake_up_goes_on(ways, true);
@@ -249,7 +248,7 @@ static void check_late_success(struct ways *ways)
     expect_granted(&ways->cluster, &first);
     cluster_run(&ways->cluster, 2000); /* its lock expires */
     (void)take(ways->leader, "job", "second");
-    queue_up(ways, &older, 1, "job"); /* before it, and in the way of nobody's look */
+    queue_up(ways, &older, 1, "job"); /* an older waiter, which must not hide the next one */
     ask_queued(
         ways->nodes[0], &waiter,
         &(struct wanted){.schedule = "job", .holder = "w", .occurrence = "2026-03-01T13:00:00+01:00", .wait_ms = HOUR},
@@ -340,7 +339,7 @@ static void end_of_a_cool_down_grants(void **state)
     both_ways(1090, check_cool_down);
 }
 
-/* There are slots, and those before hold theirs: only the cool-down that each grant begins is in the way. */
+/* Slots are free, so only the cool-down that each grant starts holds the next waiter back. */
 static void check_cool_down_beside_holders(struct ways *ways)
 {
     struct ask policy, asks[2];
@@ -378,12 +377,12 @@ static void check_expiry(struct ways *ways)
     struct ask revoke;
     struct ask *const others[] = {&asks[1]};
     ask_revoke(ways->leader, &revoke, "job", false);
-    expect_silence(&ways->cluster, others, 1); /* its slot is still taken */
+    expect_silence(&ways->cluster, others, 1); /* the revoked grant still occupies its slot */
     ask_revoke(ways->leader, &revoke, "job", true);
     expect_granted(&ways->cluster, &asks[1]);
 }
 
-/* The lock is over and no entry has said so yet: whoever waits is before who comes now. */
+/* The lock has expired, but no entry says so yet. A waiter must still go before a new request. */
 static void check_expiry_newcomer(struct ways *ways)
 {
     for (unsigned i = 0; i < 20; i++) {
@@ -396,7 +395,7 @@ static void check_expiry_newcomer(struct ways *ways)
         expect_granted(&ways->cluster, &first);
         uint64_t over_ms = clock_now_ms(ways->leader->replica) + 1000;
         ask_queued(ways->nodes[0], &waiter, &(struct wanted){.schedule = schedule, .holder = "w", .wait_ms = HOUR}, 1);
-        while (clock_now_ms(ways->leader->replica) < over_ms - 12 + i) { /* around its end */
+        while (clock_now_ms(ways->leader->replica) < over_ms - 12 + i) { /* until about the moment of expiry */
             cluster_run(&ways->cluster, 1);
         }
         ask_wanted(ways->leader, &late, &(struct wanted){.schedule = schedule, .holder = "late"});
@@ -425,7 +424,7 @@ static void check_policies(struct ways *ways)
     struct policy set = policy_of(3);
     (void)take(ways->leader, "job", "first");
     queue_up(ways, asks, 4, "job");
-    ask_policy(ways->nodes[1], &policy, "job", &set); /* as many as there is room for */
+    ask_policy(ways->nodes[1], &policy, "job", &set); /* one waiter is granted per new slot */
     expect_granted(&ways->cluster, &asks[0]);
     expect_granted(&ways->cluster, &asks[1]);
     struct ask *const others[] = {&asks[2], &asks[3]};
@@ -484,7 +483,7 @@ static void check_group(struct ways *ways)
     ask_group(ways->nodes[1], &group, "g", 2);
     expect_granted(&ways->cluster, &c);
     wait_for(ways, 0, &b, "b");
-    set_group(ways, "b", NULL); /* it leaves the group, which is full */
+    set_group(ways, "b", NULL); /* b leaves the full group */
     expect_granted(&ways->cluster, &b);
 }
 
@@ -494,7 +493,7 @@ static void group_grants_the_oldest_of_all_its_schedules(void **state)
     both_ways(1120, check_group);
 }
 
-/* The oldest of the group waits for its own schedule: the group's slot is the next one's. */
+/* The group's oldest waiter is blocked by its own schedule, so the group's free slot goes to the next waiter. */
 static void check_group_pass_on(struct ways *ways)
 {
     struct ask group, stuck, lucky, behind;
@@ -523,7 +522,7 @@ static void group_passes_over_who_waits_for_its_schedule(void **state)
     both_ways(1130, check_group_pass_on);
 }
 
-/* Of two free slots of the group both go to one schedule when its waiters are the oldest. */
+/* Both free slots of a group go to the same schedule if its waiters are the oldest. */
 static void check_group_two(struct ways *ways)
 {
     struct ask group, policy, asks[3], late;
@@ -564,7 +563,7 @@ static void check_freeze(struct ways *ways)
     struct ask *const others[] = {&other};
     expect_silence(&ways->cluster, others, 1);
     ask_wanted(ways->nodes[0], &asks[0], &(struct wanted){.schedule = "db-1", .holder = "w", .wait_ms = HOUR});
-    expect_refused(&ways->cluster, &asks[0], OUTCOME_FROZEN); /* nor is it waited out */
+    expect_refused(&ways->cluster, &asks[0], OUTCOME_FROZEN); /* a new request doesn't wait for a freeze to end */
     ask_thaw(ways->leader, &freeze, "db-*");
     ask_released(ways->leader, "db-1", token, RUN_SUCCEEDED);
     ask_freeze(ways->nodes[1], &freeze, "*");
@@ -583,7 +582,7 @@ static void check_at_once(struct ways *ways)
     struct policy set = policy_of(1);
     set.max_ttl_ms = 700000;
     ask_policy(ways->leader, &policy, "job", &set);
-    for (unsigned i = 0; i < 2; i++) { /* first with nobody there, then with somebody before it */
+    for (unsigned i = 0; i < 2; i++) { /* first with an empty queue, then behind a waiter */
         ask_wanted(ways->nodes[0], &asks[0],
                    &(struct wanted){.schedule = "job", .holder = "w", .ttl_ms = 700001, .wait_ms = HOUR});
         expect_refused(&ways->cluster, &asks[0], OUTCOME_TTL_TOO_LONG);
@@ -603,8 +602,8 @@ static void what_is_no_matter_of_waiting_is_answered_at_once(void **state)
     both_ways(1160, check_at_once);
 }
 
-/* Sixty-four are remembered. What is older than all that are left counts as done, also for who waits for it; the waiter has
- * a slot already, so that it isn't granted one before. */
+/* A schedule remembers 64 occurrences, and an older one counts as done, also for a waiter. The waiter's holder already
+ * has a slot, which keeps the waiter from being granted earlier. */
 static void check_floor(struct ways *ways)
 {
     struct ask waiter, each;

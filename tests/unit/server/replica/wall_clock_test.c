@@ -105,7 +105,7 @@ static void a_step_of_all_clocks_is_followed(void **state)
     for (unsigned i = 0; i < cluster.n; i++) {
         set_clock(&cluster.nodes[i], -HOUR_MS);
     }
-    /* To each node this looks like a suspended machine, whose samples are stale. */
+    /* To each node the step looks like a suspend of its machine, so its clock samples are stale. */
     assert_false(is_agreed(&cluster.nodes[0]));
     cluster_run(&cluster, 200);
     expect_time(&cluster, -HOUR_MS);
@@ -165,7 +165,7 @@ static void responses_that_waited_out_a_pause_do_not_count(void **state)
     (void)state;
     struct cluster cluster;
     struct node *node = cluster_other(&cluster, begin(&cluster, 3, (int64_t[]){0, 0, 0}));
-    set_clock(node, 20000); /* within the interval of a response that is 30 s old */
+    set_clock(node, 20000); /* an offset that a response delayed by 30 s would seem to confirm */
     cluster_run(&cluster, 1500);
     uint64_t sampled_ns = node->replica->wall_clock.sampled_ns;
     while (node->replica->wall_clock.sampled_ns == sampled_ns) {

@@ -1,4 +1,4 @@
-/* A firing keeps its identity when other rules of its time zone move it to another instant. */
+/* A firing keeps its identity when an update of the time zone database moves it to another instant. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -53,7 +53,8 @@ static void rig_close(struct rig *rig)
     assert_int_equal(rmdir(rig->directory), 0);
 }
 
-/* `occurrence` NULL: the service names it. `granted` NULL: it is done already. */
+/* Acquires `occurrence` (NULL: the service chooses the firing), and expects a grant for `granted` (NULL: a refusal,
+ * because the firing is done). */
 static void expect_run(struct rig *rig, const char *occurrence, const char *granted)
 {
     struct request request;
