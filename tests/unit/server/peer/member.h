@@ -1,5 +1,5 @@
-/* member: one peer set in a world, whose handlers write down what they are told, one line for each call, so that a test
- * compares text. Member i is called "n<i>", listens on port 7000 + i, and has incarnation i; "n1" knows the others. */
+/* member: a peer set in a simulated world (world.h). Its handlers record each callback as a line of text, which tests
+ * compare. Member i is named "n<i>", listens on port 7000 + i, and has incarnation i. */
 #ifndef BATON_TESTS_PEER_MEMBER_H
 #define BATON_TESTS_PEER_MEMBER_H
 
@@ -17,32 +17,32 @@ struct member {
     struct buffer events;
     struct buffer notes;
     size_t n_notes;
-    uint64_t terms_seen; /* how many frames came */
+    uint64_t terms_seen; /* the number of frames received */
     /* What to do inside the next callback. */
     enum { DO_NOTHING, DO_REMOVE_PEER, DO_CLOSE_SET } on_frame, on_up, on_down, on_note;
     struct frame_founding_answer answer;
     bool has_answer;
-    enum peer_stranger verdict; /* of every stranger */
+    enum peer_stranger verdict; /* returned for every unknown member that connects */
 };
 
 struct member_options {
     struct world *world;
     unsigned number;
-    uint8_t run;                /* of its process */
+    uint8_t run;                /* distinguishes the run ids of a member's processes */
     const char *key;            /* NULL: none */
-    const char *key_also;       /* likewise */
+    const char *key_also;       /* a second accepted key; NULL: none */
     const char *name;           /* NULL: n<number> */
-    const uint8_t *incarnation; /* NULL: its own */
-    bool introduces;            /* its hello says its id, which is its number, and where it is */
+    const uint8_t *incarnation; /* NULL: derived from `number` */
+    bool introduces;            /* the hello includes the member's id (`number`) and address */
 };
 
 #define TEST_KEY "0123456789abcdef0123456789abcdef"
 
 void member_open(struct member *member, const struct member_options *options);
-/* Knows member `other` and dials it. */
+/* Adds member `other` as a peer, and dials it. */
 void member_add(struct member *member, unsigned other);
 void member_join(struct member *member);
-/* All three: opens one of n1 and n2, which has joined and dials the other one. */
+/* Opens n1 or n2, joins it to the cluster, and adds the other of the two as its peer. */
 void member_open_half(struct member *member, const struct member_options *options);
 void member_close(struct member *member);
 
@@ -53,14 +53,14 @@ void members_close(struct member *members, unsigned n);
 void incarnation_of(unsigned number, uint8_t incarnation[16]);
 void cluster_id_of_test(uint8_t cluster_id[16]);
 
-/* A vote request with this term; sent as every kind that carries only a term is. */
+/* Returns a RequestVote frame with this term. */
 struct frame vote_frame(uint64_t term);
 bool member_send_vote(struct member *member, unsigned to, uint64_t term);
-/* What an honest member `from` says first to n1, before a test spoils it. */
+/* Returns the valid hello that member `from` would send to n1. Tests then corrupt it. */
 struct frame hello_frame(unsigned from, uint64_t connection_number);
-/* A frame with its checksum, as a stranger would write it. */
+/* Sends a frame with a valid checksum over a raw connection. */
 void raw_send_frame(struct raw *raw, const struct frame *frame);
-/* Compares and forgets. */
+/* Asserts that the recorded events equal `events`, and clears them. */
 void expect_events(struct member *member, const char *events);
 void expect_note(struct member *member, const char *part); /* "" : none */
 

@@ -1,4 +1,4 @@
-/* Who founded the cluster: the question and its answer, the only frames that pass before a node knows its cluster. */
+/* The bootstrap query and its response: the only frames that nodes exchange before they know their cluster's id. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -36,7 +36,7 @@ static void member_answer_with(struct member *member, enum founding_state foundi
     }
 }
 
-/* n1 and n2 know each other's names only; nobody has joined. */
+/* Opens n1 and n2, which know only each other's names. Neither has joined a cluster. */
 static void empty_open(struct world *world, struct member members[2], const char *key)
 {
     world_open(world);
@@ -47,7 +47,7 @@ static void empty_open(struct world *world, struct member members[2], const char
     members[0].peers[2] = peer_add(members[0].set, "n2", "h2", 7002, NULL, NULL);
     members[1].peers[1] = peer_add(members[1].set, "n1", "h1", 7001, NULL, NULL);
     world_run(world);
-    assert_int_equal(world->n_dials, 0); /* there is nothing to say yet */
+    assert_int_equal(world->n_dials, 0); /* no node dials before it has a query to send */
 }
 
 static void ask_and_answer(const char *key)
@@ -114,7 +114,8 @@ static void test_incarnations_are_not_compared_in_a_question(void **state)
     uint8_t wrong[16];
     empty_open(&world, members, NULL);
     incarnation_of(9, wrong);
-    peer_set_incarnation(members[1].peers[1], wrong); /* n1 was another before its volume was lost */
+    /* n2 remembers the incarnation that n1 had before it lost its disk. */
+    peer_set_incarnation(members[1].peers[1], wrong);
     member_join(&members[1]);
     member_answer_with(&members[1], FOUNDING_LIST);
     member_ask(&members[0], 2);
@@ -147,7 +148,7 @@ static void test_join_ends_the_questions_and_begins_the_streams(void **state)
     assert_true(peer_is_up(members[1].peers[1]) && peer_is_inbound_up(members[1].peers[1]));
     buffer_clear(&members[0].events);
     world_advance(&world, 3000);
-    expect_events(&members[0], ""); /* nobody asks any more */
+    expect_events(&members[0], ""); /* the queries have stopped */
     members_close(members, 2);
 }
 
@@ -191,7 +192,7 @@ static void test_asking_goes_on_until_somebody_listens(void **state)
     members_close(members, 2);
 }
 
-/* ---- hostile askers and answerers ---- */
+/* ---- peers that violate the protocol ---- */
 
 static void stranger_open(struct world *world, struct member members[2], struct raw *raw)
 {
@@ -243,7 +244,7 @@ static void test_asker_that_reads_no_answers_is_closed(void **state)
     struct raw raw;
     struct frame question = question_frame(2);
     stranger_open(&world, members, &raw);
-    world.window_bytes = 1000000; /* of questions */
+    world.window_bytes = 1000000; /* room for the queries */
     world_pause_diallers(&world, 7001);
     for (int i = 0; i < 20000 && !raw.closed; i++) {
         raw_send_frame(&raw, &question);

@@ -1,5 +1,5 @@
-/* Strangers on the port. Whatever they send, the connection is closed with a note, no handler hears of it, and the members'
- * own streams go on. "n1" is attacked; n2 and n3 are its members. */
+/* Invalid input on the peer port. The connection is closed and a note is logged, no handler is called, and the members'
+ * streams are unaffected. n1 receives the input; n2 and n3 are its peers. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -109,7 +109,7 @@ static void test_only_a_hello_may_come_first(void **state)
     for (unsigned kind = FRAME_HELLO + 1; kind < FRAME_KINDS; kind++) {
         struct attack attack;
         attack_open(&attack);
-        send_header(&attack, (uint32_t)frame_limit(kind), kind); /* before any byte of the body is kept */
+        send_header(&attack, (uint32_t)frame_limit(kind), kind); /* the header alone causes the refusal */
         expect_refused(&attack, "is not expected here");
         attack_close(&attack);
     }
@@ -150,7 +150,8 @@ static void test_every_flipped_bit_of_a_hello_is_noticed(void **state)
         bytes.base[bit / 8] ^= (uint8_t)(1u << bit % 8);
         attack_send(&attack, bytes.base, bytes.len);
         bytes.base[bit / 8] ^= (uint8_t)(1u << bit % 8);
-        world_advance(&attack.world, LIMIT_PEER_HANDSHAKE_MS + 1); /* a longer length: it waits for the rest */
+        /* If the flip raised the length, n1 waits for more bytes. */
+        world_advance(&attack.world, LIMIT_PEER_HANDSHAKE_MS + 1);
         assert_true(attack.raw.closed);
         assert_false(peer_is_inbound_up(attack.member.peers[2]));
         attack_close(&attack);
@@ -199,7 +200,7 @@ static void test_checksummed_body_that_is_no_hello_is_refused(void **state)
     }
 }
 
-/* ---- hellos that don't fit ---- */
+/* ---- invalid hellos ---- */
 
 struct hello_case {
     const char *note;
@@ -220,7 +221,7 @@ static void spoil_name(struct frame_hello *hello)
 }
 static void spoil_name_to_another_member(struct frame_hello *hello)
 {
-    hello->name = slice_of("n3"); /* whose incarnation is another */
+    hello->name = slice_of("n3"); /* the incarnation is still n2's */
 }
 static void spoil_name_to_ours(struct frame_hello *hello)
 {
@@ -250,7 +251,7 @@ static void spoil_key(struct frame_hello *hello)
 }
 static void spoil_run_id(struct frame_hello *hello)
 {
-    memset(hello->run_id, 0x10, sizeof hello->run_id); /* n1's */
+    memset(hello->run_id, 0x10, sizeof hello->run_id); /* n1's own run id */
 }
 
 static void test_hello_that_does_not_fit_is_refused_and_the_note_says_why(void **state)
@@ -289,7 +290,7 @@ static void test_nobody_is_let_in_before_the_cluster_is_known(void **state)
     struct frame hello = hello_frame(2, 1);
     attack_open_with(&attack, NULL, false);
     attack_send_frame(&attack, &hello);
-    expect_refused(&attack, ""); /* at a first start that is no news */
+    expect_refused(&attack, ""); /* no note, because this is normal during bootstrap */
     attack_close(&attack);
 }
 
@@ -307,7 +308,7 @@ static void test_newer_versions_of_an_honest_member_are_let_in(void **state)
     attack_close(&attack);
 }
 
-/* ---- after a hello that fits ---- */
+/* ---- after a valid hello ---- */
 
 static void attack_say_hello(struct attack *attack, uint64_t connection_number)
 {
@@ -382,7 +383,7 @@ static void test_announced_length_costs_no_memory_until_it_comes(void **state)
     attack_open(&attack);
     attack_say_hello(&attack, 1);
     send_header(&attack, LIMIT_FRAME_RAFT_BYTES, FRAME_APPEND_ENTRIES);
-    assert_false(attack.raw.closed); /* it may come */
+    assert_false(attack.raw.closed); /* the length is legal, so n1 waits for the body */
     raw_close(&attack.raw);
     world_run(&attack.world);
     expect_events(&attack.member, "n2 inbound down: end of file\n");
@@ -432,7 +433,7 @@ static void older_is_refused(uint64_t number)
     expect_events(&attack.member, "");
     expect_note(&attack.member, "a newer connection from it was already accepted");
     raw_close(&older);
-    raw_close(&attack.raw); /* also when the newer one is gone */
+    raw_close(&attack.raw); /* the older connection is refused even after the newer has closed */
     world_run(&attack.world);
     buffer_clear(&attack.member.events);
     raw_dial(&older, &attack.world, 7001);
@@ -473,7 +474,7 @@ static void test_a_new_run_is_newer_whatever_its_number(void **state)
     attack_close(&attack);
 }
 
-/* ---- silence and crowds ---- */
+/* ---- silent connections, and too many connections ---- */
 
 static void test_silent_connection_is_closed_after_the_handshakes_time(void **state)
 {
@@ -482,7 +483,7 @@ static void test_silent_connection_is_closed_after_the_handshakes_time(void **st
     attack_open(&attack);
     world_advance(&attack.world, LIMIT_PEER_HANDSHAKE_MS - 1);
     assert_false(attack.raw.closed);
-    buffer_clear(&attack.member.events); /* dials that were refused meanwhile */
+    buffer_clear(&attack.member.events); /* discards the events of n1's own refused dials */
     world_advance(&attack.world, 2);
     assert_true(attack.raw.closed);
     expect_note(&attack.member, "the handshake took more than 5000 ms");
@@ -524,7 +525,7 @@ static void test_half_open_connections_are_bounded_and_members_still_get_in(void
     raw_send_frame(&member, &hello);
     world_run(&attack.world);
     expect_events(&attack.member, "n2 inbound up, http \n");
-    for (size_t i = 0; i < CROWD; i++) { /* one that is up is no more half open */
+    for (size_t i = 0; i < CROWD; i++) { /* a second flood must not evict the established stream */
         raw_close(&crowd[i]);
         raw_dial(&crowd[i], &attack.world, 7001);
         world_run(&attack.world);
@@ -560,7 +561,7 @@ static void test_notes_of_one_cause_are_few_and_the_rest_is_counted(void **state
     attack_close(&attack);
 }
 
-/* ---- who answers where we dial ---- */
+/* ---- impostors at the address that n1 dials ---- */
 
 struct trap {
     struct world world;

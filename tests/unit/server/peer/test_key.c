@@ -1,5 +1,5 @@
-/* The cluster key: a stream is up only between two that have it, and nothing that a third puts on the wire between them
- * is delivered. n1 dials n2 through a relay that sees and changes everything; without a key it would get through. */
+/* The cluster key: a stream comes up only between nodes that share the key, and frames that a third party injects or
+ * alters are never delivered. n1 dials n2 through a relay, which can read and change every byte. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -119,7 +119,7 @@ static void test_frame_with_any_bit_altered_is_not_delivered(void **state)
         n_bits = 8 * bytes->len;
         bytes->base[bit / 8] ^= (uint8_t)(1u << bit % 8);
         relay_pass(&relay, &relay.dialler, &relay.acceptor);
-        relay_send_votes(&relay, 2, 40); /* a length that was altered gets its bytes */
+        relay_send_votes(&relay, 2, 40); /* supplies more bytes, in case the flip raised the length */
         relay_pass(&relay, &relay.dialler, &relay.acceptor);
         assert_int_equal(relay.members[1].terms_seen, 0);
         expect_broken(&relay, "closed the connection of n1");
@@ -341,7 +341,7 @@ static void test_handshake_without_a_proof_ends_by_time(void **state)
     relay_close(&relay);
 }
 
-/* A stranger dials n2 as n1, gets n2's proof, and has nothing but that to send. */
+/* Reflection: an attacker dials n2 as n1, receives n2's proof of the key, and sends it back as its own. */
 static void test_a_proof_sent_back_is_wrong(void **state)
 {
     (void)state;
@@ -359,7 +359,7 @@ static void test_a_proof_sent_back_is_wrong(void **state)
     relay_close(&relay);
 }
 
-/* The same proof isn't good on another connection, either: two that the stranger holds open don't help each other. */
+/* A proof is bound to its connection, so an attacker with two open connections can't move it from one to the other. */
 static void test_a_proof_of_another_connection_is_wrong(void **state)
 {
     (void)state;
@@ -374,7 +374,7 @@ static void test_a_proof_of_another_connection_is_wrong(void **state)
     world_run(&relay.world);
     raw_send(&second, hello.base, hello.len);
     world_run(&relay.world);
-    relay_pass(&relay, &relay.acceptor, &relay.dialler); /* n1 proves itself on the first */
+    relay_pass(&relay, &relay.acceptor, &relay.dialler); /* n1 sends its proof for the first connection */
     relay_pass(&relay, &relay.dialler, &second);
     assert_true(second.closed);
     expect_events(&relay.members[1], "");
@@ -404,7 +404,7 @@ static void test_a_whole_recorded_session_is_worth_nothing(void **state)
     raw_send(&replay, session.base, session.len);
     world_run(&relay.world);
     assert_true(replay.closed);
-    expect_events(&relay.members[1], ""); /* and the living stream wasn't replaced by it */
+    expect_events(&relay.members[1], ""); /* the replay did not replace the live stream */
     assert_true(peer_is_inbound_up(relay.members[1].peers[1]));
     relay_send_votes(&relay, 4, 4);
     relay_pass(&relay, &relay.dialler, &relay.acceptor);
@@ -447,8 +447,8 @@ static void test_wrong_key_is_refused(void **state)
     different_keys(TEST_KEY, TEST_KEY "and more", "authentication failed: it has another cluster key", NULL);
 }
 
-/* Three rounds over all members: the next key is taken as well, it is used while the last one still is taken, and it is the only
- * one. Whoever is at most a round apart hears the other, whichever of them dials. */
+/* Key rotation takes three passes over the members: also accept the new key; use the new key and still accept the old
+ * one; drop the old key. Members that are at most one pass apart can connect, whichever of them dials. */
 static void test_keys_change_one_member_after_the_other(void **state)
 {
     (void)state;
@@ -467,7 +467,7 @@ static void test_keys_change_one_member_after_the_other(void **state)
             world_open(&world);
             member_open_half(&members[0], &first);
             member_open_half(&members[1], &second);
-            world_advance(&world, 1000); /* the first dial may have found nobody */
+            world_advance(&world, 1000); /* the first dial may have come before the listener */
             assert_true(peer_is_up(members[0].peers[2]) && peer_is_up(members[1].peers[1]));
             buffer_clear(&members[1].events);
             assert_true(member_send_vote(&members[0], 2, 7));
@@ -478,7 +478,8 @@ static void test_keys_change_one_member_after_the_other(void **state)
     }
 }
 
-/* A frame that comes back to its sender is refused for its kind already; were it not, the tag would be another one. */
+/* A frame that is reflected to its sender is already refused because of its kind. As a second defence, each direction
+ * computes a different authentication tag. */
 static void test_each_direction_has_a_key_of_its_own(void **state)
 {
     (void)state;

@@ -1,5 +1,5 @@
-/* TLS over TCP on loopback: every byte arrives, in both directions and however many are sent at once, and the certificates tell
- * who is there. Who isn't let in is told by the end-to-end tests. */
+/* TLS over loopback TCP: every byte arrives in both directions, however much is sent at once, and certificates identify
+ * the peer. The end-to-end tests cover rejected peers. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -46,7 +46,7 @@ struct side {
     struct network network;
     struct network_tls *tls;
     struct connection *connection;
-    uint64_t sum; /* of what was received, with its position */
+    uint64_t sum; /* position-dependent checksum of the received bytes */
     size_t n_received;
     bool is_closed;
     bool was_drained;
@@ -187,7 +187,7 @@ static void every_byte_arrives(void **state)
 {
     (void)state;
     struct pair pair;
-    uint64_t sums[2] = {0, 0}; /* of one piece, and of all */
+    uint64_t sums[2] = {0, 0}; /* expected checksums of one piece, and of all pieces */
     uint8_t *bytes = malloc((size_t)PIECES * PIECE_BYTES);
     assert_non_null(bytes);
     for (size_t i = 0; i < (size_t)PIECES * PIECE_BYTES; i++) {
@@ -197,7 +197,7 @@ static void every_byte_arrives(void **state)
     }
     pair_open(&pair);
     const struct network *network = &pair.dialler.network;
-    network->send(pair.dialler.connection, bytes, PIECE_BYTES); /* before anybody has said hello */
+    network->send(pair.dialler.connection, bytes, PIECE_BYTES); /* before the TLS handshake */
     assert_int_equal(network->unsent(pair.dialler.connection), PIECE_BYTES);
     uv_world_wait(&pair.world, first_is_there, &pair);
     for (size_t i = 1; i < PIECES; i++) {

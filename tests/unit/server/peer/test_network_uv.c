@@ -1,5 +1,5 @@
-/* TCP through libuv, on loopback: what each way to end is called, that nothing is lost before it, and that accept
- * doesn't spin without descriptors. */
+/* Loopback TCP through libuv: how each kind of disconnect is reported, that no earlier data is lost, and that accept
+ * doesn't spin when file descriptors run out. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +21,7 @@
 #include "ports.h"
 #include "uv_world.h"
 
-/* One end, and what it was told. */
+/* One end of a connection, and the callbacks that it has received. */
 struct end {
     struct uv_world *world;
     struct connection *connection;
@@ -29,7 +29,7 @@ struct end {
     bool close_on_received, close_on_opened;
     enum connection_end how;
     size_t n_received;
-    uint64_t sum; /* of what was received, with its position */
+    uint64_t sum; /* position-dependent checksum of the received bytes */
 };
 
 static void end_opened(void *arg)
@@ -119,7 +119,7 @@ static void pair_dial(struct pair *pair, const char *host, uint16_t port)
 {
     struct network *network = &pair->world.network;
     pair->dialled.connection = network->dial(network->impl, host, port, &end_handlers, &pair->dialled);
-    assert_false(pair->dialled.opened || pair->dialled.closed); /* never from inside the call */
+    assert_false(pair->dialled.opened || pair->dialled.closed); /* dial() never calls back synchronously */
 }
 
 static void pair_open(struct pair *pair)
@@ -164,7 +164,7 @@ static void test_every_byte_arrives_before_the_end_of_file(void **state)
         sum += i * bytes[i];
     }
     pair_open(&pair);
-    for (size_t at = 0; at < BYTES; at += BYTES / 10) { /* behind what is unsent, too */
+    for (size_t at = 0; at < BYTES; at += BYTES / 10) { /* later sends queue behind unsent bytes */
         pair.world.network.send(pair.dialled.connection, bytes + at, BYTES / 10);
     }
     assert_true(pair.world.network.unsent(pair.dialled.connection) > 0);
@@ -176,7 +176,7 @@ static void test_every_byte_arrives_before_the_end_of_file(void **state)
     assert_int_equal(pair.accepted.n_received, BYTES);
     assert_true(pair.accepted.sum == sum);
     assert_int_equal(pair.accepted.how, CONNECTION_END_OF_FILE);
-    assert_false(pair.dialled.closed); /* it closed itself: nobody is called */
+    assert_false(pair.dialled.closed); /* a local close causes no callback */
     pair_close(&pair);
     free(bytes);
 }
@@ -228,7 +228,7 @@ static void test_connections_may_be_closed_inside_their_callbacks(void **state)
     pair_close(&pair);
 }
 
-/* ---- ends ---- */
+/* ---- disconnects ---- */
 
 static int plain_connect(uint16_t port)
 {
@@ -270,7 +270,7 @@ static void test_write_to_a_closed_end_is_reported_later(void **state)
     struct linger linger = {.l_onoff = 1};
     assert_int_equal(setsockopt(fd, SOL_SOCKET, SO_LINGER, &linger, sizeof linger), 0);
     assert_int_equal(close(fd), 0);
-    for (int i = 0; i < 20; i++) { /* the first one meets the reset, the others a dead connection */
+    for (int i = 0; i < 20; i++) { /* the first send hits the reset, the others a dead connection */
         pair.world.network.send(pair.accepted.connection, bytes, sizeof bytes);
     }
     assert_false(pair.accepted.closed);
@@ -297,7 +297,7 @@ static void test_dial_where_nobody_listens_is_refused(void **state)
 {
     (void)state;
     dial_ends("127.0.0.1", CONNECTION_REFUSED);
-    dial_ends("localhost", CONNECTION_REFUSED); /* at each of its addresses */
+    dial_ends("localhost", CONNECTION_REFUSED); /* every address of the name refuses */
 }
 
 static void test_name_without_address_is_unresolved(void **state)
@@ -307,7 +307,7 @@ static void test_name_without_address_is_unresolved(void **state)
     dial_ends("", CONNECTION_UNRESOLVED);
 }
 
-/* A listener whose queue is full drops what knocks: the host is silent. */
+/* A listener with a full backlog drops SYNs, which simulates a silent host. */
 static void test_dial_without_answer_times_out_after_2_s(void **state)
 {
     (void)state;
@@ -378,7 +378,7 @@ static void test_localhost_listens_on_each_of_its_addresses(void **state)
 static void test_all_addresses_take_both_families(void **state)
 {
     (void)state;
-    static const char *const hosts[] = {"0.0.0.0", "::", ""}; /* "": both, and neither in the other's way */
+    static const char *const hosts[] = {"0.0.0.0", "::", ""}; /* "" binds IPv4 and IPv6 without a conflict */
     for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
         struct pair pair;
         pair_listen(&pair, hosts[i]);
@@ -436,7 +436,7 @@ static void test_accept_without_descriptors_waits_and_does_not_spin(void **state
     struct rlimit before, tight;
     pair_listen(&pair, "127.0.0.1");
     int fd = plain_connect(pair_port(&pair));
-    int last = dup(fd); /* all below it are taken */
+    int last = dup(fd); /* the lowest free descriptor, so all below it are in use */
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
     tight = before;
     tight.rlim_cur = (rlim_t)last + 1;

@@ -1,4 +1,4 @@
-/* What waits for a stream: order between classes, bounds, and a link that takes nothing. */
+/* A stream's send queue: priority between classes of frames, size limits, and stalled links. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -45,7 +45,7 @@ static bool send_append(struct member *member, uint64_t term)
     return peer_send(member->peers[2], &frame);
 }
 
-/* n1's stream to n2, whose kernel takes nothing. */
+/* Opens a stream from n1 to n2 whose send window is full, so that frames queue up. */
 static void blocked_open(struct world *world, struct member members[2], const char *key)
 {
     world_open(world);
@@ -137,14 +137,14 @@ static void test_a_full_class_refuses_and_leaves_the_others_alone(void **state)
     assert_uint_in_range(peer_queued(members[0].peers[2]), 1,
                          LIMIT_PEER_RAFT_QUEUE_BYTES + LIMIT_PEER_OPERATIONS_QUEUE_BYTES +
                              LIMIT_PEER_CHUNK_QUEUE_BYTES);
-    blocked_let_go(&world); /* what was refused left no trace in between */
+    blocked_let_go(&world); /* the refused frames must have left nothing in the queue */
     assert_int_equal(members[1].terms_seen, n_chunks + n_reads + n_appends);
     assert_int_equal(peer_queued(members[0].peers[2]), 0);
     assert_true(send_chunk(&members[0], 0));
     members_close(members, 2);
 }
 
-/* A transfer has four chunks under way; the longest ones must not stop it. */
+/* A snapshot transfer keeps four chunks in flight. Four chunks of the maximum size must fit into the queue. */
 static void test_the_longest_chunks_of_a_transfer_fit_and_arrive(void **state)
 {
     (void)state;
@@ -204,7 +204,7 @@ static void test_a_link_that_takes_nothing_is_closed(void **state)
     members_close(members, 2);
 }
 
-/* A vote blocks the loop until it is on the disk. */
+/* Persisting a vote blocks the event loop. That time must not count as a stall of the link. */
 static void test_a_blocked_loop_is_no_stall_of_the_link(void **state)
 {
     (void)state;
@@ -251,7 +251,7 @@ static void test_a_link_with_nothing_to_send_is_not_closed(void **state)
     world_advance(&world, 100000);
     assert_true(peer_is_up(members[0].peers[2]));
     expect_events(&members[0], "");
-    /* The time without anything to send doesn't count. */
+    /* Idle time doesn't count towards the stall timeout. */
     world.window_bytes = 0;
     assert_true(member_send_vote(&members[0], 2, 2));
     world_advance(&world, 590);

@@ -1,4 +1,5 @@
-/* Members that this one hasn't heard of, and those that it has forgotten. n1 knows n2 and dials it; n2 knows nobody. */
+/* Connections from strangers: members that a node doesn't know yet, or that were removed. n1 knows n2 and dials it; n2
+ * knows no peer. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -17,7 +18,7 @@ struct pair {
 struct keys {
     const char *of_1;
     const char *of_2;
-    enum peer_stranger verdict; /* n2's */
+    enum peer_stranger verdict; /* how n2 treats an unknown member */
 };
 
 static void pair_open_with(struct pair *pair, struct keys keys, bool introduces,
@@ -83,7 +84,7 @@ static void who_was_removed_is_told_so(void **state)
     }
 }
 
-static const char *certified; /* what n1's certificate carries */
+static const char *certified; /* the name in n1's certificate */
 
 static bool proves(const struct connection *connection, const char *name)
 {
@@ -109,7 +110,7 @@ static void behind_tls_a_certificate_names_it(void **state)
     }
 }
 
-/* It would end the node for good. */
+/* A removal notice shuts a node down permanently, so it must be authenticated. */
 static void who_has_another_key_tells_nobody_anything(void **state)
 {
     (void)state;
@@ -120,7 +121,7 @@ static void who_has_another_key_tells_nobody_anything(void **state)
     members_close(pair.members, 2);
 }
 
-/* 0.1.0 says neither its id nor where it is. */
+/* The hello of release 0.1.0 has neither the sender's id nor its address. */
 static void who_does_not_introduce_itself_is_refused(void **state)
 {
     (void)state;

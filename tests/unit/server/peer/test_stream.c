@@ -1,4 +1,4 @@
-/* Streams between honest members: who comes up, what arrives and in which order, how it ends and begins anew. */
+/* Streams between well-behaved members: connecting, order of delivery, disconnecting and reconnecting. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -43,7 +43,7 @@ static void test_hello_tells_the_http_address(void **state)
     }
     member_add(&members[1], 1);
     world_run(&world);
-    expect_events(&members[1], "n1 outbound down\n"); /* it doesn't know n2 yet */
+    expect_events(&members[1], "n1 outbound down\n"); /* n1 doesn't know n2 yet */
     expect_note(&members[0], "n2 is not a member of this cluster");
     member_add(&members[0], 2);
     world_advance(&world, 200);
@@ -120,7 +120,7 @@ static void test_append_entries_leave_at_once_and_in_order(void **state)
     assert_true(member_send_vote(&members[0], 2, 1));
     assert_true(peer_send(members[0].peers[2], &append));
     assert_int_equal(world.n_sends, before + 1);
-    append.append_entries.n_entries = 0; /* a heartbeat has time */
+    append.append_entries.n_entries = 0; /* a heartbeat is not flushed at once */
     assert_true(peer_send(members[0].peers[2], &append));
     assert_int_equal(world.n_sends, before + 1);
     world_run(&world);
@@ -128,7 +128,7 @@ static void test_append_entries_leave_at_once_and_in_order(void **state)
     members_close(members, 2);
 }
 
-/* Every split of the whole conversation, handshake included, with a key and without. */
+/* Delivers all traffic, including the handshake, in pieces of `piece_bytes`. */
 static void split_everywhere(const char *key, size_t piece_bytes)
 {
     struct world world;
@@ -238,7 +238,7 @@ static void test_half_a_frame_at_the_end_is_not_delivered(void **state)
     struct member members[2];
     world_open(&world);
     members_open(members, 2, &world, NULL);
-    world.window_bytes = 50; /* the second frame leaves in part */
+    world.window_bytes = 50; /* only part of the second frame is sent */
     assert_true(member_send_vote(&members[0], 2, 1));
     assert_true(member_send_vote(&members[0], 2, 2));
     assert_true(member_send_vote(&members[0], 2, 3));
@@ -337,7 +337,7 @@ static void test_back_off_begins_anew_after_a_good_connection_only(void **state)
     world_advance(&world, 102);
     assert_true(world.n_dials > dials);
     assert_true(peer_is_up(members[0].peers[2]));
-    for (int i = 0; i < 8; i++) { /* it comes up, and falls at once */
+    for (int i = 0; i < 8; i++) { /* the stream is reset as soon as it comes up */
         world_cut_port(&world, 7002, CONNECTION_RESET);
         world_run(&world);
         dials = world.n_dials;
@@ -384,7 +384,7 @@ static void test_hearing_from_a_member_ends_the_back_off(void **state)
     struct member members[2];
     world_open(&world);
     member_open_half(&members[0], &(struct member_options){.world = &world, .number = 1});
-    world_advance(&world, 30000); /* it waits about a second between two dials now */
+    world_advance(&world, 30000); /* the backoff has grown to about a second */
     size_t dials = world.n_dials;
     uint64_t last_ms = world.last_dial_ms;
     while (world.n_dials == dials || world_now_ms(&world) < last_ms + 60) {
@@ -399,7 +399,7 @@ static void test_hearing_from_a_member_ends_the_back_off(void **state)
     members_close(members, 2);
 }
 
-/* It came just after we had been refused: dialling at once again would be too soon, but the back-off is still over. */
+/* n2 connects just after n1's dial was refused. n1 must not redial immediately, but must still reset its backoff. */
 static void test_hearing_from_a_member_just_after_a_refusal_ends_the_back_off(void **state)
 {
     (void)state;
@@ -407,7 +407,7 @@ static void test_hearing_from_a_member_just_after_a_refusal_ends_the_back_off(vo
     struct member members[2];
     world_open(&world);
     member_open_half(&members[0], &(struct member_options){.world = &world, .number = 1});
-    world_advance(&world, 30000); /* it waits about a second between two dials now */
+    world_advance(&world, 30000); /* the backoff has grown to about a second */
     size_t dials = world.n_dials;
     while (world.n_dials == dials) {
         world_advance(&world, 1);
@@ -419,7 +419,7 @@ static void test_hearing_from_a_member_just_after_a_refusal_ends_the_back_off(vo
     members_close(members, 2);
 }
 
-/* A machine that lost its power says nothing on its old connections, also when it is back. */
+/* A machine that loses power never closes its old connections, even after it has rebooted. */
 static void test_a_new_process_ends_our_stream_to_the_old_one(void **state)
 {
     (void)state;
@@ -441,7 +441,7 @@ static void test_a_new_process_ends_our_stream_to_the_old_one(void **state)
     world_close(&world);
 }
 
-/* The same, when the old machine took our dial and lost its power before the handshake was over. */
+/* As above, but the old machine accepted the dial and lost power during the handshake. */
 static void test_a_new_process_ends_our_handshake_with_the_old_one(void **state)
 {
     (void)state;
@@ -451,7 +451,7 @@ static void test_a_new_process_ends_our_handshake_with_the_old_one(void **state)
     const struct member_options second = {.world = &world, .number = 2};
     member_open(&members[1], &second);
     member_join(&members[1]);
-    world.silent = true; /* as a machine is that has just lost its power */
+    world.silent = true; /* as after a power loss */
     member_add(&members[1], 1);
     world_advance(&world, 1000);
     assert_false(peer_is_up(members[1].peers[1]));
@@ -488,7 +488,7 @@ static void test_new_process_replaces_the_old_ones_stream(void **state)
     world_close(&world);
 }
 
-/* ---- handlers that pull the ground from under the caller ---- */
+/* ---- handlers that remove the peer or close the set ---- */
 
 static void with_key_and_without(void (*check)(const char *key))
 {
@@ -518,7 +518,7 @@ static void close_in_frame(const char *key)
     world_open(&world);
     members_open(members, 2, &world, key);
     members[1].on_frame = DO_CLOSE_SET;
-    world.piece_bytes = 7; /* the frame is in the stream's own memory */
+    world.piece_bytes = 7; /* small pieces make the stream assemble the frame in its own buffer */
     for (uint64_t i = 1; i <= 3; i++) {
         assert_true(member_send_vote(&members[0], 2, i));
     }

@@ -1,4 +1,4 @@
-/* Peer streams over real sockets: what the tests in memory prove, once more with libuv's own timing. */
+/* Peer streams over real sockets. These tests repeat some of the in-memory tests with libuv's real timing. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -137,7 +137,7 @@ static void send_all(const char *key)
         entries[i] = (struct frame_log_entry){.term = 1, .type = 1, .data = {.base = data, .len = LIMIT_ENTRY_BYTES}};
     }
     sides_open(sides, &world, key);
-    for (uint64_t term = 1; term <= 40; term++) { /* one of 16 MiB among small ones */
+    for (uint64_t term = 1; term <= 40; term++) { /* one 16 MiB frame among small ones */
         struct frame frame = {.kind = FRAME_REQUEST_VOTE, .request_vote = {.term = term}};
         if (term == 20) {
             frame =

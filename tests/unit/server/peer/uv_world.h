@@ -1,5 +1,5 @@
-/* uv_world: struct loop over a real libuv loop, for the tests of network_uv. Waiting is for a condition, with a deadline
- * that is never reached when things work. */
+/* uv_world: struct loop on a real libuv loop, for the tests of network_uv. Tests wait for a condition, with a deadline
+ * that only a failing test reaches. */
 #ifndef BATON_TESTS_PEER_UV_WORLD_H
 #define BATON_TESTS_PEER_UV_WORLD_H
 
@@ -24,7 +24,7 @@ void uv_world_open(struct uv_world *world);
 void uv_world_close(struct uv_world *world); /* fails if anything was left open */
 /* Runs the loop until `condition` holds; fails the test after 20 s. */
 void uv_world_wait(struct uv_world *world, bool (*condition)(void *arg), void *arg);
-/* Handles what is there, without waiting. */
+/* Handles pending events without blocking. */
 void uv_world_poll(struct uv_world *world);
 
 #endif

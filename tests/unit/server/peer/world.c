@@ -22,18 +22,18 @@ struct listener {
     void *arg;
 };
 
-/* One end. `inbox` is what the other end's kernel has taken and we haven't delivered. */
+/* One end of a connection. `inbox` holds the bytes that the other end has sent and that are not yet delivered. */
 struct connection {
     struct world *world;
     struct connection *next;
-    struct connection *other; /* NULL: it is gone */
+    struct connection *other; /* NULL: the other end has closed */
     const struct connection_handlers *handlers;
     void *arg;
-    uint16_t port; /* dialled */
+    uint16_t port; /* the port that was dialled */
     bool dialled;
     bool connecting;
-    uint64_t give_up_ns; /* 0: no */
-    bool gone;           /* freed by the next run */
+    uint64_t give_up_ns; /* the dial's deadline; 0: none */
+    bool gone;           /* the next world_run frees the connection */
     bool paused;
     bool drained;
     bool ending;
@@ -263,7 +263,7 @@ static void world_connection_close(struct connection *connection)
     connection_cut(connection, CONNECTION_END_OF_FILE);
 }
 
-/* ---- what happens ---- */
+/* ---- event delivery ---- */
 
 static bool connection_connect(struct connection *connection)
 {
@@ -301,7 +301,7 @@ static bool connection_deliver(struct connection *connection)
     if (world->piece_bytes > 0 && len > world->piece_bytes) {
         len = world->piece_bytes;
     }
-    uint8_t *bytes = malloc(len); /* exactly as long, so that a reader that goes too far is seen */
+    uint8_t *bytes = malloc(len); /* exact size, so that the sanitizer catches an over-read */
     CHECK(bytes != NULL);
     memcpy(bytes, connection->inbox.base, len);
     memmove(connection->inbox.base, connection->inbox.base + len, connection->inbox.len - len);
@@ -311,7 +311,7 @@ static bool connection_deliver(struct connection *connection)
     return true;
 }
 
-/* One thing for one connection; false: nothing to do. */
+/* Handles one pending event of the connection. Returns false if there was none. */
 static bool connection_step(struct connection *connection)
 {
     if (connection->gone) {

@@ -1,7 +1,7 @@
-/* world: a loop with a clock of its own, and a network in memory, so that tests of peer repeat to the byte.
+/* world: an event loop with a virtual clock, and an in-memory network, which make the tests of peer deterministic.
  *
- * Nothing happens by itself: world_run delivers until nothing is left to deliver, world_advance lets time pass, too. A
- * connection's kernel is a window of bytes that were sent and not yet delivered; what doesn't fit is unsent. */
+ * The test drives everything: world_run delivers all pending events, and world_advance also advances the clock. A
+ * window of sent but undelivered bytes models the kernel's socket buffer. Bytes that don't fit count as unsent. */
 #ifndef BATON_TESTS_PEER_WORLD_H
 #define BATON_TESTS_PEER_WORLD_H
 
@@ -22,13 +22,13 @@ struct world {
     struct post *posts, **posts_end;
     struct listener *listeners;
     struct connection *connections;
-    size_t window_bytes;   /* what a kernel takes; 256 KiB */
-    size_t piece_bytes;    /* delivered at a time; 0: all at once */
-    bool silent;           /* dials get no answer, and time out after 2 s */
-    size_t n_dials;        /* so far */
-    uint64_t last_dial_ms; /* since the beginning */
+    size_t window_bytes; /* the size of the socket buffer; 256 KiB by default */
+    size_t piece_bytes;  /* bytes per delivery; 0: all at once */
+    bool silent;         /* dials get no answer, and time out after 2 s */
+    size_t n_dials;
+    uint64_t last_dial_ms; /* since world_open */
     size_t n_sends;
-    const char *source;      /* of accepted connections; NULL: loopback */
+    const char *source;      /* the remote address of accepted connections; NULL: loopback */
     uint16_t stale_ports[2]; /* dials to these by name get no answer */
     size_t n_numeric_dials;
     char last_dial_host[64];
@@ -44,13 +44,13 @@ uint64_t world_now_ms(const struct world *world);
 void world_cut_port(struct world *world, uint16_t port, enum connection_end end);
 /* Nothing is delivered any more, either way, on connections that were dialled to `port`. */
 void world_pause_port(struct world *world, uint16_t port, bool paused);
-/* Those who dialled `port` read nothing any more. */
+/* Stops delivery to the dialling end of each connection to `port`. */
 void world_pause_diallers(struct world *world, uint16_t port);
 
 /* The dialler's end of the oldest connection that was dialled to `port`. */
 struct connection *world_first_dialled(struct world *world, uint16_t port);
 
-/* The other end of a conversation: bytes as they are. What arrives is collected. */
+/* A connection on which the test itself plays the peer. It sends raw bytes, and collects the bytes that arrive. */
 struct raw {
     struct world *world;
     struct connection *connection; /* NULL: ended */
@@ -60,9 +60,9 @@ struct raw {
     enum connection_end end;
 };
 void raw_dial(struct raw *raw, struct world *world, uint16_t port);
-/* Takes the next connection to `port`; only one waits at a time. */
+/* Accepts the next connection to `port` into `raw`. Only one `raw` may listen at a time. */
 struct listener *raw_listen(struct raw *raw, struct world *world, uint16_t port);
 void raw_send(struct raw *raw, const void *bytes, size_t len);
-void raw_close(struct raw *raw); /* frees, too */
+void raw_close(struct raw *raw); /* also frees the received bytes */
 
 #endif
