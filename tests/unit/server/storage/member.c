@@ -43,7 +43,7 @@ struct member *member_new(struct world *world)
 
 /* ---- content ---- */
 
-/* Term, type and payload follow from the number of the content. */
+/* An entry's term, type and payload are derived from its `content` number. */
 static uint8_t *content_fill(uint32_t content, size_t bytes)
 {
     uint8_t *base = malloc(bytes + 4);
@@ -84,7 +84,7 @@ void member_chunk(uint64_t index, uint64_t number, struct buffer *bytes)
     }
 }
 
-/* ---- life ---- */
+/* ---- start and stop ---- */
 
 enum error member_open(struct member *member)
 {

@@ -1,7 +1,7 @@
-/* member: one storage on a world, and a model of what it must remember.
+/* member: a storage on a simulated disk (world.h), and a model of the data that it must keep.
  *
- * Each append and install makes a new *state* of the log (a prefix of an append is one, too: it may take several records).
- * What is read back after a crash must be one of the states between the last acknowledged and the last asked for. */
+ * Each append or install creates a new *state* of the log. So does each prefix of an append, because an append may span
+ * several records. After a crash, the log must be in a state between the last acknowledged and the last requested. */
 #ifndef BATON_TESTS_STORAGE_MEMBER_H
 #define BATON_TESTS_STORAGE_MEMBER_H
 
@@ -16,9 +16,9 @@
 #define MEMBER_SEGMENT  (16u * 4096u)
 
 struct state {
-    uint64_t base; /* of the last install; the log holds base + 1 … last */
+    uint64_t base; /* the index of the last install; the log holds base + 1 … last */
     uint64_t last;
-    uint32_t content[MEMBER_INDEXES]; /* of each index; names term, type and payload */
+    uint32_t content[MEMBER_INDEXES]; /* per index, the number from which the entry is derived */
 };
 
 struct request {
@@ -26,7 +26,7 @@ struct request {
     struct member *member;
     struct storage_entry *entries;
     size_t n_entries;
-    size_t state; /* reached when it is acknowledged */
+    size_t state; /* the log's state once this request is acknowledged */
     unsigned number;
     bool done;
     enum error error;
@@ -39,7 +39,7 @@ struct member {
     uint64_t reserve_bytes;
     struct error_text text;
     unsigned notes;
-    char note[512]; /* the last */
+    char note[512]; /* the latest note */
     unsigned fatals;
     char fatal_path[64];
     uint64_t fatal_offset;
@@ -50,11 +50,11 @@ struct member {
 
     struct state *states;
     size_t n_states;
-    size_t acked; /* state */
+    size_t acked; /* the newest acknowledged state */
     uint32_t next_content;
     struct request requests[MEMBER_REQUESTS];
     size_t n_requests;
-    size_t n_acked;      /* requests, in order */
+    size_t n_acked;      /* the number of acknowledged requests */
     uint64_t term, vote; /* acknowledged */
     uint64_t term_asked, vote_asked;
     struct storage_publish publish;
@@ -63,21 +63,21 @@ struct member {
     enum error publish_error;
     size_t publish_state;
     uint64_t snapshot_asked, snapshot_acked; /* index */
-    uint64_t kept_from;                      /* snapshots allowed what is below to go */
+    uint64_t kept_from;                      /* entries below this index may have been compacted */
 };
 
 struct member *member_new(struct world *world);
-void member_free(struct member *member); /* closes in order when it runs */
+void member_free(struct member *member); /* stops a running storage in an orderly way first */
 
 enum error member_open(struct member *member) MUST_CHECK;
 void member_start(struct member *member); /* opens, bootstraps when it is fresh; asserts success */
 void member_identity(struct storage_identity *identity);
 enum error member_bootstrap(struct member *member) MUST_CHECK;
 void member_stop(struct member *member, bool orderly);
-void member_close(struct member *member, bool orderly); /* begins; `closed` tells */
+void member_close(struct member *member, bool orderly); /* only begins to close; sets `closed` when done */
 void member_crash(struct member *member, enum world_crash how);
 
-/* `bytes`: of each payload. */
+/* `bytes` is the size of each entry's payload. */
 void member_append(struct member *member, uint64_t first_index, size_t n_entries, size_t bytes);
 uint64_t member_next(const struct member *member);
 void member_set_term(struct member *member, uint64_t term);
@@ -89,7 +89,7 @@ void member_chunk(uint64_t index, uint64_t number, struct buffer *bytes);
 uint64_t member_chunks(uint64_t index);
 uint64_t member_term(const struct member *member, uint64_t index);
 
-/* What the storage has read is one of the states that it may remember; takes it as the acknowledged one. */
+/* Asserts that the loaded log is one of the allowed states, and makes that state the acknowledged one. */
 void member_check(struct member *member);
 
 #endif

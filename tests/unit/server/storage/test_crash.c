@@ -1,7 +1,7 @@
-/* A crash or a failed operation at every step of a life that has everything in it; then random lives.
+/* Injects a crash or an I/O error at every step of a workload that uses every feature, and then in random workloads.
  *
- * Whatever the step, whether it took effect or not, and whatever became of what wasn't synced: the directory opens again,
- * all that was acknowledged is there, and nothing else than what was asked for. */
+ * Whether or not the step took effect, and whatever became of unsynced data, the directory must open again. It must
+ * hold all acknowledged data, and nothing that was never written. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -55,7 +55,7 @@ static bool stop_and_start(struct member *member)
     return true;
 }
 
-/* Everything once: votes, merged and split appends, truncations, snapshots, recycling, an install, a restart. */
+/* The workload: votes, merged and split appends, truncations, snapshots, recycling, an install and a restart. */
 static void life(struct member *member)
 {
     member_set_term(member, 2 + member->term);
@@ -91,7 +91,7 @@ static void life(struct member *member)
     world_run(member->world);
 }
 
-/* The directory is good again, and stays so. */
+/* Checks that the directory recovers, and stays usable across further crashes. */
 static void live_on(struct member *member)
 {
     member_start(member);
@@ -111,7 +111,7 @@ static void live_on(struct member *member)
 static unsigned live_and_crash(const struct world_image *image, uint64_t seed, unsigned fail_at, bool stop,
                                enum world_fault fault, enum world_crash how)
 {
-    static struct world world; /* large */
+    static struct world world; /* static, because it is too large for the stack */
     world_init(&world, seed);
     world_restore(&world, image);
     struct member *member = member_new(&world);
@@ -218,8 +218,8 @@ static void a_failed_operation_that_took_effect_is_as_fatal(void **state)
     at_every_step(false, WORLD_FAIL_APPLIED, WORLD_KEEP);
 }
 
-/* Nothing but a sync tells what of such a record is on the disk: a start that believed the cache would promise entries that
- * the next start, after a power cut, doesn't find. */
+/* After a failed sync, the page cache can show a record that is not on the disk. Recovery must sync before it reads, or
+ * it would report entries that are gone after the next power loss. */
 static void a_start_never_believes_a_lying_cache(void **state)
 {
     (void)state;
@@ -277,7 +277,7 @@ static void a_crash_in_bootstrap_begins_it_anew(void **state)
     }
 }
 
-/* ---- storms ---- */
+/* ---- random workloads ---- */
 
 static void storm_step(struct member *member, struct world *world)
 {
@@ -335,7 +335,7 @@ static void storm_life(struct member *member, struct world *world)
     world->fail_at = world_random(world) % 4 == 0 ? 0 : world->count + 1 + (unsigned)(world_random(world) % 120);
     world->fault = world_random(world) % 2 == 0 ? WORLD_FAIL : WORLD_FAIL_APPLIED;
     world->stop_at_fault = world_random(world) % 3 != 0;
-    if (member_open(member) != ERROR_NONE) { /* a fault while it repairs or cleans up */
+    if (member_open(member) != ERROR_NONE) { /* the fault hit recovery itself */
         assert_true(world->fail_at != 0 && world->count >= world->fail_at);
         member_crash(member, world_random(world) % WORLD_CRASHES);
         return;
@@ -370,7 +370,7 @@ static void random_lives_lose_nothing(void **state)
         member_free(member);
         world_close(&world);
     }
-    assert_true(notes > 20); /* torn ends were met */
+    assert_true(notes > 20); /* the runs did produce torn log tails */
     world_image_free(image);
 }
 

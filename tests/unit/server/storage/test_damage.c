@@ -1,6 +1,6 @@
-/* A directory that was damaged while nobody used it: every file missing, truncated, extended, flipped everywhere, foreign,
- * of another version, under another name. Used bytes are refused and nothing is changed; one bad copy of a two-slot file
- * is repaired; unused bytes change nothing. */
+/* Damage to a data directory at rest: each file in turn is deleted, truncated, extended, corrupted, renamed, or
+ * replaced by one of another node or version. Damage to used bytes fails the start, which then changes nothing. A file
+ * with two copies is repaired if one is intact. Damage to unused bytes is harmless. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -16,11 +16,11 @@ struct damage {
     struct world world;
     struct member *member;
     struct world_image *image;
-    struct state state; /* that must be there */
+    struct state state; /* the log that must be loaded */
     uint64_t term, vote, snapshot;
     struct storage_owner owner;
     uint64_t first_segment, last_segment, highest;
-    uint64_t end_segment, closed_offset; /* where the closed record stands: the only one without a witness */
+    uint64_t end_segment, closed_offset; /* the position of the CLOSED record, which no later record proves durable */
 };
 
 static void whole_life(struct member *member)
@@ -65,7 +65,7 @@ static int setup(void **state)
     d->term = d->member->term;
     d->vote = d->member->vote;
     d->snapshot = d->member->snapshot_acked;
-    world_crash(&d->world, WORLD_KEEP); /* what was unlinked is gone for good */
+    world_crash(&d->world, WORLD_KEEP); /* makes the unlinks durable */
     d->image = world_save(&d->world);
     *state = d;
     return 0;
@@ -87,7 +87,7 @@ static void no_write(void *arg, const char *path, uint64_t offset, const char *w
     fail_msg("%s: offset %" PRIu64 ": %s: %d", path, offset, what, os_error);
 }
 
-/* Who only looks says the same as a start, and does nothing. */
+/* Inspects the directory read-only. That must give the same verdict as a start, and change nothing. */
 static enum error look(struct damage *d, struct error_text *text)
 {
     const struct storage_options options = {
@@ -115,7 +115,7 @@ static enum error look(struct damage *d, struct error_text *text)
     return error;
 }
 
-/* Opens; when that succeeds, everything must be there. When not, nothing may have changed. */
+/* Opens the storage. On success all data must be there, and on failure the directory must be unchanged. */
 static enum error try_open(struct damage *d)
 {
     struct member *member = d->member;
@@ -268,7 +268,7 @@ static void each_file_truncated_anywhere_is_refused(void **state)
 
 /* ---- flipped ---- */
 
-/* True when a flip there must be refused. */
+/* Returns whether the byte at `at` is in use, so that corrupting it must fail the start. */
 static bool segment_uses(struct damage *d, uint64_t number, const struct world_file *file, size_t at)
 {
     struct storage_record record;
@@ -521,7 +521,7 @@ static void an_older_snapshot_does_not_stand_in_for_the_newest(void **state)
     assert_non_null(strstr(d->member->text.text, newest));
     world_restore(&d->world, d->image);
     world_remove(&d->world, newest);
-    storage_path_snapshot(older, d->snapshot + 1); /* the right one under another name */
+    storage_path_snapshot(older, d->snapshot + 1); /* a snapshot's name with the wrong index */
     world_put(&d->world, older, world_find(&d->world, "identity")->now, 100);
     assert_int_equal(try_open(d), ERROR_CORRUPT);
 }
@@ -578,7 +578,7 @@ static void a_failed_read_at_start_is_told_and_changes_nothing(void **state)
             storage_loaded_release(d->member->storage);
             member_stop(d->member, false);
         } else {
-            assert_int_equal(world_sum(&d->world), sum); /* nothing needed a change here */
+            assert_int_equal(world_sum(&d->world), sum); /* the failed start changed nothing */
             world_restart(&d->world);
             told++;
         }

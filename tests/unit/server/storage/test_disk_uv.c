@@ -1,4 +1,4 @@
-/* The real disk, both ways of writing: its calls one by one, then a storage that lives on it. */
+/* The real disk, with kernel AIO and with the thread pool: first each call alone, then a whole storage on top. */
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
@@ -250,7 +250,7 @@ static void the_directory_is_made_and_private(void **state)
     assert_int_equal(stat(rig->data, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0700);
     disk_shut(rig);
-    assert_int_equal(disk_start(rig, DISK_UV_AUTO), ERROR_NONE); /* it may be there */
+    assert_int_equal(disk_start(rig, DISK_UV_AUTO), ERROR_NONE); /* an existing directory is accepted */
 }
 
 static void a_missing_parent_is_an_error(void **state)
@@ -440,7 +440,7 @@ static void a_path_longer_than_any_path_may_be_works(void **state)
     assert_int_equal(rig->disk.unlink(rig->disk.impl, "log/x", &os_error), ERROR_NONE);
     assert_int_equal(rig->disk.sync_directory(rig->disk.impl, "log", &os_error), ERROR_NONE);
     disk_shut(rig);
-    /* nftw can't reach what has no path: take it down from the inside. */
+    /* The path is too long for nftw, so the directories are removed with chdir and relative names. */
     assert_int_equal(chdir(rig->directory), 0);
     for (int i = 0; i < 25; i++) {
         assert_int_equal(chdir(name), 0);
@@ -454,7 +454,7 @@ static void a_path_longer_than_any_path_may_be_works(void **state)
     assert_int_equal(close(before), 0);
 }
 
-/* ---- a storage on it ---- */
+/* ---- a storage on the real disk ---- */
 
 static void told_fatal(void *arg, const char *path, uint64_t offset, const char *what, int os_error)
 {
@@ -572,7 +572,7 @@ static void a_storage_lives_on_it(struct rig *rig, enum disk_uv_io io)
     append_many(rig, storage, 20);
     storage_shut(rig, storage);
 
-    storage = storage_start(rig, DISK_UV_AUTO); /* the other way reads the same */
+    storage = storage_start(rig, DISK_UV_AUTO); /* the data is readable in either I/O mode */
     storage_loaded(storage, &loaded);
     assert_int_equal(loaded.first_index, 1001);
     assert_int_equal(loaded.n_entries, 20);

@@ -1,4 +1,5 @@
-/* Who we are: stored before anybody is asked, complete last, never mixed up; and one process at a time. */
+/* The node's identity: stored before any peer is contacted, and marked complete as the last step of bootstrap. Also
+ * tests the directory's lock, and the stored term and vote. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -56,14 +57,15 @@ static void name_spec_and_incarnation_come_first(void **state)
     assert_false(found->initialised);
     assert_int_equal(found->node_id, 0);
     assert_memory_equal(found->cluster_id, (uint8_t[16]){0}, 16);
-    struct storage_identity changed = *found; /* its slices point into what is replaced */
+    struct storage_identity changed = *found; /* its slices point into the identity that the next call replaces */
     changed.founders = slice_of("somebody else");
     assert_int_equal(storage_identity_begin(member->storage, &changed, &member->text), ERROR_NONE);
     assert_true(slice_equal(storage_identity(member->storage)->founders, slice_of("somebody else")));
     assert_true(slice_equal(storage_identity(member->storage)->spec, identity.spec));
 }
 
-/* The process dies between the rename and the sync of the directory; the next one shows the incarnation to others. */
+/* The process dies between the rename and the sync of the directory. The next process may announce the incarnation to
+ * peers, so it must make the identity durable first. */
 static void an_identity_that_was_found_is_not_lost(void **state)
 {
     struct member *member = *state;
@@ -214,7 +216,7 @@ static void a_crash_between_the_copies_keeps_the_newer(void **state)
         storage_loaded(member->storage, &loaded);
         assert_int_equal(loaded.vote, at > 2 ? 7 + at : member->vote);
         member_check(member);
-        /* Both copies hold it now: either one may go bad. */
+        /* Recovery has repaired both copies, so either one may now be corrupted. */
         member_stop(member, true);
         world_flip(member->world, "vote", at % 2 * LIMIT_BLOCK_BYTES + 60, 1);
         member_start(member);
@@ -222,14 +224,15 @@ static void a_crash_between_the_copies_keeps_the_newer(void **state)
     }
 }
 
-/* It costs the two writes of a change; the election that follows as foreseen has none, another one has its own. */
+/* storage_foresee_vote stores a term and a vote in advance. An election that goes as foreseen then needs no write, and
+ * any other vote is still stored. */
 static void an_election_that_was_foreseen_writes_nothing(void **state)
 {
     struct member *member = *state;
     member_start(member);
     member_set_term(member, 4);
     member_set_vote(member, 1);
-    storage_foresee_vote(member->storage, 4, 2); /* that term has begun */
+    storage_foresee_vote(member->storage, 4, 2); /* ignored, because term 4 has begun */
     storage_foresee_vote(member->storage, 5, 3);
     unsigned count = member->world->count;
     storage_foresee_vote(member->storage, 5, 2);
@@ -262,7 +265,7 @@ static void nothing_is_done_after_a_failed_vote(void **state)
     world_advance(member->world, 5000);
     assert_int_equal(member->fatals, 1);
     assert_int_equal(member->n_acked, 0);
-    assert_int_equal(member->world->after_fault, 0); /* no retry, and nothing else */
+    assert_int_equal(member->world->after_fault, 0); /* no disk operation followed the failure */
     member_crash(member, WORLD_LOSE);
 }
 
@@ -300,7 +303,7 @@ static void a_log_may_begin_empty(void **state)
     assert_int_equal(loaded.n_entries, 3);
 }
 
-/* Wherever it is cut off, it is begun again or complete. */
+/* After a crash at any step, the join is either complete or can be started again. */
 static void joining_survives_a_crash_at_each_step(void **state)
 {
     struct member *member = *state;
@@ -309,7 +312,7 @@ static void joining_survives_a_crash_at_each_step(void **state)
         assert_true(n < 100);
         assert_int_equal(member_open(member), ERROR_NONE);
         const struct storage_identity *identity = storage_identity(member->storage);
-        complete = identity != NULL && identity->initialised; /* only the last sync of all was missing */
+        complete = identity != NULL && identity->initialised; /* true if only the final sync failed */
         if (!complete) {
             member->world->fail_at = member->world->count + n;
             complete = join(member) == ERROR_NONE;

@@ -1,4 +1,5 @@
-/* The log without accidents: what is acknowledged, when, in which records, and that it is there again. */
+/* The log without faults: when appends are acknowledged, how they are packed into records, and that they are
+ * reloaded. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -120,11 +121,11 @@ static void the_time_from_submission_to_durable_is_measured(void **state)
     struct histogram before = *figures.write_durations;
     assert_int_equal(histogram_count(&before), figures.writes);
     member_append(member, 2, 1, 50);
-    member->world->mono_ns += 70000000; /* it waits for the end of the turn: not the disk's time */
+    member->world->mono_ns += 70000000; /* queueing time, which must not count as disk latency */
     storage_flush(member->storage);
     member->world->mono_ns += 3000000;
     world_finish_write(member->world, 0);
-    const struct histogram *after = figures.write_durations; /* always current */
+    const struct histogram *after = figures.write_durations; /* points to the live histogram */
     assert_int_equal(histogram_count(after), histogram_count(&before) + 1);
     assert_int_equal(after->sum_ns - before.sum_ns, 3000000);
 }
@@ -142,7 +143,8 @@ static void a_truncation_starts_a_record_of_its_own(void **state)
     member_append(member, 7, 1, 50);
     assert_int_equal(storage_next_index(member->storage), 8);
     world_run(member->world);
-    assert_int_equal(writes(member) - before, 2 + 2); /* the two in flight; the queued ones and the truncating ones */
+    /* Two in flight, one for the queued appends, and one for the truncating ones. */
+    assert_int_equal(writes(member) - before, 2 + 2);
     assert_int_equal(member->n_acked, 6);
     reopen(member, true);
     assert_int_equal(storage_next_index(member->storage), 8);
@@ -161,7 +163,7 @@ static void out_of_order_writes_are_acknowledged_in_order(void **state)
     world_finish_write(member->world, 1);
     assert_int_equal(member->n_acked, 0);
     world_run_posts(member->world);
-    assert_int_equal(member->world->n_writes, 1); /* no third before the first is done */
+    assert_int_equal(member->world->n_writes, 1); /* the third write waits for the first */
     world_finish_write(member->world, 0);
     assert_int_equal(member->n_acked, 2);
     world_run(member->world);
@@ -234,7 +236,7 @@ static void a_large_append_takes_several_records(void **state)
     assert_int_equal(storage_next_index(member->storage), 43);
 }
 
-/* Segments as they are outside tests: there a record ends before its segment does. */
+/* Uses the production segment size, at which a record reaches its size limit before the segment is full. */
 static void a_record_has_a_bound(void **state)
 {
     (void)state;
@@ -244,7 +246,7 @@ static void a_record_has_a_bound(void **state)
     struct member *member = member_new(world);
     member->segment_bytes = LIMIT_SEGMENT_BYTES;
     member_start(member);
-    const size_t bytes = LIMIT_ENTRY_BYTES - 1024; /* four of them with their headers, and not a fifth */
+    const size_t bytes = LIMIT_ENTRY_BYTES - 1024; /* four such entries fit into a record, and five don't */
     uint64_t before = writes(member);
     member_append(member, 2, 4, bytes);
     world_run(world);
@@ -263,7 +265,7 @@ static void a_record_has_a_bound(void **state)
 static void a_quiet_log_gets_one_marker(void **state)
 {
     struct member *member = *state;
-    world_advance(member->world, 5000); /* the bootstrap's record has its witness, too */
+    world_advance(member->world, 5000); /* lets the marker after the bootstrap record be written */
     uint64_t before = writes(member);
     member_append(member, 2, 1, 50);
     world_advance(member->world, 900);
@@ -340,7 +342,7 @@ static void truncated_entries_stay_away(void **state)
     assert_int_equal(storage_next_index(member->storage), 2);
 }
 
-/* The one accident here: all that an operator gets to know. */
+/* The only test with a fault in this file. It checks the details that the operator is given. */
 static void a_failed_write_is_told_with_path_offset_and_cause(void **state)
 {
     struct member *member = *state;
@@ -366,7 +368,7 @@ static void term_and_vote_are_kept(void **state)
     member_set_vote(member, 3);
     reopen(member, false);
     unsigned before = member->world->count;
-    member_set_term(member, 5); /* the stored one: keeps the vote */
+    member_set_term(member, 5); /* setting the same term keeps the vote */
     member->vote = member->vote_asked = 3;
     assert_int_equal(member->world->count, before);
     reopen(member, false);

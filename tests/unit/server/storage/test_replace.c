@@ -1,5 +1,5 @@
-/* One directory in the place of another, on a real disk, stopped before each of its steps: what is there in between is nothing
- * that a start would take for a fresh directory, and the next attempt ends it. */
+/* Replacing a data directory on a real disk, interrupted before each step. No intermediate state may look like a fresh
+ * directory, and the next attempt must complete the replacement. */
 #include <errno.h>
 #include <ftw.h>
 #include <setjmp.h>
@@ -18,11 +18,11 @@
 static const char *const parts[] = {"identity", "vote", "log", "snapshot"};
 #define PARTS 4
 
-/* The real disk, which fails from a step on. */
+/* Wraps the real disk, and fails every operation after a given number of steps. */
 struct tired {
     struct disk real;
     struct disk disk;
-    unsigned left; /* steps */
+    unsigned left; /* steps before the failures begin */
 };
 
 static bool step(struct tired *tired, int *os_error)
@@ -50,7 +50,7 @@ static enum error tired_list(void *impl, const char *path, void (*each)(void *ar
     return tired->real.list(tired->real.impl, path, each, arg, os_error);
 }
 
-/* A directory each, with a mark of whose it is. */
+/* Creates a directory for each part, with a mark that tells the old data from the new. */
 static void make_parts(const char *top, const char *below, const char *mark)
 {
     char path[256];
@@ -81,7 +81,7 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
     return remove(path);
 }
 
-/* True when it came to its end within `steps`. */
+/* Returns whether the replacement finished within `steps`. */
 static bool replace_in(unsigned steps, bool has_old)
 {
     char top[] = "/tmp/baton-replace-XXXXXX";

@@ -1,4 +1,4 @@
-/* Snapshots: written, read back, published, installed; what they let go, and what they keep. */
+/* Snapshots: writing, reading, publishing and installing them, and which log segments they free. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -142,7 +142,7 @@ static void at_least_the_trailing_entries_stay(void **state)
         fill(member, 6, 5000);
         assert_true(member_snapshot(member, member_next(member) - 1, 2 + i));
         world_run(member->world);
-        reopen(member, i % 2 == 0); /* member_check looks at what must be kept */
+        reopen(member, i % 2 == 0); /* member_check verifies the entries that must be kept */
         assert_true(member->storage->n_segments < 8);
     }
 }
@@ -302,7 +302,7 @@ static void an_install_empties_the_log(void **state)
     reopen(member, true);
 }
 
-/* So that nothing that was ever written there follows on, whatever its sequence. */
+/* The new checksum chain ensures that no old record can pass as part of the new log, whatever its sequence number. */
 static void an_install_begins_a_new_chain_that_later_snapshots_repeat(void **state)
 {
     struct member *member = *state;
@@ -415,7 +415,7 @@ static void a_log_that_ends_before_the_snapshot_is_dropped_for_good(void **state
 {
     struct member *member = *state;
     fill(member, 10, 100);
-    /* The caller's mistake, or a torn end below a snapshot: nothing else makes one. */
+    /* Only a caller's mistake, or a torn tail below a snapshot, leaves a log that ends before its snapshot. */
     member->states[member->n_states - 1].content[20] = 0;
     assert_true(member_snapshot(member, 20, 50));
     world_run(member->world);
@@ -465,7 +465,7 @@ static struct storage_figures figures_of(struct member *member)
 {
     struct storage_figures figures;
     world_advance(member->world, 1500);
-    storage_figures(member->storage, &figures); /* looks again */
+    storage_figures(member->storage, &figures); /* triggers a new measurement of free space */
     world_run(member->world);
     storage_figures(member->storage, &figures);
     return figures;
@@ -489,10 +489,10 @@ static void the_reserve_is_the_next_segment_and_a_snapshot(void **state)
     }
     assert_false(figures_of(member).reserve_ok);
     member->world->free_bytes = 1000000 + MEMBER_SEGMENT - 1;
-    assert_false(figures_of(member).reserve_ok); /* the next segment isn't made from what a snapshot needs */
+    assert_false(figures_of(member).reserve_ok); /* the space reserved for a snapshot isn't used for a segment */
     assert_false(storage_segment_ready(member->storage));
     member->world->free_bytes = 1000000 + MEMBER_SEGMENT;
-    assert_true(figures_of(member).reserve_ok); /* it was looked for again, and made */
+    assert_true(figures_of(member).reserve_ok); /* the storage tried again, and created the segment */
     assert_true(storage_segment_ready(member->storage));
     assert_int_equal(member->fatals, 0);
 }
@@ -536,7 +536,7 @@ static void the_reserve_grows_with_the_snapshots(void **state)
     assert_false(figures_of(member).reserve_ok);
 }
 
-/* The log waits for a segment, and the last append with it. */
+/* Appends until the log blocks for lack of a segment. The last append stays pending. */
 static void fill_until_it_stops(struct member *member)
 {
     while (!member->storage->blocked) {
@@ -559,20 +559,20 @@ static void the_log_waits_for_a_snapshot_before_it_takes_its_reserve(void **stat
     unsigned n = files_in(member, "log/", ".segment");
     assert_true(member_snapshot(member, member_next(member) - 4, 2));
     world_run(member->world);
-    assert_int_equal(member->n_acked, member->n_requests); /* into a recycled one */
+    assert_int_equal(member->n_acked, member->n_requests); /* the append went into a recycled segment */
     assert_true(files_in(member, "log/", ".segment") <= n);
     fill_until_it_stops(member);
     n = files_in(member, "log/", ".segment");
     struct storage_snapshot_writer *writer;
     assert_int_equal(storage_snapshot_begin(member->storage, false, &writer, &member->text), ERROR_NONE);
-    for (int i = 0; i < 20; i++) { /* a long one */
+    for (int i = 0; i < 20; i++) { /* the snapshot takes 20 s */
         world_advance(member->world, 1000);
     }
     assert_true(member->storage->blocked);
     assert_int_equal(files_in(member, "log/", ".segment"), n);
     storage_snapshot_discard(writer);
     world_advance(member->world, 1000);
-    assert_int_equal(member->n_acked, member->n_requests); /* none comes, and the log must go on */
+    assert_int_equal(member->n_acked, member->n_requests); /* without a snapshot, the log takes the reserve */
     assert_true(files_in(member, "log/", ".segment") > n);
     assert_int_equal(member->fatals, 0);
     reopen(member, true);
@@ -598,7 +598,8 @@ static void the_trailing_log_is_bounded_in_entries_and_bytes(void **state)
     assert_int_equal(trailing_within(member, last, 100, 0), 1);
     assert_true(member_snapshot(member, last - 2, 20));
     world_run(member->world);
-    assert_int_equal(trailing_within(member, last, 100, 30), 10); /* what the snapshot before kept counts */
+    /* Includes the entries that the previous snapshot kept. */
+    assert_int_equal(trailing_within(member, last, 100, 30), 10);
     reopen(member, false);
     assert_int_equal(trailing_within(member, last, 100, 30), 10);
 }
@@ -711,7 +712,7 @@ static void a_full_disk_is_fatal_only_when_the_next_segment_is_needed(void **sta
     reopen(member, true);
 }
 
-/* Between the look for free space and the last byte of the new file somebody else may take it. */
+/* Another process may use up the free space between the check and the creation of the segment. */
 static void space_that_goes_while_a_segment_is_made_is_waited_for(void **state)
 {
     struct member *member = *state;
@@ -722,7 +723,7 @@ static void space_that_goes_while_a_segment_is_made_is_waited_for(void **state)
         while (member->storage->current + 1 < member->storage->n_segments) {
             fill(member, 1, 9000);
         }
-        world_advance(member->world, 3000); /* the marker is written, and nothing else has to be */
+        world_advance(member->world, 3000); /* the marker record is written, and the log is idle */
         member->world->free_bytes = 1ull << 30;
         member->world->fail_at = member->world->count + at;
         while (member->world->count < member->world->fail_at) {

@@ -1,4 +1,5 @@
-/* The end of the log: torn by a crash, or damaged. And nothing comes back that was cut off. */
+/* The tail of the log: a write torn by a crash is cut off, corruption is refused, and cut-off records never return. A
+ * record's *witness* is a later record which proves that it was durable, so that damage to it can't be a torn write. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -122,7 +123,7 @@ static void zeroed_records_with_a_witness_behind_them_are_damage(void **state)
     world_restart(member->world);
 }
 
-/* Two in flight; only the second makes it. Both are cut off. */
+/* Crashes with two writes in flight, of which only the second reaches the disk. Recovery must discard both. */
 static void second_of_two_survives(struct member *member, size_t bytes)
 {
     member_append(member, member_next(member), 1, bytes);
@@ -151,7 +152,7 @@ static void a_whole_old_record_behind_a_rewritten_torn_one_stays_away(void **sta
     append(member, 100);
     uint32_t content = member->next_content;
     second_of_two_survives(member, 100);
-    member->next_content = content; /* the very same entry again: the same bytes, but for the run */
+    member->next_content = content; /* appends the same entry again; only the record's run differs */
     append(member, 100);
     member_crash(member, WORLD_LOSE);
     assert_int_equal(member_open(member), ERROR_NONE);
@@ -160,7 +161,7 @@ static void a_whole_old_record_behind_a_rewritten_torn_one_stays_away(void **sta
     member_crash(member, WORLD_LOSE);
     assert_int_equal(member_open(member), ERROR_NONE);
     member_check(member);
-    append(member, 200); /* another one over the old one */
+    append(member, 200); /* overwrites the old second record */
     member_stop(member, true);
     member_start(member);
     member_check(member);
@@ -182,8 +183,9 @@ static void tear(struct member *member, const struct disk_write *write, size_t f
     }
 }
 
-/* The header block of a torn record stays, and the same entries, sent again and torn in turn, bring the payload that it
- * lacked. It must not take effect then, nor the truncation behind it: entries that were acknowledged since would go. */
+/* A torn record leaves its header block on disk. The same entries are sent again, and that torn write supplies the
+ * missing payload. The completed record and the truncation after it must not take effect, because they would remove
+ * entries that were acknowledged since. */
 static void a_torn_record_that_a_second_tear_completes_stays_away(void **state)
 {
     struct member *member = *state;
@@ -276,8 +278,8 @@ static void a_payload_that_looks_like_a_record_is_none(void **state)
 {
     struct member *member = *state;
     append(member, 100);
-    /* An entry whose payload holds, on a block's boundary, a copy of a whole record with a high `acked`: a client that
-     * could read the log, but not the identity, can make the rest fit and not the salted checksum. */
+    /* The entry's payload holds a forged record with a high `acked`, aligned to a block. A client that can read the log
+     * but not the identity file could forge everything except the salted checksum. */
     struct storage_owner guess = member->storage->owner;
     guess.salt[3] ^= 0x40;
     size_t len = 3u * LIMIT_BLOCK_BYTES;
@@ -291,7 +293,7 @@ static void a_payload_that_looks_like_a_record_is_none(void **state)
     struct storage_append unanswered = {0};
     storage_append(member->storage, &unanswered, storage_next_index(member->storage), &entry, 1);
     storage_flush(member->storage);
-    world_crash(member->world, WORLD_KEEP); /* whole on the disk, never answered */
+    world_crash(member->world, WORLD_KEEP); /* the record is on the disk, but was never acknowledged */
     storage_crash(member->storage);
     member->storage = NULL;
     world_flip(member->world, SEGMENT_1, at + 3u * LIMIT_BLOCK_BYTES, 1); /* its end is torn */

@@ -1,4 +1,4 @@
-/* The disk in memory and the loop by hand: see world.h. */
+/* The in-memory disk and the manually driven event loop: see world.h. */
 #include "world.h"
 
 #include <errno.h>
@@ -148,7 +148,7 @@ static bool operation_within(const struct world_operation *operation, const char
     return strcmp(parent, directory) == 0;
 }
 
-/* Makes the first `n` undone operations of the directory durable and forgets the rest of them (n = SIZE_MAX: all). */
+/* Makes the directory's first `n` unsynced operations durable (SIZE_MAX: all), and discards the others. */
 static void operations_settle(struct world *world, const char *directory, size_t n)
 {
     size_t kept = 0;
@@ -169,7 +169,7 @@ static void operations_settle(struct world *world, const char *directory, size_t
 
 /* ---- faults ---- */
 
-/* What becomes of this operation: *apply says whether it takes effect. */
+/* Counts a disk operation, and injects the fault if it is due. *apply says whether the operation takes effect. */
 static enum error world_step(struct world *world, bool *apply, int *os_error)
 {
     *apply = true;
@@ -269,7 +269,7 @@ static enum error disk_write(struct disk_file *file, uint64_t offset, const void
 {
     bool apply;
     enum error error = world_step(file->world, &apply, os_error);
-    CHECK(!file->file->lying); /* nobody knows what such a file holds before it was synced */
+    CHECK(!file->file->lying); /* after a failed sync, a file must be synced before it is written */
     if (apply) {
         content_write(&file->file->now, &file->file->now_len, offset, base, len);
     }
@@ -303,7 +303,8 @@ static void disk_submit(void *impl, struct disk_write *write)
     CHECK(world->n_writes < WORLD_WRITES);
     CHECK(write->offset % LIMIT_BLOCK_BYTES == 0 && write->len % LIMIT_BLOCK_BYTES == 0 && write->len > 0);
     CHECK((uintptr_t)write->base % LIMIT_BLOCK_BYTES == 0);
-    CHECK(write->offset + write->len <= write->file->file->now_len && !write->file->file->lying); /* known space only */
+    /* Log writes go only into allocated, synced space. */
+    CHECK(write->offset + write->len <= write->file->file->now_len && !write->file->file->lying);
     world->writes[world->n_writes++] = write;
     if (world->n_writes > world->max_in_flight) {
         world->max_in_flight = (unsigned)world->n_writes;
@@ -607,7 +608,7 @@ void world_advance(struct world *world, uint64_t ms)
     world->mono_ns = until;
 }
 
-/* ---- life ---- */
+/* ---- setup, crash and restart ---- */
 
 void world_init(struct world *world, uint64_t seed)
 {
@@ -670,7 +671,7 @@ static void entries_copy(struct world_entry *to, const struct world_entry *from)
     }
 }
 
-/* Which of the unsynced sectors made it. */
+/* Simulates a torn write: a random subset of the unsynced sectors becomes durable. */
 static void file_tear(struct world *world, struct world_file *file)
 {
     size_t len = world_random(world) % 2 == 0 ? file->now_len : file->safe_len;
@@ -693,7 +694,7 @@ static void write_tear(struct world *world, const struct disk_write *write)
     }
 }
 
-/* Its sync failed: some of it got to the disk, all of it stays to be read. */
+/* Simulates a failed sync: only part of the data reaches the disk, but reads still return all of it. */
 static void file_lie(struct world *world, struct world_file *file)
 {
     bool same =
@@ -798,7 +799,7 @@ void world_close(struct world *world)
     entries_clear(world->safe);
 }
 
-/* ---- looking and breaking ---- */
+/* ---- inspecting and corrupting files ---- */
 
 struct world_file *world_find(struct world *world, const char *path)
 {

@@ -1,8 +1,8 @@
-/* world: a disk in memory and a loop by hand, for the tests of storage.
+/* world: an in-memory disk and a manually driven event loop, for the tests of storage.
  *
- * The disk keeps two contents of everything: what programs see, and what a power cut leaves. Writes and names move from
- * the first to the second when they are synced; log writes are durable when they are done, and are done when the test
- * says so. Every operation that could change something is counted, and one of them can be made to fail. */
+ * The disk keeps two versions of each file and directory: the one that reads see, and the one that survives a power
+ * loss. A sync copies the first to the second. A log write completes when the test says so, and is then durable.
+ * Operations that can change the disk are counted, and a chosen one can be made to fail. */
 #ifndef BATON_TESTS_STORAGE_WORLD_H
 #define BATON_TESTS_STORAGE_WORLD_H
 
@@ -15,21 +15,21 @@
 struct world_file {
     uint8_t *now, *safe;
     size_t now_len, safe_len;
-    bool lying;          /* `now` shows what a failed sync left in a cache that counts as clean */
-    unsigned references; /* names, handles, undone operations */
+    bool lying;          /* after a failed sync: `now` has cached data that is not on the disk */
+    unsigned references; /* from names, handles and unsynced operations */
 };
 
-struct world_entry { /* a name; an empty path is a free place */
+struct world_entry { /* a directory entry; unused if `path` is empty */
     char path[64];
     struct world_file *file; /* NULL: a directory */
 };
 
 enum world_crash {
     WORLD_LOSE, /* what wasn't synced is gone */
-    WORLD_KEEP, /* all of it made it */
-    WORLD_TEAR, /* sectors and names made it at random */
-    WORLD_DIE,  /* the process died: all of it is there to be read, and what wasn't synced can still be lost */
-    WORLD_LIE,  /* … and died of a failed sync: a sync that succeeds shows that the rest never got there */
+    WORLD_KEEP, /* all unsynced data survives */
+    WORLD_TEAR, /* a random part of the unsynced sectors and names survives */
+    WORLD_DIE,  /* only the process dies: unsynced data stays readable, and can still be lost */
+    WORLD_LIE,  /* the process dies of a failed sync: the next sync reveals which data was lost */
 };
 #define WORLD_CRASHES 5
 
@@ -67,7 +67,7 @@ struct world {
     bool stopped;
     unsigned after_fault; /* operations that were tried after the fault */
     bool count_reads;     /* opens, lists, sizes and reads count, too */
-    bool reverse;         /* log writes are done last first */
+    bool reverse;         /* log writes complete in reverse order */
 
     uint64_t mono_ns;
     struct timer *timers;
@@ -81,7 +81,7 @@ void world_close(struct world *world);
 
 uint64_t world_random(struct world *world);
 
-/* Posts, then one work, then one log write: until none is left. */
+/* Runs the posted callbacks, one background job and one log write, and repeats that until nothing is pending. */
 void world_run(struct world *world);
 void world_run_posts(struct world *world);
 bool world_run_work(struct world *world);               /* false: there was none */
@@ -89,8 +89,8 @@ void world_finish_write(struct world *world, size_t n); /* the n-th in flight */
 /* Time passes, timers fire, everything runs. */
 void world_advance(struct world *world, uint64_t ms);
 
-/* The power is cut: handles, writes in flight, posts and works are gone. storage_crash comes after it (the writes in
- * flight are in its memory). */
+/* Simulates a crash, which discards handles, writes in flight, posts and background jobs. Call storage_crash only
+ * afterwards, because the writes in flight are in the storage's memory. */
 void world_crash(struct world *world, enum world_crash how);
 /* The process ended in order: nothing may be open or in flight; the lock is free again. */
 void world_restart(struct world *world);
@@ -100,7 +100,7 @@ void world_remove(struct world *world, const char *path);             /* durable
 void world_resize(struct world *world, const char *path, size_t len); /* durable; zeros at the end */
 void world_flip(struct world *world, const char *path, size_t at, uint8_t mask);
 void world_put(struct world *world, const char *path, const void *bytes, size_t len); /* creates or replaces, durable */
-/* All names and contents; two equal ones mean that nothing changed. */
+/* Returns a checksum of all names and contents, with which tests detect changes. */
 uint64_t world_sum(struct world *world);
 
 /* A copy of the durable content, to go back to. */
