@@ -90,7 +90,7 @@ static void test_question_is_asked_again_and_the_answer_may_change(void **state)
     members_close(members, 2);
 }
 
-static void test_without_an_answer_it_is_asked_again(void **state)
+static void test_unanswered_question_is_repeated(void **state)
 {
     (void)state;
     struct world world;
@@ -315,7 +315,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_question_is_answered_on_its_own_connection),
         cmocka_unit_test(test_question_is_asked_again_and_the_answer_may_change),
-        cmocka_unit_test(test_without_an_answer_it_is_asked_again),
+        cmocka_unit_test(test_unanswered_question_is_repeated),
         cmocka_unit_test(test_incarnations_are_not_compared_in_a_question),
         cmocka_unit_test(test_join_ends_the_questions_and_begins_the_streams),
         cmocka_unit_test(test_a_member_that_has_joined_still_answers),

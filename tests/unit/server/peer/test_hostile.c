@@ -538,7 +538,7 @@ static void test_half_open_connections_are_bounded_and_members_still_get_in(void
     attack_close(&attack);
 }
 
-static void test_notes_of_one_cause_are_few_and_the_rest_is_counted(void **state)
+static void test_notes_of_one_cause_are_rate_limited(void **state)
 {
     (void)state;
     struct attack attack;
@@ -599,7 +599,7 @@ static void spoil_founding(struct frame_hello *hello)
     hello->founding = true;
 }
 
-static void test_who_answers_a_dial_must_be_the_member(void **state)
+static void test_dialled_peer_must_be_the_expected_member(void **state)
 {
     (void)state;
     static const struct hello_case cases[] = {
@@ -705,8 +705,8 @@ int main(void)
         cmocka_unit_test(test_silent_connection_is_closed_after_the_handshakes_time),
         cmocka_unit_test(test_stream_that_is_up_may_be_silent),
         cmocka_unit_test(test_half_open_connections_are_bounded_and_members_still_get_in),
-        cmocka_unit_test(test_notes_of_one_cause_are_few_and_the_rest_is_counted),
-        cmocka_unit_test(test_who_answers_a_dial_must_be_the_member),
+        cmocka_unit_test(test_notes_of_one_cause_are_rate_limited),
+        cmocka_unit_test(test_dialled_peer_must_be_the_expected_member),
         cmocka_unit_test(test_nothing_may_come_back_on_a_dialled_stream),
         cmocka_unit_test(test_silence_where_we_dial_is_closed_and_dialled_again),
         cmocka_unit_test(test_our_own_hello_is_no_answer),

@@ -177,7 +177,7 @@ static void test_frames_sent_back_to_their_sender_are_refused(void **state)
     relay_close(&relay);
 }
 
-static void test_checksum_is_no_tag(void **state)
+static void test_checksum_is_not_accepted_as_an_authentication_tag(void **state)
 {
     (void)state;
     struct relay relay;
@@ -384,7 +384,7 @@ static void test_a_proof_of_another_connection_is_wrong(void **state)
     relay_close(&relay);
 }
 
-static void test_a_whole_recorded_session_is_worth_nothing(void **state)
+static void test_a_replayed_session_is_refused(void **state)
 {
     (void)state;
     struct relay relay;
@@ -526,14 +526,14 @@ int main(void)
         cmocka_unit_test(test_replayed_frame_is_not_delivered),
         cmocka_unit_test(test_reordered_and_missing_frames_are_noticed),
         cmocka_unit_test(test_frames_sent_back_to_their_sender_are_refused),
-        cmocka_unit_test(test_checksum_is_no_tag),
+        cmocka_unit_test(test_checksum_is_not_accepted_as_an_authentication_tag),
         cmocka_unit_test(test_hello_altered_in_any_part_lets_nobody_in),
         cmocka_unit_test(test_altered_proofs_are_wrong),
         cmocka_unit_test(test_nothing_but_the_proof_may_follow_the_hello),
         cmocka_unit_test(test_handshake_without_a_proof_ends_by_time),
         cmocka_unit_test(test_a_proof_sent_back_is_wrong),
         cmocka_unit_test(test_a_proof_of_another_connection_is_wrong),
-        cmocka_unit_test(test_a_whole_recorded_session_is_worth_nothing),
+        cmocka_unit_test(test_a_replayed_session_is_refused),
         cmocka_unit_test(test_key_against_no_key_is_refused_and_both_say_so),
         cmocka_unit_test(test_wrong_key_is_refused),
         cmocka_unit_test(test_keys_change_one_member_after_the_other),

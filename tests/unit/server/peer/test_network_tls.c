@@ -120,7 +120,7 @@ static void side_open(struct pair *pair, struct side *side, const char *name)
     assert_int_equal(network_tls_reload(side->tls, &wrong, &text), ERROR_INVALID);
 }
 
-static void one_that_has_expired_changes_nothing_later(void **state)
+static void an_expired_certificate_fails_the_check_and_the_reload(void **state)
 {
     (void)state;
     struct paths paths;
@@ -239,7 +239,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_byte_arrives),
         cmocka_unit_test(a_certificate_tells_names_and_addresses),
-        cmocka_unit_test(one_that_has_expired_changes_nothing_later),
+        cmocka_unit_test(an_expired_certificate_fails_the_check_and_the_reload),
     };
     return cmocka_run_group_tests(tests, make_certificates, remove_certificates);
 }

@@ -240,7 +240,7 @@ static int plain_connect(uint16_t port)
     return fd;
 }
 
-static void test_reset_comes_after_what_was_sent_and_is_called_so(void **state)
+static void test_reset_is_reported_after_the_sent_data(void **state)
 {
     (void)state;
     struct pair pair;
@@ -485,7 +485,7 @@ int main(void)
         cmocka_unit_test(test_every_byte_arrives_before_the_end_of_file),
         cmocka_unit_test(test_small_writes_leave_at_once_and_both_ways),
         cmocka_unit_test(test_connections_may_be_closed_inside_their_callbacks),
-        cmocka_unit_test(test_reset_comes_after_what_was_sent_and_is_called_so),
+        cmocka_unit_test(test_reset_is_reported_after_the_sent_data),
         cmocka_unit_test(test_write_to_a_closed_end_is_reported_later),
         cmocka_unit_test(test_dial_where_nobody_listens_is_refused),
         cmocka_unit_test(test_name_without_address_is_unresolved),

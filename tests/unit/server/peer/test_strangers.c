@@ -44,7 +44,7 @@ static void pair_open(struct pair *pair, struct keys keys, bool introduces)
     pair_open_with(pair, keys, introduces, NULL);
 }
 
-static void a_member_that_is_ahead_is_welcome_once_it_has_proved_who_it_is(void **state)
+static void an_unknown_member_is_accepted_after_authentication(void **state)
 {
     (void)state;
     static const char *const keys[] = {NULL, TEST_KEY};
@@ -61,7 +61,7 @@ static void a_member_that_is_ahead_is_welcome_once_it_has_proved_who_it_is(void 
     }
 }
 
-static void whoever_has_another_key_is_not(void **state)
+static void a_stranger_with_another_key_is_refused(void **state)
 {
     (void)state;
     struct pair pair;
@@ -71,7 +71,7 @@ static void whoever_has_another_key_is_not(void **state)
     members_close(pair.members, 2);
 }
 
-static void who_was_removed_is_told_so(void **state)
+static void a_removed_member_is_notified(void **state)
 {
     (void)state;
     static const char *const keys[] = {NULL, TEST_KEY};
@@ -92,7 +92,7 @@ static bool proves(const struct connection *connection, const char *name)
     return strcmp(name, "n2") == 0 || strcmp(name, certified) == 0;
 }
 
-static void behind_tls_a_certificate_names_it(void **state)
+static void with_tls_a_stranger_needs_a_certificate_for_its_name_or_host(void **state)
 {
     (void)state;
     static const char *const certificates[] = {"n1", "localhost", "n3"};
@@ -111,7 +111,7 @@ static void behind_tls_a_certificate_names_it(void **state)
 }
 
 /* A removal notice shuts a node down permanently, so it must be authenticated. */
-static void who_has_another_key_tells_nobody_anything(void **state)
+static void a_removal_notice_under_another_key_is_ignored(void **state)
 {
     (void)state;
     struct pair pair;
@@ -122,7 +122,7 @@ static void who_has_another_key_tells_nobody_anything(void **state)
 }
 
 /* The hello of release 0.1.0 has neither the sender's id nor its address. */
-static void who_does_not_introduce_itself_is_refused(void **state)
+static void a_stranger_without_id_and_address_is_refused(void **state)
 {
     (void)state;
     struct pair pair;
@@ -135,12 +135,12 @@ static void who_does_not_introduce_itself_is_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_member_that_is_ahead_is_welcome_once_it_has_proved_who_it_is),
-        cmocka_unit_test(whoever_has_another_key_is_not),
-        cmocka_unit_test(who_was_removed_is_told_so),
-        cmocka_unit_test(behind_tls_a_certificate_names_it),
-        cmocka_unit_test(who_has_another_key_tells_nobody_anything),
-        cmocka_unit_test(who_does_not_introduce_itself_is_refused),
+        cmocka_unit_test(an_unknown_member_is_accepted_after_authentication),
+        cmocka_unit_test(a_stranger_with_another_key_is_refused),
+        cmocka_unit_test(a_removed_member_is_notified),
+        cmocka_unit_test(with_tls_a_stranger_needs_a_certificate_for_its_name_or_host),
+        cmocka_unit_test(a_removal_notice_under_another_key_is_ignored),
+        cmocka_unit_test(a_stranger_without_id_and_address_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -70,7 +70,7 @@ static void test_frames_arrive_in_order_and_once(void **state)
     members_close(members, 2);
 }
 
-static void test_a_turn_is_one_write(void **state)
+static void test_frames_of_one_loop_iteration_share_one_write(void **state)
 {
     (void)state;
     struct world world;
@@ -633,7 +633,7 @@ int main(void)
         cmocka_unit_test(test_members_connect_both_ways),
         cmocka_unit_test(test_hello_tells_the_http_address),
         cmocka_unit_test(test_frames_arrive_in_order_and_once),
-        cmocka_unit_test(test_a_turn_is_one_write),
+        cmocka_unit_test(test_frames_of_one_loop_iteration_share_one_write),
         cmocka_unit_test(test_flush_does_not_wait_for_the_end_of_the_turn),
         cmocka_unit_test(test_append_entries_leave_at_once_and_in_order),
         cmocka_unit_test(test_frames_are_whole_however_they_are_split),

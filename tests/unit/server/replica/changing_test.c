@@ -150,7 +150,7 @@ static void one_node_grows_to_five(void **state)
     cluster_close(&cluster);
 }
 
-static void a_new_leader_goes_on_with_what_was_wanted(void **state)
+static void a_new_leader_completes_a_pending_join(void **state)
 {
     (void)state;
     for (uint64_t seed = 710; seed < 722; seed++) {
@@ -191,7 +191,7 @@ static void a_leader_that_is_removed_hands_over_and_ends(void **state)
     cluster_close(&cluster);
 }
 
-static void who_was_away_hears_that_it_was_removed(void **state)
+static void a_member_that_was_down_learns_of_its_removal(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -218,7 +218,7 @@ static bool has_joined(void *arg)
 }
 
 /* The removal comes at various moments around the end of the join. */
-static void who_has_just_joined_can_be_removed(void **state)
+static void a_member_that_has_just_joined_can_be_removed(void **state)
 {
     (void)state;
     for (unsigned ms = 0; ms < 60; ms += 3) {
@@ -237,7 +237,7 @@ static void who_has_just_joined_can_be_removed(void **state)
 }
 
 /* Removing the third member succeeds only if it is not yet a voter when the request arrives. */
-static void who_is_joining_can_be_given_up_at_any_time(void **state)
+static void a_join_can_be_aborted_at_any_time(void **state)
 {
     (void)state;
     for (unsigned ms = 0; ms < 120; ms += 5) {
@@ -256,7 +256,7 @@ static void who_is_joining_can_be_given_up_at_any_time(void **state)
     }
 }
 
-static void what_would_go_wrong_is_refused(void **state)
+static void unsafe_membership_changes_are_refused(void **state)
 {
     (void)state;
     static const uint8_t other[16] = {1, 2, 3};
@@ -301,7 +301,7 @@ static void what_would_go_wrong_is_refused(void **state)
 }
 
 /* A paused member keeps its connections open, but must not count towards the quorum that a change needs. */
-static void who_stands_still_is_no_part_of_a_quorum(void **state)
+static void a_paused_member_does_not_count_towards_a_quorum(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -382,7 +382,7 @@ static void follow_an_unknown_leader(uint64_t seed)
     cluster_close(&cluster);
 }
 
-static void who_was_away_follows_a_leader_that_it_does_not_know(void **state)
+static void a_returning_member_follows_an_unknown_leader(void **state)
 {
     (void)state;
     follow_an_unknown_leader(770);
@@ -393,15 +393,15 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_node_grows_to_five),
-        cmocka_unit_test(a_new_leader_goes_on_with_what_was_wanted),
+        cmocka_unit_test(a_new_leader_completes_a_pending_join),
         cmocka_unit_test(a_leader_that_is_removed_hands_over_and_ends),
-        cmocka_unit_test(who_was_away_hears_that_it_was_removed),
-        cmocka_unit_test(who_has_just_joined_can_be_removed),
-        cmocka_unit_test(who_is_joining_can_be_given_up_at_any_time),
-        cmocka_unit_test(what_would_go_wrong_is_refused),
-        cmocka_unit_test(who_stands_still_is_no_part_of_a_quorum),
+        cmocka_unit_test(a_member_that_was_down_learns_of_its_removal),
+        cmocka_unit_test(a_member_that_has_just_joined_can_be_removed),
+        cmocka_unit_test(a_join_can_be_aborted_at_any_time),
+        cmocka_unit_test(unsafe_membership_changes_are_refused),
+        cmocka_unit_test(a_paused_member_does_not_count_towards_a_quorum),
         cmocka_unit_test(a_wiped_member_comes_back_under_its_name),
-        cmocka_unit_test(who_was_away_follows_a_leader_that_it_does_not_know),
+        cmocka_unit_test(a_returning_member_follows_an_unknown_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

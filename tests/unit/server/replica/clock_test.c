@@ -163,7 +163,7 @@ static void remembered_schedules_tick_each_minute(void **state)
 }
 
 /* Deleting an idle schedule triggers no tick. It waits for the next entry, at the latest the tick of each minute. */
-static void what_is_only_to_be_forgotten_is_no_tick(void **state)
+static void deleting_an_idle_schedule_triggers_no_tick(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -319,7 +319,7 @@ int main(void)
         cmocka_unit_test(time_stands_still_without_a_leader),
         cmocka_unit_test(leader_samples_once_and_proposes_nothing_before),
         cmocka_unit_test(remembered_schedules_tick_each_minute),
-        cmocka_unit_test(what_is_only_to_be_forgotten_is_no_tick),
+        cmocka_unit_test(deleting_an_idle_schedule_triggers_no_tick),
         cmocka_unit_test(expirations_are_counted_once),
         cmocka_unit_test(locks_that_end_together_end_in_portions),
         cmocka_unit_test(quiet_cluster_ticks_each_minute_and_a_busy_one_each_second),

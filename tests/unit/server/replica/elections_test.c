@@ -58,7 +58,7 @@ static void grant_follows_soon_after_the_leader_was_killed(void **state)
 
 /* Voters start their elections at staggered times. Here, storing the expected vote takes longer than the stagger. If
  * both voters then campaigned at once, each would yield to the other. */
-static void voters_ask_in_turn_when_a_sync_takes_longer_than_their_gap(void **state)
+static void candidacies_stay_staggered_with_slow_syncs(void **state)
 {
     (void)state;
     for (uint64_t sync_ms = 10; sync_ms <= 40; sync_ms += 10) {
@@ -104,7 +104,7 @@ static void stopping_leader_hands_over(void **state)
 }
 
 /* The leader's machine is paused, so its streams stay open and the follower forwards the request to it. */
-static void what_a_silent_leader_was_asked_is_soon_unknown(void **state)
+static void request_to_a_silent_leader_soon_ends_as_unknown(void **state)
 {
     (void)state;
     for (uint64_t seed = 2500; seed < 2510; seed++) {
@@ -175,9 +175,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(grant_follows_soon_after_the_leader_was_killed),
-        cmocka_unit_test(voters_ask_in_turn_when_a_sync_takes_longer_than_their_gap),
+        cmocka_unit_test(candidacies_stay_staggered_with_slow_syncs),
         cmocka_unit_test(stopping_leader_hands_over),
-        cmocka_unit_test(what_a_silent_leader_was_asked_is_soon_unknown),
+        cmocka_unit_test(request_to_a_silent_leader_soon_ends_as_unknown),
         cmocka_unit_test(cut_links_do_not_depose_a_living_leader),
         cmocka_unit_test(single_member_stops_and_answers_what_was_pending),
     };

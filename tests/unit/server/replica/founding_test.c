@@ -144,7 +144,7 @@ static void test_one_list_with_its_own_incarnation_is_enough(void **state)
     founding_close(founding);
 }
 
-static void test_list_outweighs_who_is_empty(void **state)
+static void test_list_of_founders_outweighs_an_empty_member(void **state)
 {
     (void)state;
     struct founding *founding = n2_open();
@@ -275,7 +275,7 @@ static void test_list_that_does_not_fit_its_spec_waits_and_says_so(void **state)
     founding_close(founding);
 }
 
-static void test_answers_of_nobody_are_not_counted(void **state)
+static void test_responses_from_invalid_senders_are_ignored(void **state)
 {
     (void)state;
     struct founding *founding = n2_open();
@@ -514,7 +514,7 @@ int main(void)
         cmocka_unit_test(test_all_empty_found_the_cluster_with_their_answers),
         cmocka_unit_test(test_newest_answer_of_a_member_counts),
         cmocka_unit_test(test_one_list_with_its_own_incarnation_is_enough),
-        cmocka_unit_test(test_list_outweighs_who_is_empty),
+        cmocka_unit_test(test_list_of_founders_outweighs_an_empty_member),
         cmocka_unit_test(test_equal_lists_agree),
         cmocka_unit_test(test_wiped_founder_never_founds_again),
         cmocka_unit_test(test_no_founder_means_lost_whatever_the_others_say),
@@ -523,7 +523,7 @@ int main(void)
         cmocka_unit_test(test_another_spec_waits_and_says_so),
         cmocka_unit_test(test_list_of_a_member_with_the_same_spec_is_enough_beside_another_spec),
         cmocka_unit_test(test_list_that_does_not_fit_its_spec_waits_and_says_so),
-        cmocka_unit_test(test_answers_of_nobody_are_not_counted),
+        cmocka_unit_test(test_responses_from_invalid_senders_are_ignored),
         cmocka_unit_test(test_five_members_are_named_in_the_sentence),
         cmocka_unit_test(test_order_of_spec_does_not_matter),
         cmocka_unit_test(test_spec_differs_by_every_part),

@@ -28,7 +28,7 @@ static void close_three(struct cluster *cluster)
     watch_end();
 }
 
-static void call_apply_one_buffer_of_eights_without_callback(void **state)
+static void call_apply_passes_one_padded_buffer_and_no_callback(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -248,7 +248,7 @@ static void call_nothing_after_close(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(call_apply_one_buffer_of_eights_without_callback),
+        cmocka_unit_test(call_apply_passes_one_padded_buffer_and_no_callback),
         cmocka_unit_test(call_apply_index_is_last_applied_plus_one),
         cmocka_unit_test(call_request_lives_until_the_step_has_returned),
         cmocka_unit_test(call_failed_apply_ends_the_process),

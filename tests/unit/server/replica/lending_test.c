@@ -72,7 +72,7 @@ static uint64_t schedules(const struct loan *loan)
     return lock_table_snapshot_schedules(loan->snapshot);
 }
 
-static void a_snapshot_waits_until_it_is_back(void **state)
+static void a_snapshot_waits_for_the_backup_to_return_its_view(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -99,7 +99,7 @@ static void a_snapshot_waits_until_it_is_back(void **state)
 }
 
 /* On a full disk the log needs the segments that a snapshot frees, so a slow backup must not delay the snapshot. */
-static void on_a_full_disk_it_is_wanted_back_at_once(void **state)
+static void a_full_disk_recalls_the_backups_view_at_once(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -139,7 +139,7 @@ static bool has_another_table(void *arg)
 }
 
 /* A member is cut off while a backup holds its view, and then receives a snapshot. */
-static void an_installed_snapshot_leaves_it_alone(void **state)
+static void an_installed_snapshot_leaves_the_backups_view_intact(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -164,7 +164,7 @@ static bool is_closed(void *arg)
     return node->closed;
 }
 
-static void a_replica_closes_when_it_is_back(void **state)
+static void a_replica_closes_only_after_the_backup_returns_its_view(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -189,10 +189,10 @@ static void a_replica_closes_when_it_is_back(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_snapshot_waits_until_it_is_back),
-        cmocka_unit_test(on_a_full_disk_it_is_wanted_back_at_once),
-        cmocka_unit_test(an_installed_snapshot_leaves_it_alone),
-        cmocka_unit_test(a_replica_closes_when_it_is_back),
+        cmocka_unit_test(a_snapshot_waits_for_the_backup_to_return_its_view),
+        cmocka_unit_test(a_full_disk_recalls_the_backups_view_at_once),
+        cmocka_unit_test(an_installed_snapshot_leaves_the_backups_view_intact),
+        cmocka_unit_test(a_replica_closes_only_after_the_backup_returns_its_view),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -162,7 +162,7 @@ static struct frame_operation one_operation(const char *schedule)
     };
 }
 
-static void frame_is_taken_once(void **state)
+static void duplicate_forwarded_frame_is_ignored(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -208,7 +208,7 @@ static void passed_operation_is_not_passed_on_again(void **state)
     cluster_close(&cluster);
 }
 
-static void leaders_own_command_is_taken_from_nobody(void **state)
+static void forwarded_leader_only_command_is_refused(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -491,7 +491,7 @@ static bool is_copy(struct slice copy, struct slice of)
 }
 
 /* Forwarded commands and their outcomes outlive the frame or table that they came from, so they need deep copies. */
-static void copies_point_into_nothing_of_the_original(void **state)
+static void commands_and_outcomes_are_copied_deeply(void **state)
 {
     (void)state;
     struct arena arena;
@@ -545,9 +545,9 @@ int main(void)
         cmocka_unit_test(large_turn_is_split_and_two_entries_are_in_flight),
         cmocka_unit_test(more_than_the_queue_holds_is_overloaded),
         cmocka_unit_test(follower_passes_a_turn_on_in_one_frame),
-        cmocka_unit_test(frame_is_taken_once),
+        cmocka_unit_test(duplicate_forwarded_frame_is_ignored),
         cmocka_unit_test(passed_operation_is_not_passed_on_again),
-        cmocka_unit_test(leaders_own_command_is_taken_from_nobody),
+        cmocka_unit_test(forwarded_leader_only_command_is_refused),
         cmocka_unit_test(without_a_leader_nothing_is_proposed_and_nothing_changed),
         cmocka_unit_test(wait_for_a_leader_ends_at_the_commit_timeout_and_delays_no_other_operation),
         cmocka_unit_test(wait_for_a_leader_ends_when_the_node_stops),
@@ -555,7 +555,7 @@ int main(void)
         cmocka_unit_test(entry_that_was_replaced_is_unknown_at_once),
         cmocka_unit_test(undecided_entry_is_unknown_when_its_time_is_over),
         cmocka_unit_test(passed_operation_is_unknown_when_the_leader_dies),
-        cmocka_unit_test(copies_point_into_nothing_of_the_original),
+        cmocka_unit_test(commands_and_outcomes_are_copied_deeply),
         cmocka_unit_test(repeated_acquire_is_granted_once_across_a_change_of_leader),
         cmocka_unit_test(repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout),
         cmocka_unit_test(waiting_operation_goes_to_the_next_leader),

@@ -173,7 +173,7 @@ static bool has_no_requests(void *arg)
 }
 
 /* A follower floods the leader with read-index requests. */
-static void more_questions_than_the_bound_are_refused(void **state)
+static void read_index_requests_over_the_limit_are_refused(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -233,7 +233,7 @@ int main(void)
         cmocka_unit_test(cut_off_leader_answers_no_read),
         cmocka_unit_test(read_shows_what_was_acknowledged_before_it),
         cmocka_unit_test(refused_read_may_be_asked_for_again_at_once),
-        cmocka_unit_test(more_questions_than_the_bound_are_refused),
+        cmocka_unit_test(read_index_requests_over_the_limit_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -96,7 +96,7 @@ static void all_refusals_of_a_full_schedule_reach_the_follower_that_asked(void *
 }
 
 /* Refusals for several full schedules alternate, mixed with refusals for schedules that have one slot. */
-static void refusals_of_several_schedules_share_each_its_own(void **state)
+static void refusals_share_one_list_of_holders_per_schedule(void **state)
 {
     (void)state;
     static struct crowd crowd;
@@ -180,7 +180,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_refusals_of_a_full_schedule_reach_the_follower_that_asked),
-        cmocka_unit_test(refusals_of_several_schedules_share_each_its_own),
+        cmocka_unit_test(refusals_share_one_list_of_holders_per_schedule),
         cmocka_unit_test(holders_are_the_same_when_nothing_differs),
         cmocka_unit_test(a_copy_has_holders_of_its_own_or_those_that_it_shares),
     };

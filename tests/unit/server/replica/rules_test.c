@@ -133,7 +133,7 @@ static void rules_are_raised_when_the_last_member_knows_them(void **state)
     cluster_close(&cluster);
 }
 
-static void what_needs_newer_rules_is_refused_by_whoever_is_asked(void **state)
+static void every_node_refuses_a_command_of_a_newer_feature_version(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -338,7 +338,7 @@ static struct node *open_held_back(struct cluster *cluster, uint64_t seed)
     return other_than(cluster, leader, &cluster->nodes[0]);
 }
 
-static void member_that_is_away_keeps_what_it_said(void **state)
+static void announced_feature_version_outlasts_a_members_downtime(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -578,14 +578,14 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rules_are_raised_when_the_last_member_knows_them),
-        cmocka_unit_test(what_needs_newer_rules_is_refused_by_whoever_is_asked),
+        cmocka_unit_test(every_node_refuses_a_command_of_a_newer_feature_version),
         cmocka_unit_test(waiter_that_needs_newer_rules_is_refused),
         cmocka_unit_test(leader_refuses_what_is_passed_on_too_early),
         cmocka_unit_test(member_that_said_nothing_yet_is_waited_for),
         cmocka_unit_test(node_that_replays_its_log_blames_no_member),
         cmocka_unit_test(node_without_a_majority_blames_no_member),
         cmocka_unit_test(spare_is_waited_for),
-        cmocka_unit_test(member_that_is_away_keeps_what_it_said),
+        cmocka_unit_test(announced_feature_version_outlasts_a_members_downtime),
         cmocka_unit_test(member_that_is_gone_for_good_is_not_waited_for),
         cmocka_unit_test(entries_name_the_rules_that_they_need),
         cmocka_unit_test(entry_that_comes_before_its_rules_ends_the_node),

@@ -271,7 +271,7 @@ static void received_snapshot_is_verified_before_it_is_installed(void **state)
     buffer_close(&bytes[1]);
 }
 
-static void transfer_goes_on_behind_the_chunks_that_arrived(void **state)
+static void transfer_resumes_after_the_received_chunks(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -539,7 +539,7 @@ static bool has_freed_all(void *arg)
     return !frees_what_was_logged(arg);
 }
 
-static void log_behind_a_snapshot_is_freed_a_little_a_turn(void **state)
+static void compacted_log_is_freed_incrementally(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -615,11 +615,11 @@ int main(void)
         cmocka_unit_test(leader_whose_disk_hangs_before_a_snapshot_goes_on),
         cmocka_unit_test(a_node_goes_on_when_a_snapshot_finds_no_room),
         cmocka_unit_test(trailing_log_is_bounded_in_bytes),
-        cmocka_unit_test(log_behind_a_snapshot_is_freed_a_little_a_turn),
+        cmocka_unit_test(compacted_log_is_freed_incrementally),
         cmocka_unit_test(transfer_survives_a_cut_and_a_crash_of_the_receiver),
         cmocka_unit_test(newer_snapshot_replaces_one_that_waits),
         cmocka_unit_test(received_snapshot_is_verified_before_it_is_installed),
-        cmocka_unit_test(transfer_goes_on_behind_the_chunks_that_arrived),
+        cmocka_unit_test(transfer_resumes_after_the_received_chunks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

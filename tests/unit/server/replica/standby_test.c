@@ -286,7 +286,7 @@ static void a_late_success_ends_the_wait(void **state)
     cluster_close(&cluster);
 }
 
-static void a_waiter_keeps_its_name_until_the_window_ends(void **state)
+static void a_waiter_keeps_its_occurrence_until_the_window_ends(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -374,7 +374,7 @@ int main(void)
         cmocka_unit_test(a_newcomer_makes_old_standbys_ask_again),
         cmocka_unit_test(a_retry_delay_holds_back_its_own_firing_only),
         cmocka_unit_test(a_late_success_ends_the_wait),
-        cmocka_unit_test(a_waiter_keeps_its_name_until_the_window_ends),
+        cmocka_unit_test(a_waiter_keeps_its_occurrence_until_the_window_ends),
         cmocka_unit_test(a_waiter_declares_once),
         cmocka_unit_test(downtime_ends_a_cool_down),
     };

@@ -53,7 +53,7 @@ static void a_firing_is_opened_and_closed_on_time(void **state)
     cluster_close(&cluster);
 }
 
-static void a_wrong_leader_invents_no_firing(void **state)
+static void a_leader_with_a_wrong_clock_invents_no_firing(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -122,7 +122,7 @@ static void an_outage_of_a_year_is_one_record(void **state)
     cluster_close(&cluster);
 }
 
-static void a_paused_leader_was_down(void **state)
+static void a_pause_of_the_leader_counts_as_an_outage(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -139,7 +139,7 @@ static void a_paused_leader_was_down(void **state)
 }
 
 /* The old leader has the longest log, so whatever it proposed is committed afterwards. */
-static void a_leader_without_a_majority_was_down(void **state)
+static void a_lost_majority_counts_as_an_outage(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -372,11 +372,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_firing_is_opened_and_closed_on_time),
-        cmocka_unit_test(a_wrong_leader_invents_no_firing),
+        cmocka_unit_test(a_leader_with_a_wrong_clock_invents_no_firing),
         cmocka_unit_test(nothing_is_recorded_or_named_without_an_agreed_time),
         cmocka_unit_test(an_outage_of_a_year_is_one_record),
-        cmocka_unit_test(a_paused_leader_was_down),
-        cmocka_unit_test(a_leader_without_a_majority_was_down),
+        cmocka_unit_test(a_pause_of_the_leader_counts_as_an_outage),
+        cmocka_unit_test(a_lost_majority_counts_as_an_outage),
         cmocka_unit_test(the_cursor_follows_a_clock_that_goes_forward_and_back),
         cmocka_unit_test(zones_may_go_missing_and_change),
         cmocka_unit_test(requests_do_not_wait_for_many_ticks),

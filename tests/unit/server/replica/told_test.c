@@ -68,7 +68,7 @@ static void every_node_tells_the_same_events(void **state)
     cluster_close(&cluster);
 }
 
-static void what_a_snapshot_skips_is_told(void **state)
+static void events_skipped_by_a_snapshot_are_reported_as_a_gap(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -182,7 +182,7 @@ static void every_node_counts_those_that_wait(void **state)
     cluster_close(&cluster);
 }
 
-static void more_counts_than_one_question_holds_take_two(void **state)
+static void many_waiter_counts_are_split_over_two_requests(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -312,7 +312,7 @@ static void check_freezes(struct node *node)
     ask_thaw(node, &ask, "cold-*");
 }
 
-static void new_commands_and_outcomes_cross_whole(void **state)
+static void commands_and_outcomes_survive_forwarding(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -330,11 +330,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_node_tells_the_same_events),
-        cmocka_unit_test(what_a_snapshot_skips_is_told),
+        cmocka_unit_test(events_skipped_by_a_snapshot_are_reported_as_a_gap),
         cmocka_unit_test(estimate_of_cluster_time_is_near),
         cmocka_unit_test(every_node_counts_those_that_wait),
-        cmocka_unit_test(more_counts_than_one_question_holds_take_two),
-        cmocka_unit_test(new_commands_and_outcomes_cross_whole),
+        cmocka_unit_test(many_waiter_counts_are_split_over_two_requests),
+        cmocka_unit_test(commands_and_outcomes_survive_forwarding),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

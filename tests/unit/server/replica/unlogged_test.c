@@ -101,7 +101,7 @@ static void a_deposed_leader_refuses_nothing(void **state)
 
 /* A request is in the log, after another grant and its revocation, when its retry arrives. Judged by the table alone,
  * the retry would be refused once that other grant is applied, just before the original request gets the lock. */
-static void a_retry_follows_its_first_copy(void **state)
+static void a_retry_is_decided_after_its_original_request(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -187,9 +187,12 @@ static void a_reason_for_the_ledger_is_written_once(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(refusals_need_no_entry_on_any_node),       cmocka_unit_test(older_rules_write_every_refusal),
-        cmocka_unit_test(a_deposed_leader_refuses_nothing),         cmocka_unit_test(a_retry_follows_its_first_copy),
-        cmocka_unit_test(a_refusal_that_is_overturned_is_proposed), cmocka_unit_test(a_cool_down_ends_between_entries),
+        cmocka_unit_test(refusals_need_no_entry_on_any_node),
+        cmocka_unit_test(older_rules_write_every_refusal),
+        cmocka_unit_test(a_deposed_leader_refuses_nothing),
+        cmocka_unit_test(a_retry_is_decided_after_its_original_request),
+        cmocka_unit_test(a_refusal_that_is_overturned_is_proposed),
+        cmocka_unit_test(a_cool_down_ends_between_entries),
         cmocka_unit_test(a_reason_for_the_ledger_is_written_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

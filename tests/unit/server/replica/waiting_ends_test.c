@@ -76,7 +76,7 @@ static void finish(struct cluster *cluster)
 
 /* ---- time ---- */
 
-static void wait_ends_with_what_was_in_its_way(void **state)
+static void timed_out_wait_reports_what_blocked_it(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -165,7 +165,7 @@ static void waiting_needs_rules_2(void **state)
 
 /* ---- clients ---- */
 
-static void who_goes_leaves_the_queue(void **state)
+static void cancelled_waiter_leaves_the_queue(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -190,7 +190,7 @@ static void who_goes_leaves_the_queue(void **state)
 }
 
 /* The request is cancelled right after its submission, before the replica's next turn. */
-static void who_goes_at_once_was_never_proposed(void **state)
+static void waiter_cancelled_at_once_is_never_proposed(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -216,7 +216,7 @@ static bool is_proposed(void *arg)
 }
 
 /* The request is already in an entry when it is cancelled. A grant is still reported, and a refusal ends the wait. */
-static void who_goes_too_late_hears_what_became_of_it(void **state)
+static void waiter_cancelled_after_its_proposal_still_gets_its_grant(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -268,7 +268,7 @@ static void cancel_that_crosses_an_answer_does_no_harm(void **state)
 }
 
 /* There are more cancellations than fit into one frame. */
-static void thousands_may_go_at_once(void **state)
+static void thousands_of_waiters_can_be_cancelled_at_once(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -343,7 +343,7 @@ static void hand_over(struct node *leader, struct node *next)
 }
 
 /* All streams stay up. Each waiter is told that nothing was changed, and is not moved to the new leader's queue. */
-static void leader_that_steps_down_tells_all(void **state)
+static void leader_that_steps_down_ends_every_wait(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -633,16 +633,16 @@ static void node_that_crashes_frees_its_waiters(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(wait_ends_with_what_was_in_its_way),
+        cmocka_unit_test(timed_out_wait_reports_what_blocked_it),
         cmocka_unit_test(many_waits_may_end_at_once),
         cmocka_unit_test(waiting_needs_rules_2),
-        cmocka_unit_test(who_goes_leaves_the_queue),
-        cmocka_unit_test(who_goes_at_once_was_never_proposed),
-        cmocka_unit_test(who_goes_too_late_hears_what_became_of_it),
+        cmocka_unit_test(cancelled_waiter_leaves_the_queue),
+        cmocka_unit_test(waiter_cancelled_at_once_is_never_proposed),
+        cmocka_unit_test(waiter_cancelled_after_its_proposal_still_gets_its_grant),
         cmocka_unit_test(cancel_that_crosses_an_answer_does_no_harm),
-        cmocka_unit_test(thousands_may_go_at_once),
+        cmocka_unit_test(thousands_of_waiters_can_be_cancelled_at_once),
         cmocka_unit_test(leader_that_dies_leaves_the_wait_unknown),
-        cmocka_unit_test(leader_that_steps_down_tells_all),
+        cmocka_unit_test(leader_that_steps_down_ends_every_wait),
         cmocka_unit_test(wait_without_a_leader_goes_to_the_next),
         cmocka_unit_test(without_any_leader_the_wait_is_short),
         cmocka_unit_test(undecided_wait_gets_its_true_answer),

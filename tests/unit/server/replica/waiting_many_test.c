@@ -59,7 +59,7 @@ static struct watch watch_until(struct node *leader, const char *schedule, uint6
     return watch;
 }
 
-static void release_among_ten_thousand_looks_at_one(void **state)
+static void release_probes_one_of_ten_thousand_waiters(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -84,7 +84,7 @@ static void release_among_ten_thousand_looks_at_one(void **state)
 }
 
 /* A policy change makes the leader probe every waiter. The work is spread over many turns, so other requests go on. */
-static void policy_that_concerns_ten_thousand_takes_its_turns(void **state)
+static void policy_change_probes_waiters_in_bounded_batches(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -116,7 +116,7 @@ static void policy_that_concerns_ten_thousand_takes_its_turns(void **state)
 
 /* A group has many schedules whose locks are held. When a slot of the group comes free, the leader doesn't probe their
  * waiters, because those couldn't use it. */
-static void group_of_many_schedules_looks_at_few(void **state)
+static void free_group_slot_probes_few_waiters(void **state)
 {
     (void)state;
     enum { SCHEDULES = 300 };
@@ -175,7 +175,7 @@ static bool proposals_are_answered(void *arg)
 }
 
 /* Every waiter could use the group's free slot, but the leader proposes only one. */
-static void slot_of_a_group_calls_one(void **state)
+static void free_group_slot_proposes_one_waiter(void **state)
 {
     (void)state;
     enum { SCHEDULES = 100 };
@@ -214,7 +214,7 @@ static void slot_of_a_group_calls_one(void **state)
     free(asks);
 }
 
-static void waits_that_end_at_once_take_their_turns(void **state)
+static void simultaneous_timeouts_are_handled_in_bounded_batches(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -236,7 +236,7 @@ static void waits_that_end_at_once_take_their_turns(void **state)
 }
 
 /* The waiters for a finished occurrence are found however it is spelled, without probing the other waiters. */
-static void finished_occurrence_looks_at_its_own(void **state)
+static void finished_occurrence_probes_only_its_waiters(void **state)
 {
     (void)state;
     static const char *const written[] = {"2026-03-01T12:00:00Z", "2026-03-01T13:00:00+01:00"};
@@ -273,7 +273,7 @@ static void finished_occurrence_looks_at_its_own(void **state)
 }
 
 /* The leader's limit counts local and forwarded waiters. Requests that don't wait are unaffected. */
-static void more_than_may_wait_are_overloaded(void **state)
+static void waiters_over_the_leaders_limit_are_refused(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -306,7 +306,7 @@ static void more_than_may_wait_are_overloaded(void **state)
 }
 
 /* A follower applies the same limit to the waiters that it forwards. */
-static void more_than_may_be_passed_on_are_overloaded(void **state)
+static void waiters_over_a_followers_limit_are_refused(void **state)
 {
     (void)state;
     struct cluster cluster;
@@ -329,14 +329,14 @@ static void more_than_may_be_passed_on_are_overloaded(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(release_among_ten_thousand_looks_at_one),
-        cmocka_unit_test(policy_that_concerns_ten_thousand_takes_its_turns),
-        cmocka_unit_test(group_of_many_schedules_looks_at_few),
-        cmocka_unit_test(slot_of_a_group_calls_one),
-        cmocka_unit_test(waits_that_end_at_once_take_their_turns),
-        cmocka_unit_test(finished_occurrence_looks_at_its_own),
-        cmocka_unit_test(more_than_may_wait_are_overloaded),
-        cmocka_unit_test(more_than_may_be_passed_on_are_overloaded),
+        cmocka_unit_test(release_probes_one_of_ten_thousand_waiters),
+        cmocka_unit_test(policy_change_probes_waiters_in_bounded_batches),
+        cmocka_unit_test(free_group_slot_probes_few_waiters),
+        cmocka_unit_test(free_group_slot_proposes_one_waiter),
+        cmocka_unit_test(simultaneous_timeouts_are_handled_in_bounded_batches),
+        cmocka_unit_test(finished_occurrence_probes_only_its_waiters),
+        cmocka_unit_test(waiters_over_the_leaders_limit_are_refused),
+        cmocka_unit_test(waiters_over_a_followers_limit_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -132,7 +132,7 @@ static void set_group(struct round *r, uint32_t slots)
 
 /* ---- order and cost ---- */
 
-static void a_release_looks_at_few_of_many(void **state)
+static void a_release_probes_few_waiters(void **state)
 {
     struct round *r = *state;
     const struct waiters *waiters = r->leader->replica->waiters;
@@ -157,19 +157,19 @@ static void a_release_looks_at_few_of_many(void **state)
     }
 }
 
-static void so_it_does_with_a_pause(void **state)
+static void a_release_probes_few_waiters_with_a_turn_pause(void **state)
 {
     struct round *r = *state;
     r->acquire.constraints.pause_ms = 2000;
-    a_release_looks_at_few_of_many(state);
+    a_release_probes_few_waiters(state);
 }
 
-static void so_it_does_in_a_larger_group(void **state)
+static void a_release_probes_few_waiters_in_a_larger_group(void **state)
 {
     struct round *r = *state;
     r->acquire.constraints.parallel = 2;
     set_group(r, 50);
-    a_release_looks_at_few_of_many(state);
+    a_release_probes_few_waiters(state);
 }
 
 static void plain_job_and_its_group_wait_in_order(void **state)
@@ -299,7 +299,7 @@ static void a_host_that_does_not_ask_holds_the_others_briefly(void **state)
     expect_waits(r, 2);
 }
 
-static void a_release_looks_at_few_of_a_later_stage(void **state)
+static void a_release_probes_few_waiters_of_a_later_stage(void **state)
 {
     struct round *r = *state;
     const struct waiters *waiters = r->leader->replica->waiters;
@@ -421,7 +421,7 @@ static void plain_job_starts_after_the_reboot_of_a_member(void **state)
     expect_granted(&r->cluster, &r->hosts[2]);
 }
 
-static void so_it_does_without_an_occurrence(void **state)
+static void plain_job_without_an_occurrence_starts_after_a_reboot(void **state)
 {
     struct round *r = *state;
     r->acquire.declaration = NULL;
@@ -622,23 +622,23 @@ static void a_waiter_whose_schedule_joins_a_job_asks_again(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(a_release_looks_at_few_of_many, setup, teardown),
-        cmocka_unit_test_setup_teardown(so_it_does_with_a_pause, setup, teardown),
-        cmocka_unit_test_setup_teardown(so_it_does_in_a_larger_group, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_release_probes_few_waiters, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_with_a_turn_pause, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_in_a_larger_group, setup, teardown),
         cmocka_unit_test_setup_teardown(plain_job_and_its_group_wait_in_order, setup, teardown),
         cmocka_unit_test_setup_teardown(a_newcomer_is_recorded_and_does_not_overtake, setup, teardown),
         cmocka_unit_test_setup_teardown(an_earlier_firing_goes_first, setup, teardown),
         cmocka_unit_test_setup_teardown(the_oldest_last_start_goes_first, setup, teardown),
         cmocka_unit_test_setup_teardown(a_waiter_that_is_older_than_its_round_takes_its_place_in_it, setup, teardown),
         cmocka_unit_test_setup_teardown(a_host_that_does_not_ask_holds_the_others_briefly, setup, teardown),
-        cmocka_unit_test_setup_teardown(a_release_looks_at_few_of_a_later_stage, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_of_a_later_stage, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),
         cmocka_unit_test_setup_teardown(pauses_that_end_together_free_all_their_slots, setup, teardown),
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),
         cmocka_unit_test_setup_teardown(the_most_careful_member_raises_parallel_and_leaves, setup, teardown),
         cmocka_unit_test_setup_teardown(a_tick_finds_a_change_without_an_event, setup, teardown),
         cmocka_unit_test_setup_teardown(plain_job_starts_after_the_reboot_of_a_member, setup, teardown),
-        cmocka_unit_test_setup_teardown(so_it_does_without_an_occurrence, setup, teardown),
+        cmocka_unit_test_setup_teardown(plain_job_without_an_occurrence_starts_after_a_reboot, setup, teardown),
         cmocka_unit_test_setup_teardown(a_job_that_waits_for_a_reboot_keeps_its_place_in_the_group, setup, teardown),
         cmocka_unit_test_setup_teardown(a_waiter_that_leaves_a_full_group_holds_nobody_back, setup, teardown),
         cmocka_unit_test_setup_teardown(a_waiter_that_was_passed_over_leaves_without_a_probe, setup, teardown),

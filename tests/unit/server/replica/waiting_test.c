@@ -101,7 +101,7 @@ static void check_places(struct ways *ways)
     expect_silence(&ways->cluster, others, 3);
 }
 
-static void refused_one_goes_back_to_its_place(void **state)
+static void refused_waiter_keeps_its_place(void **state)
 {
     (void)state;
     both_ways(1010, check_places);
@@ -124,7 +124,7 @@ static void check_newcomers(struct ways *ways)
     }
 }
 
-static void who_comes_later_is_behind(void **state)
+static void later_request_does_not_overtake_a_waiter(void **state)
 {
     (void)state;
     both_ways(1020, check_newcomers);
@@ -148,7 +148,7 @@ static void check_pass_on(struct ways *ways)
     expect_granted(&ways->cluster, &stuck);
 }
 
-static void who_cannot_use_a_slot_passes_it_on(void **state)
+static void slot_skips_a_waiter_that_cannot_use_it(void **state)
 {
     (void)state;
     both_ways(1030, check_pass_on);
@@ -200,7 +200,7 @@ static void check_cancelled_passes_on(struct ways *ways)
     check_wake_up_goes_on(ways, true);
 }
 
-static void refused_one_passes_the_wake_up_on(void **state)
+static void refused_waiter_wakes_the_next(void **state)
 {
     (void)state;
     both_ways(1040, check_refused_passes_on);
@@ -309,7 +309,7 @@ static void check_keys(struct ways *ways)
     expect_refused(&ways->cluster, &asks[2], OUTCOME_IDEMPOTENCY_CONFLICT);
 }
 
-static void key_that_waits_twice_is_one_grant(void **state)
+static void two_waiters_with_one_key_share_one_grant(void **state)
 {
     (void)state;
     both_ways(1080, check_keys);
@@ -404,7 +404,7 @@ static void check_expiry_newcomer(struct ways *ways)
     }
 }
 
-static void who_comes_when_a_lock_expires_is_behind(void **state)
+static void request_at_expiry_does_not_overtake_a_waiter(void **state)
 {
     (void)state;
     both_ways(1180, check_expiry_newcomer);
@@ -443,7 +443,7 @@ static void check_policies(struct ways *ways)
     expect_granted(&ways->cluster, &asks[0]);
 }
 
-static void changed_policy_is_looked_at_by_all(void **state)
+static void policy_change_reevaluates_all_waiters(void **state)
 {
     (void)state;
     both_ways(1110, check_policies);
@@ -516,7 +516,7 @@ static void check_group_pass_on(struct ways *ways)
     expect_granted(&ways->cluster, &behind);
 }
 
-static void group_passes_over_who_waits_for_its_schedule(void **state)
+static void group_skips_a_waiter_blocked_by_its_schedule(void **state)
 {
     (void)state;
     both_ways(1130, check_group_pass_on);
@@ -596,7 +596,7 @@ static void check_at_once(struct ways *ways)
     expect_granted(&ways->cluster, &asks[0]);
 }
 
-static void what_is_no_matter_of_waiting_is_answered_at_once(void **state)
+static void permanent_refusal_is_returned_without_waiting(void **state)
 {
     (void)state;
     both_ways(1160, check_at_once);
@@ -639,24 +639,24 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(release_grants_the_oldest_and_only_it),
-        cmocka_unit_test(refused_one_goes_back_to_its_place),
-        cmocka_unit_test(who_comes_later_is_behind),
-        cmocka_unit_test(who_cannot_use_a_slot_passes_it_on),
-        cmocka_unit_test(refused_one_passes_the_wake_up_on),
+        cmocka_unit_test(refused_waiter_keeps_its_place),
+        cmocka_unit_test(later_request_does_not_overtake_a_waiter),
+        cmocka_unit_test(slot_skips_a_waiter_that_cannot_use_it),
+        cmocka_unit_test(refused_waiter_wakes_the_next),
         cmocka_unit_test(finished_occurrence_answers_all_that_wait_for_it),
         cmocka_unit_test(late_success_answers_who_waits_for_the_occurrence),
         cmocka_unit_test(exhausted_occurrence_answers_all_that_wait_for_it),
-        cmocka_unit_test(key_that_waits_twice_is_one_grant),
+        cmocka_unit_test(two_waiters_with_one_key_share_one_grant),
         cmocka_unit_test(end_of_a_cool_down_grants),
         cmocka_unit_test(end_of_a_cool_down_grants_beside_holders),
-        cmocka_unit_test(who_comes_when_a_lock_expires_is_behind),
+        cmocka_unit_test(request_at_expiry_does_not_overtake_a_waiter),
         cmocka_unit_test(expiry_and_forced_revocation_grant),
-        cmocka_unit_test(changed_policy_is_looked_at_by_all),
+        cmocka_unit_test(policy_change_reevaluates_all_waiters),
         cmocka_unit_test(group_grants_the_oldest_of_all_its_schedules),
-        cmocka_unit_test(group_passes_over_who_waits_for_its_schedule),
+        cmocka_unit_test(group_skips_a_waiter_blocked_by_its_schedule),
         cmocka_unit_test(groups_order_is_that_of_arrival),
         cmocka_unit_test(freeze_answers_all_in_its_scope),
-        cmocka_unit_test(what_is_no_matter_of_waiting_is_answered_at_once),
+        cmocka_unit_test(permanent_refusal_is_returned_without_waiting),
         cmocka_unit_test(forgotten_occurrence_answers_who_waits_for_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -158,19 +158,19 @@ static void at_every_step(bool stop, enum world_fault fault, enum world_crash ho
     world_image_free(image);
 }
 
-static void a_crash_before_any_step_that_loses(void **state)
+static void a_crash_before_any_step_losing_unsynced_data(void **state)
 {
     (void)state;
     at_every_step(true, WORLD_FAIL, WORLD_LOSE);
 }
 
-static void a_crash_before_any_step_that_keeps(void **state)
+static void a_crash_before_any_step_keeping_unsynced_data(void **state)
 {
     (void)state;
     at_every_step(true, WORLD_FAIL, WORLD_KEEP);
 }
 
-static void a_crash_before_any_step_that_tears(void **state)
+static void a_crash_before_any_step_tearing_unsynced_data(void **state)
 {
     (void)state;
     at_every_step(true, WORLD_FAIL, WORLD_TEAR);
@@ -188,25 +188,25 @@ static void a_sync_fails_and_the_process_dies_before_any_step(void **state)
     at_every_step(true, WORLD_FAIL, WORLD_LIE);
 }
 
-static void a_crash_after_any_step_that_loses(void **state)
+static void a_crash_after_any_step_losing_unsynced_data(void **state)
 {
     (void)state;
     at_every_step(true, WORLD_FAIL_APPLIED, WORLD_LOSE);
 }
 
-static void a_crash_after_any_step_that_keeps(void **state)
+static void a_crash_after_any_step_keeping_unsynced_data(void **state)
 {
     (void)state;
     at_every_step(true, WORLD_FAIL_APPLIED, WORLD_KEEP);
 }
 
-static void a_crash_after_any_step_that_tears(void **state)
+static void a_crash_after_any_step_tearing_unsynced_data(void **state)
 {
     (void)state;
     at_every_step(true, WORLD_FAIL_APPLIED, WORLD_TEAR);
 }
 
-static void a_failed_operation_at_any_step_is_fatal_and_nobody_hears_of_anything(void **state)
+static void a_failed_operation_at_any_step_is_fatal_and_stops_all_callbacks(void **state)
 {
     (void)state;
     at_every_step(false, WORLD_FAIL, WORLD_TEAR);
@@ -220,7 +220,7 @@ static void a_failed_operation_that_took_effect_is_as_fatal(void **state)
 
 /* After a failed sync, the page cache can show a record that is not on the disk. Recovery must sync before it reads, or
  * it would report entries that are gone after the next power loss. */
-static void a_start_never_believes_a_lying_cache(void **state)
+static void recovery_distrusts_the_page_cache_after_a_failed_sync(void **state)
 {
     (void)state;
     static struct world world;
@@ -352,7 +352,7 @@ static void storm_life(struct member *member, struct world *world)
     member_crash(member, world_random(world) % WORLD_CRASHES);
 }
 
-static void random_lives_lose_nothing(void **state)
+static void random_workloads_lose_nothing(void **state)
 {
     (void)state;
     static struct world world;
@@ -377,19 +377,19 @@ static void random_lives_lose_nothing(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_crash_before_any_step_that_loses),
-        cmocka_unit_test(a_crash_before_any_step_that_keeps),
-        cmocka_unit_test(a_crash_before_any_step_that_tears),
+        cmocka_unit_test(a_crash_before_any_step_losing_unsynced_data),
+        cmocka_unit_test(a_crash_before_any_step_keeping_unsynced_data),
+        cmocka_unit_test(a_crash_before_any_step_tearing_unsynced_data),
         cmocka_unit_test(the_process_dies_before_any_step),
         cmocka_unit_test(a_sync_fails_and_the_process_dies_before_any_step),
-        cmocka_unit_test(a_crash_after_any_step_that_loses),
-        cmocka_unit_test(a_crash_after_any_step_that_keeps),
-        cmocka_unit_test(a_crash_after_any_step_that_tears),
-        cmocka_unit_test(a_failed_operation_at_any_step_is_fatal_and_nobody_hears_of_anything),
+        cmocka_unit_test(a_crash_after_any_step_losing_unsynced_data),
+        cmocka_unit_test(a_crash_after_any_step_keeping_unsynced_data),
+        cmocka_unit_test(a_crash_after_any_step_tearing_unsynced_data),
+        cmocka_unit_test(a_failed_operation_at_any_step_is_fatal_and_stops_all_callbacks),
         cmocka_unit_test(a_failed_operation_that_took_effect_is_as_fatal),
-        cmocka_unit_test(a_start_never_believes_a_lying_cache),
+        cmocka_unit_test(recovery_distrusts_the_page_cache_after_a_failed_sync),
         cmocka_unit_test(a_crash_in_bootstrap_begins_it_anew),
-        cmocka_unit_test(random_lives_lose_nothing),
+        cmocka_unit_test(random_workloads_lose_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

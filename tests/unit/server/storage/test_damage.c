@@ -457,7 +457,7 @@ static void a_foreign_segment_above_the_highest_is_refused_and_left_there(void *
     assert_non_null(strstr(d->member->text.text, path));
 }
 
-static void another_format_is_refused_as_that(void **state)
+static void another_format_version_is_refused_and_named(void **state)
 {
     struct damage *d = *state;
     char segment[STORAGE_PATH_BYTES], snapshot[STORAGE_PATH_BYTES];
@@ -602,7 +602,7 @@ int main(void)
         TEST(a_foreign_file_is_refused),
         TEST(a_foreign_spare_is_refused_and_a_torn_one_used),
         TEST(a_foreign_segment_above_the_highest_is_refused_and_left_there),
-        TEST(another_format_is_refused_as_that),
+        TEST(another_format_version_is_refused_and_named),
         TEST(a_segment_under_another_name_is_refused),
         TEST(records_above_the_highest_segment_are_refused),
         TEST(an_older_snapshot_does_not_stand_in_for_the_newest),

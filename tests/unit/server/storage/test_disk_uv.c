@@ -406,12 +406,12 @@ static void log_writes_are_done_on_the_loop(struct rig *rig, enum disk_uv_io io)
     free(back);
 }
 
-static void log_writes_by_the_pool(void **state)
+static void log_writes_work_with_the_thread_pool(void **state)
 {
     log_writes_are_done_on_the_loop(*state, DISK_UV_POOL);
 }
 
-static void log_writes_by_whatever_the_file_system_takes(void **state)
+static void log_writes_work_with_the_automatic_io_mode(void **state)
 {
     log_writes_are_done_on_the_loop(*state, DISK_UV_AUTO);
 }
@@ -579,12 +579,12 @@ static void a_storage_lives_on_it(struct rig *rig, enum disk_uv_io io)
     storage_shut(rig, storage);
 }
 
-static void a_storage_lives_on_the_pool(void **state)
+static void a_storage_works_with_the_thread_pool(void **state)
 {
     a_storage_lives_on_it(*state, DISK_UV_POOL);
 }
 
-static void a_storage_lives_on_whatever_the_file_system_takes(void **state)
+static void a_storage_works_with_the_automatic_io_mode(void **state)
 {
     a_storage_lives_on_it(*state, DISK_UV_AUTO);
 }
@@ -600,11 +600,11 @@ int main(void)
         TEST(probing_leaves_nothing_behind),
         TEST(the_lock_is_held_until_the_disk_is_closed),
         TEST(files_and_names_behave),
-        TEST(log_writes_by_the_pool),
-        TEST(log_writes_by_whatever_the_file_system_takes),
+        TEST(log_writes_work_with_the_thread_pool),
+        TEST(log_writes_work_with_the_automatic_io_mode),
         TEST(a_path_longer_than_any_path_may_be_works),
-        TEST(a_storage_lives_on_the_pool),
-        TEST(a_storage_lives_on_whatever_the_file_system_takes),
+        TEST(a_storage_works_with_the_thread_pool),
+        TEST(a_storage_works_with_the_automatic_io_mode),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -89,7 +89,7 @@ static void an_identity_that_was_found_is_not_lost(void **state)
     world_restart(member->world);
 }
 
-static void bootstrap_completes_it(void **state)
+static void bootstrap_completes_the_identity(void **state)
 {
     struct member *member = *state;
     struct storage_identity identity;
@@ -144,7 +144,7 @@ static void files_without_an_identity_are_refused(void **state)
     world_restart(member->world);
 }
 
-static void each_failure_of_begin_is_told(void **state)
+static void each_io_error_in_storing_the_identity_is_reported(void **state)
 {
     struct member *member = *state;
     struct storage_identity identity;
@@ -345,11 +345,11 @@ int main(void)
         TEST(an_empty_directory_is_fresh_and_stays_empty),
         TEST(name_spec_and_incarnation_come_first),
         TEST(an_identity_that_was_found_is_not_lost),
-        TEST(bootstrap_completes_it),
+        TEST(bootstrap_completes_the_identity),
         TEST(absent_slices_stay_absent),
         TEST(a_second_process_is_refused),
         TEST(files_without_an_identity_are_refused),
-        TEST(each_failure_of_begin_is_told),
+        TEST(each_io_error_in_storing_the_identity_is_reported),
         TEST(other_segment_sizes_are_refused_as_another_version),
         TEST(an_identity_over_its_bound_is_refused_unread),
         TEST(a_vote_is_durable_before_the_call_returns),

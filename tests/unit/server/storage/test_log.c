@@ -60,7 +60,7 @@ static void a_bootstrapped_log_holds_the_first_entry(void **state)
     reopen(member, true);
 }
 
-static void what_is_appended_is_there_again(void **state)
+static void appended_entries_survive_a_restart(void **state)
 {
     struct member *member = *state;
     for (int i = 0; i < 20; i++) {
@@ -386,7 +386,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_bootstrapped_log_holds_the_first_entry),
-        TEST(what_is_appended_is_there_again),
+        TEST(appended_entries_survive_a_restart),
         TEST(nothing_is_written_or_answered_before_append_returns),
         TEST(the_end_of_the_turn_flushes),
         TEST(what_arrives_while_two_are_in_flight_shares_a_record),

@@ -121,7 +121,7 @@ static bool replace_in(unsigned steps, bool has_old)
     return is_done;
 }
 
-static void it_can_be_stopped_before_each_step(void **state)
+static void replacement_survives_an_interruption_at_each_step(void **state)
 {
     (void)state;
     for (int has_old = 0; has_old < 2; has_old++) {
@@ -135,6 +135,6 @@ static void it_can_be_stopped_before_each_step(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(it_can_be_stopped_before_each_step)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(replacement_survives_an_interruption_at_each_step)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

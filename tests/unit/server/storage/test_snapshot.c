@@ -55,7 +55,7 @@ static unsigned files_in(struct member *member, const char *directory, const cha
     return n;
 }
 
-static void there_is_none_at_first(void **state)
+static void a_new_directory_has_no_snapshot(void **state)
 {
     struct member *member = *state;
     struct storage_snapshot_info info;
@@ -713,7 +713,7 @@ static void a_full_disk_is_fatal_only_when_the_next_segment_is_needed(void **sta
 }
 
 /* Another process may use up the free space between the check and the creation of the segment. */
-static void space_that_goes_while_a_segment_is_made_is_waited_for(void **state)
+static void segment_creation_is_retried_when_the_disk_fills_up(void **state)
 {
     struct member *member = *state;
     const unsigned create = 1, sync = 4, rename = 5;
@@ -759,7 +759,7 @@ static void a_snapshot_frees_a_full_disk(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(there_is_none_at_first),
+        TEST(a_new_directory_has_no_snapshot),
         TEST(a_snapshot_is_newest_once_it_is_done_and_after_a_restart),
         TEST(the_checksum_is_that_of_the_chunks_checksums),
         TEST(segments_below_are_dropped_and_recycled_oldest_first),
@@ -789,7 +789,7 @@ int main(void)
         TEST(the_log_waits_for_a_snapshot_before_it_takes_its_reserve),
         TEST(the_figures_tell_what_a_snapshot_would_free),
         TEST(a_full_disk_is_fatal_only_when_the_next_segment_is_needed),
-        TEST(space_that_goes_while_a_segment_is_made_is_waited_for),
+        TEST(segment_creation_is_retried_when_the_disk_fills_up),
         TEST(a_snapshot_frees_a_full_disk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -60,7 +60,7 @@ static void a_last_record_without_witness_counts_as_torn(void **state)
     assert_non_null(strstr(member->note, "torn"));
 }
 
-static void a_marker_makes_the_same_flip_damage(void **state)
+static void a_bit_flip_before_a_marker_is_corruption(void **state)
 {
     struct member *member = *state;
     append(member, 100);
@@ -77,7 +77,7 @@ static void a_marker_makes_the_same_flip_damage(void **state)
     world_restart(member->world);
 }
 
-static void an_orderly_stop_makes_the_same_flip_damage(void **state)
+static void a_bit_flip_after_an_orderly_stop_is_corruption(void **state)
 {
     struct member *member = *state;
     append(member, 100);
@@ -302,7 +302,7 @@ static void a_payload_that_looks_like_a_record_is_none(void **state)
     member_check(member);
 }
 
-static void old_bytes_of_a_recycled_segment_are_never_new(void **state)
+static void old_records_in_a_recycled_segment_are_ignored(void **state)
 {
     struct member *member = *state;
     uint64_t recycled = 0;
@@ -356,8 +356,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_last_record_without_witness_counts_as_torn),
-        TEST(a_marker_makes_the_same_flip_damage),
-        TEST(an_orderly_stop_makes_the_same_flip_damage),
+        TEST(a_bit_flip_before_a_marker_is_corruption),
+        TEST(a_bit_flip_after_an_orderly_stop_is_corruption),
         TEST(a_witness_in_a_later_segment_counts),
         TEST(zeroed_records_with_a_witness_behind_them_are_damage),
         TEST(a_whole_record_behind_a_torn_one_is_cut_off_with_it),
@@ -367,7 +367,7 @@ int main(void)
         TEST(a_torn_first_record_of_a_segment_is_cut_off_there),
         TEST(the_torn_end_of_a_segment_may_go_on_in_the_next),
         TEST(a_payload_that_looks_like_a_record_is_none),
-        TEST(old_bytes_of_a_recycled_segment_are_never_new),
+        TEST(old_records_in_a_recycled_segment_are_ignored),
         TEST(a_torn_truncation_brings_the_old_entries_back),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
