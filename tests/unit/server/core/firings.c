@@ -99,7 +99,7 @@ struct timetable_definition every(struct timetable_definition given)
     return given;
 }
 
-/* ---- the leader's part ---- */
+/* ---- the facts that a leader adds to commands ---- */
 
 static int64_t period_s(const struct timetable_definition *definition)
 {
@@ -197,7 +197,7 @@ struct command firings_acquire_command(struct fixture *f, struct firing_ask ask)
     return (struct command){.kind = COMMAND_ACQUIRE, .acquire = acquire};
 }
 
-/* ---- asking ---- */
+/* ---- commands ---- */
 
 const struct outcome *firings_put(struct fixture *f, const char *holder, struct declaration declaration)
 {

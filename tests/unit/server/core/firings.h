@@ -1,6 +1,6 @@
-/* firings: the fixture with a leader's part for the schedule "job", whose timetables go by every_ms.
- *
- * Times are seconds after T0_S, which is a full hour. The wall clock starts 30 s before it, and is agreed. */
+/* firings: extends the fixture for the schedule "job" and its timetable, which uses every_ms instead of cron. The
+ * helpers play the leader: they add the facts to each command. Times are seconds after T0_S, which is a full hour. The
+ * wall clock starts 30 s before T0_S, and is agreed. */
 #ifndef BATON_TESTS_CORE_FIRINGS_H
 #define BATON_TESTS_CORE_FIRINGS_H
 
@@ -10,12 +10,13 @@
 #define DAY_S ((int64_t)86400)
 
 void firings_open(struct fixture *f);                                         /* without a timetable */
-void firings_open_with(struct fixture *f, struct timetable_definition given); /* declared by "h1" */
-void firings_open_under(struct fixture *f, uint32_t rules_version, struct timetable_definition given); /* the same */
+void firings_open_with(struct fixture *f, struct timetable_definition given); /* with a timetable that "h1" declares */
+/* Like firings_open_with, under the given feature version. */
+void firings_open_under(struct fixture *f, uint32_t rules_version, struct timetable_definition given);
 void firings_at(struct fixture *f, int64_t s);    /* moves both clocks forward */
-int64_t firings_wall_ms(const struct fixture *f); /* of the next entry */
+int64_t firings_wall_ms(const struct fixture *f); /* the wall-clock time of the next entry */
 
-/* What is 0 or absent becomes every minute, UTC and one attempt. */
+/* Returns `given` with defaults for the fields that are 0 or absent: every minute, UTC, one attempt. */
 struct timetable_definition every(struct timetable_definition given);
 #define MINUTELY ((struct timetable_definition){.every_ms = MINUTE_MS})
 
@@ -28,7 +29,7 @@ void firings_resolve(const struct timetable_definition *definition, int64_t inst
 
 struct firing_ask {
     const char *holder; /* "h1" when NULL */
-    const char *key;    /* made when NULL */
+    const char *key;    /* the idempotency key; generated when NULL */
     int64_t at_s;       /* the occurrence, unless one of the next three is set */
     const char *occurrence;
     bool wants_firing;
@@ -36,24 +37,24 @@ struct firing_ask {
     bool is_provisional;
     const struct declaration *declaration;
 };
-/* With a TTL of a minute. Its texts are valid until the next call. */
+/* Builds an acquire with a TTL of a minute. Its strings are valid until the next call. */
 struct command firings_acquire_command(struct fixture *f, struct firing_ask ask);
 
 const struct outcome *firings_put(struct fixture *f, const char *holder, struct declaration declaration);
 const struct outcome *firings_delete(struct fixture *f, const char *holder, bool is_admin);
 const struct outcome *firings_acquire(struct fixture *f, struct firing_ask ask);
-uint64_t firings_grant(struct fixture *f, struct firing_ask ask);            /* it must be DONE; gives the token */
+uint64_t firings_grant(struct fixture *f, struct firing_ask ask);            /* expects a grant; returns its token */
 void firings_run(struct fixture *f, int64_t at_s, enum run_outcome outcome); /* grants and releases */
 const struct outcome *firings_report(struct fixture *f, uint64_t token, enum run_outcome outcome,
                                      struct run_report report);
 const struct outcome *firings_trigger(struct fixture *f, const char *key);
 void firings_tick_at(struct fixture *f, int64_t s); /* firings_at, and a tick */
 
-struct timetable_view firings_timetable(struct fixture *f); /* there must be one */
+struct timetable_view firings_timetable(struct fixture *f); /* fails if "job" has no timetable */
 size_t firings_count(struct fixture *f);
 struct firing_view firings_record(struct fixture *f, size_t position);
-/* The whole ledger, newest first, as in "120 open nobody_asked, 0..60 missed frozen x2, -60 succeeded". Marks follow the time:
- * '+' ahead, '?' unplanned, '!' a trigger. */
+/* Compares the whole ledger, newest first, with a text such as "120 open nobody_asked, 0..60 missed frozen x2, -60
+ * succeeded". A sign after the time marks a record: '+' is_ahead, '?' unplanned, '!' a trigger. */
 void expect_ledger(struct fixture *f, const char *expected);
 /* The events of timetables and firings since the last call, as in "timetable, missed 60 frozen". */
 void expect_firing_events(const char *expected);

@@ -1,4 +1,4 @@
-/* status_fixture: agents and members for the schedule "job" of firings.h, and its status. */
+/* status_fixture: adds agents and participants to the schedule "job" of firings.h, and reads the job's status. */
 #ifndef BATON_TESTS_CORE_STATUS_FIXTURE_H
 #define BATON_TESTS_CORE_STATUS_FIXTURE_H
 
@@ -7,7 +7,7 @@
 
 #define HOURLY ((struct timetable_definition){.every_ms = HOUR_MS, .window_ms = 10 * MINUTE_MS})
 
-extern struct job_summary summary; /* both of the last look */
+extern struct job_summary summary; /* look() fills this and `job` */
 extern struct job_status job;
 
 struct status_time now_of(const struct fixture *f);
@@ -15,7 +15,7 @@ int64_t wall_of(int64_t s);
 
 /* Returns the selected ids, each followed by a space. */
 const char *scan_all(struct fixture *f, struct status_scan *scan);
-/* Completes `summary`, and fills `job`. False: it is no job. */
+/* Completes `summary`, and fills `job`. Returns false if the schedule is not a job. */
 bool finish_summary(struct fixture *f);
 /* Returns the name of the state. It also checks that the cached scan agrees with a fresh derivation. */
 const char *look(struct fixture *f);
@@ -42,16 +42,16 @@ void declare(struct fixture *f, const char *host, uint64_t estimate_ms);
 /* Agents on h1 and h2 declare the job. */
 void open_with_agents(struct fixture *f);
 
-/* Cluster time stands still meanwhile. */
+/* Simulates an outage: the wall clock advances while cluster time stands still. */
 void outage(struct fixture *f, int64_t s);
 void entry_at(struct fixture *f, int64_t s);
 uint64_t grant_for_an_hour(struct fixture *f, const char *holder);
 
 /* ---- rolling jobs ---- */
 
-/* "job@HOST", and `end`. Valid until the next call. */
+/* Returns "job@HOST" followed by `end`. The string is valid until the next call. */
 const char *member_id(const char *host, const char *end);
-/* Without an agent. The job is "job" unless the constraints name one. */
+/* Declares a participant that has no agent. The job is "job" unless the constraints name another. */
 void declare_member(struct fixture *f, const char *host, struct constraints constraints,
                     struct declaration declaration);
 void join_with(struct fixture *f, const char *host, struct constraints constraints);
@@ -61,7 +61,7 @@ void open_rolling(struct fixture *f, bool halts);
 /* No firing may be left out. */
 void tick_all_at(struct fixture *f, int64_t s);
 
-/* For the current firing. */
+/* The host asks for the current firing, or declines it with the reason `decline`. */
 const struct outcome *member_ask(struct fixture *f, const char *host, enum firing_reason decline);
 void member_run(struct fixture *f, const char *host, enum run_outcome outcome);
 void forget(struct fixture *f, const char *host);

@@ -1,4 +1,4 @@
-/* What a grant is, and the requests that never become one: form, TTL rule, a lock that somebody holds. */
+/* Acquiring: the contents of a grant, and refusals for a malformed request, a bad TTL or a held lock. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -109,7 +109,7 @@ static void tokens_grow_over_all_schedules(void **state)
                 expect_code(fixture_release(&f, id, token, RUN_SUCCEEDED), OUTCOME_DONE);
             }
         }
-        f.now_ms += round % 2 == 0 ? 0 : MINUTE_MS; /* every other round ends by its deadline */
+        f.now_ms += round % 2 == 0 ? 0 : MINUTE_MS; /* in every other round the lock expires */
         assert_int_equal(fixture_count(&f).next_token, last + 1);
     }
     fixture_close(&f);
@@ -199,9 +199,9 @@ static void a_ttl_is_needed_without_an_estimate(void **state)
     command.acquire = (struct acquire_command){
         .schedule_id = slice_of("job"), .holder = slice_of("h"), .idempotency_key = slice_of("k")};
     expect_field(&f, &command, "ttl_ms");
-    command.acquire.has_estimate = true; /* of 0: as good as none */
+    command.acquire.has_estimate = true; /* an estimate of 0 does not replace the TTL */
     expect_field(&f, &command, "ttl_ms");
-    command.acquire.has_ttl = true; /* of 0, which api refuses before */
+    command.acquire.has_ttl = true; /* a TTL of 0, which the API would have refused earlier */
     expect_code(fixture_apply(&f, &command), OUTCOME_TTL_TOO_SHORT);
     fixture_close(&f);
 }

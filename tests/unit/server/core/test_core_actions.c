@@ -33,7 +33,7 @@ static struct command ack_of(const char *job, uint64_t ttl_ms)
                      "ops");
 }
 
-/* Without the fixture's checks, which would take too long for thousands. */
+/* Applies a command without the fixture's checks, which are too slow for thousands of commands. */
 static enum outcome_code apply(struct fixture *f, struct command command)
 {
     fixture_begin_entry(f);
@@ -41,7 +41,7 @@ static enum outcome_code apply(struct fixture *f, struct command command)
     return f->outcome.code;
 }
 
-/* "SUBJECT:ACTOR " for each action that the query selects. */
+/* `expected` has "SUBJECT:ACTOR " for each action that the query selects. */
 static void expect_actions(const struct fixture *f, struct action_query query, const char *expected)
 {
     struct buffer text = {0};

@@ -1,5 +1,5 @@
-/* The room core works with nothing but base beside it: this program links no other library of ours, no Raft, no JSON,
- * no loop. That it links is the proof; that it grants a lock shows that something was linked. */
+/* Proves that server/core depends only on server/base: this program links no other library of ours, and no Raft, JSON
+ * or event loop. It grants a lock and takes a snapshot so that the linker really has to pull the core in. */
 #include "core/lock_table.h"
 #include "core/model/instant.h"
 

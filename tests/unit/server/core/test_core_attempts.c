@@ -1,4 +1,5 @@
-/* What counts as an attempt under rules 4: provisional grants, late results, retry delays, downtime and occurrence memory. */
+/* Attempts from feature version 4 on: provisional grants, late outcomes, retry delays, outages, and which occurrences
+ * are remembered. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -174,7 +175,7 @@ static void an_outage_counts_for_cool_downs_and_overdue_but_not_for_locks(void *
     set_min_hold(&f, HOUR_MS);
     firings_run(&f, 0, RUN_SUCCEEDED);
     uint64_t token = fixture_grant(&f, (struct ask){.id = "held", .ttl_ms = MINUTE_MS});
-    f.wall_ahead_ms += 5000; /* a step under the same leader */
+    f.wall_ahead_ms += 5000; /* the wall clock jumps, but the leader stays: no outage */
     assert_int_equal(cool_down_ms(&f), HOUR_MS);
     f.wall_is_agreed = false;
     change_leader(&f, 10 * MINUTE_MS);
@@ -187,7 +188,7 @@ static void an_outage_counts_for_cool_downs_and_overdue_but_not_for_locks(void *
     change_leader(&f, HOUR_MS);
     expect_code(fixture_renew(&f, "held", token, 0), OUTCOME_DONE);
     firings_run(&f, 60, RUN_SUCCEEDED);
-    assert_int_equal(cool_down_ms(&f), HOUR_MS); /* it began after both */
+    assert_int_equal(cool_down_ms(&f), HOUR_MS); /* this cool-down began after both outages */
     fixture_close(&f);
 }
 
@@ -205,7 +206,7 @@ static void more_outages_than_are_remembered_still_count(void **state)
     fixture_close(&f);
 }
 
-/* An outage is dated before the present, and nothing is before time 0. */
+/* An outage must be dated before the current cluster time, which is impossible at time 0. */
 static void no_outage_is_counted_at_cluster_time_zero(void **state)
 {
     (void)state;
@@ -258,7 +259,7 @@ static void a_future_floor_of_older_rules_is_ignored_and_replaced(void **state)
     expect_code(firings_acquire(&f, (struct firing_ask){.at_s = -1000}), OUTCOME_OCCURRENCE_DONE);
     expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_RULES, .rules.version = RULES_VERSION_FIRINGS}),
                 OUTCOME_DONE);
-    /* Without an agreed clock, it may be the leader that is behind. */
+    /* Without an agreed time, an instant may only seem to be in the future because the leader's clock is behind. */
     expect_code(firings_acquire(&f, (struct firing_ask){.at_s = -1000}), OUTCOME_OCCURRENCE_DONE);
     f.wall_is_agreed = true;
     run_many(&f, -1000);

@@ -70,7 +70,7 @@ static void each_renewal_is_decided_by_itself(void **state)
     fixture_close(&f);
 }
 
-/* … and what is shown of one stays, though the next one changes the same schedule. */
+/* The result of each renewal must stay valid although the next renewal changes the same schedule. */
 static void two_slots_of_one_schedule_are_renewed(void **state)
 {
     (void)state;
@@ -92,7 +92,7 @@ static void two_slots_of_one_schedule_are_renewed(void **state)
     expect_text(lost->run.actor, "ops");
     expect_text(lost->run.reason, "why");
     assert_int_equal(lost->n_holders, 1);
-    assert_int_equal(lost->holders[0].token, first + 2); /* which ended first, when this was decided */
+    assert_int_equal(lost->holders[0].token, first + 2); /* the first to expire, before its own renewal */
     expect_text(lost->holders[0].holder, "h2");
     assert_int_equal(lost->holders[0].remaining_ms, MINUTE_MS - 1000);
     expect_text(outcome->results[2].grant.holder, "h2");
@@ -131,7 +131,7 @@ static void a_batch_is_what_its_renewals_are_alone(void **state)
     fixture_close(&two);
 }
 
-/* The longest texts that answers can have, as often as there can be any: all find their room. */
+/* A full batch whose results have the longest possible strings. The table must have space for all of them. */
 static void the_largest_batch(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* What the table refuses for want of room, and what it never refuses. */
+/* Which commands a full table refuses, and which it never refuses. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -62,7 +62,8 @@ static void each_part_has_its_counted_bytes(void **state)
     fixture_close(&f);
 }
 
-/* A gigabyte of state isn't built here: the sum is set, for one command, to `room` bytes below `limit`. */
+/* The tests don't build a gigabyte of state. Instead they set the table's byte count, for one command, to `room` bytes
+ * below `limit`. */
 struct fullness {
     uint64_t limit;
     uint64_t room;
@@ -115,7 +116,7 @@ static void a_grant_is_refused_where_it_would_pass_the_limit(void **state)
         fixture_open(&f);
         uint64_t limit = has_policy ? LIMIT_STATE_BYTES : PLAIN_LIMIT;
         uint64_t needed = growth + (has_policy ? 0 : COUNTED_SCHEDULE_BYTES + 3);
-        if (has_policy) { /* into the reserve */
+        if (has_policy) { /* a schedule with a policy may use the reserve */
             expect_code(fixture_put(&f, "job", policy_default()), OUTCOME_DONE);
         }
         expect_code(apply_nearly_full(&f, &command, (struct fullness){limit, needed - 1}), OUTCOME_CAPACITY);
@@ -139,7 +140,7 @@ static void a_policy_may_use_the_reserve_to_its_last_byte(void **state)
     assert_int_equal(fixture_count(&f).schedules, 0);
     expect_code(apply_nearly_full(&f, &command, (struct fullness){LIMIT_STATE_BYTES, needed}), OUTCOME_DONE);
     assert_int_equal(fixture_count(&f).state_bytes, needed);
-    /* A schedule that is remembered costs only the policy. */
+    /* For a schedule that already exists, only the policy needs room. */
     (void)fixture_grant(&f, (struct ask){.id = "old", .ttl_ms = MINUTE_MS});
     const struct command other = put_command_of("old", "text");
     const uint64_t less = COUNTED_POLICY_BYTES + 4;
@@ -172,14 +173,14 @@ static void what_does_not_grow_is_always_taken(void **state)
     fixture_close(&f);
 }
 
-/* Revoking is never refused. Where who and why don't fit, they aren't kept. */
+/* A full table still revokes. It drops the actor and the reason if they don't fit. */
 static void a_revocation_needs_no_room(void **state)
 {
     (void)state;
     struct command command = {.kind = COMMAND_REVOKE};
     command.revoke =
         (struct revoke_command){.schedule_id = slice_of("job"), .actor = slice_of("me"), .reason = slice_of("because")};
-    for (uint64_t room = 17; room <= 18; room++) { /* for two runs */
+    for (uint64_t room = 17; room <= 18; room++) { /* both runs together need 18 bytes for actor and reason */
         struct fixture f;
         fixture_open(&f);
         fixture_slots(&f, 2);
@@ -202,7 +203,7 @@ static void a_revocation_needs_no_room(void **state)
     }
 }
 
-/* By force it is revoked again, and by somebody else; who was first stays, when there is no room for the second. */
+/* A second admin revokes the same grant by force. The new actor and reason don't fit, so the first ones stay. */
 static void a_second_revocation_without_room_keeps_who_was_first(void **state)
 {
     (void)state;
@@ -308,7 +309,7 @@ static void leap(struct fixture *f, uint64_t duration_ms)
     lock_table_advance(f->table, &f->context);
 }
 
-/* Nor is one more read from a snapshot. */
+/* Checks that loading a snapshot enforces the same limit on schedules. */
 static void expect_no_more_loaded(struct fixture *f)
 {
     struct schedule_image image;
@@ -329,7 +330,7 @@ static void fill_reserve(struct fixture *f)
     }
     apply_put_of(f, LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE);
     expect_code(&f->outcome, OUTCOME_CAPACITY);
-    apply_put_of(f, 7); /* remembered already */
+    apply_put_of(f, 7); /* this schedule already exists */
     expect_code(&f->outcome, OUTCOME_DONE);
     apply_acquire_of(f, LIMIT_SCHEDULES + 3);
     expect_code(&f->outcome, OUTCOME_DONE);
@@ -355,10 +356,10 @@ static void a_million_schedules_are_remembered_and_some_more_with_a_policy(void 
     fill_reserve(&f);
     lock_table_check(f.table);
 
-    leap(&f, MINUTE_MS); /* all end in one entry */
+    leap(&f, MINUTE_MS); /* all locks expire in one entry */
     assert_int_equal(fixture_count(&f).held, 0);
     apply_acquire_of(&f, LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE);
-    expect_code(&f.outcome, OUTCOME_CAPACITY); /* they are remembered still */
+    expect_code(&f.outcome, OUTCOME_CAPACITY); /* the expired schedules still count */
     leap(&f, LIMIT_FORGET_MS);
     assert_int_equal(fixture_count(&f).schedules, LIMIT_SCHEDULES_RESERVE + 1);
     assert_int_equal(fixture_count(&f).policies, LIMIT_SCHEDULES_RESERVE + 1);
@@ -384,7 +385,8 @@ int main(void)
         cmocka_unit_test(a_million_schedules_are_remembered_and_some_more_with_a_policy),
     };
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-    cmocka_set_skip_filter("a_million_*"); /* minutes with a sanitizer, for code that other tests run too */
+    /* This test takes minutes under a sanitizer, and other tests run the same code. */
+    cmocka_set_skip_filter("a_million_*");
 #endif
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* Law 1: the same commands give the same state, however the table came to where it was. */
+/* Determinism: the same commands give the same state, even if the table was snapshotted, restored or read in
+ * between. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +15,7 @@
 
 enum { ENTRIES = 3200 };
 
-/* Groups and freezes come and go, and some grants are renewed together. */
+/* Sets or deletes a group or a freeze, or renews a batch of grants. */
 static void apply_rest(struct lock_table *table, const struct apply_context *context, struct slice id, uint64_t chance)
 {
     static const char *const names[] = {"a", "b", "c"};
@@ -34,10 +35,11 @@ static void apply_rest(struct lock_table *table, const struct apply_context *con
     case 2:
         command.kind = COMMAND_PUT_FREEZE;
         command.put_freeze = (struct put_freeze_command){
+            /* One scope gets the longest freeze. */
             .scope = slice_of(scopes[chance / 500 % 5]),
             .actor = slice_of("ops"),
             .reason = slice_of("why"),
-            .ttl_ms = chance / 500 % 5 == 4 ? LIMIT_FREEZE_MS : 1 + chance % 20000, /* one scope for long */
+            .ttl_ms = chance / 500 % 5 == 4 ? LIMIT_FREEZE_MS : 1 + chance % 20000,
         };
         break;
     case 3:
@@ -51,7 +53,7 @@ static void apply_rest(struct lock_table *table, const struct apply_context *con
     lock_table_apply(table, context, &command, &outcome);
 }
 
-/* A policy is set, deleted or a grant revoked, now and then. */
+/* Occasionally sets a policy, deletes one, or revokes a grant. */
 static void apply_more(struct lock_table *table, const struct apply_context *context, struct slice id, uint64_t chance)
 {
     struct command command = {.kind = COMMAND_PUT_SCHEDULE};
@@ -82,7 +84,7 @@ static void apply_more(struct lock_table *table, const struct apply_context *con
     lock_table_apply(table, context, &command, &outcome);
 }
 
-/* One entry of a fixed stream of commands; everything in it follows from its number. */
+/* Applies one entry of a fixed pseudo-random sequence. The entry's contents depend only on `index`. */
 static void apply_entry(struct lock_table *table, uint64_t index)
 {
     uint64_t chance = index * 0x9e3779b97f4a7c15u >> 20;

@@ -1,5 +1,5 @@
-/* The digest of a state with something of everything in it, as a literal: members of different builds compare digests, so
- * what a released rules_version hashes can't change any more. If this fails, it isn't the literal that is wrong. */
+/* Pins the digest of a sample state to a literal. Members of different builds compare digests, so the digest under a
+ * released feature version must never change. If a test here fails, fix the code and not the literal. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-/* Runs that ended in every way, one that was reported late, a floor, and an occurrence that may be tried again. */
+/* Creates runs with every kind of end, a late outcome, a floor, and an occurrence that has an attempt left. */
 static void make_history(struct fixture *f)
 {
     struct policy policy = policy_default();
@@ -32,7 +32,7 @@ static void make_history(struct fixture *f)
     expect_code(fixture_renew(f, "job", fixture_count(f).next_token - 1, 200000), OUTCOME_DONE);
 }
 
-/* Slots, of which one is live, one being revoked, one revoked and released, one revoked by force. */
+/* Creates four grants: one live, one being revoked, one revoked and released, and one revoked by force. */
 static void make_slots(struct fixture *f)
 {
     struct policy policy = {.estimate_ms = 1000,
@@ -68,7 +68,7 @@ static void make_sample(struct fixture *f)
     expect_code(fixture_apply(f, &leader), OUTCOME_DONE);
 }
 
-/* Under rules 2: groups, one of which is named by policies and grants, a period, and freezes. */
+/* Adds the state of feature version 2: groups (one used by policies and grants), expected_every_ms, and freezes. */
 static void make_sample_of_groups(struct fixture *f)
 {
     make_sample(f);
@@ -123,7 +123,7 @@ static void the_digest_under_rules_2_never_changes(void **state)
     fixture_close(&f);
 }
 
-/* What was counted to make it must show in it. */
+/* Each round changes one field that feature version 2 added. All seven digests must differ. */
 static void each_new_thing_shows_in_the_digest(void **state)
 {
     (void)state;

@@ -19,7 +19,7 @@ static struct schedule_statistics statistics_of(struct fixture *f)
     return statistics;
 }
 
-/* A run of so long that ends so. */
+/* Makes one run with this duration and outcome. */
 static void run_for(struct fixture *f, uint64_t duration_ms, enum run_outcome outcome)
 {
     uint64_t token = fixture_grant(f, (struct ask){.ttl_ms = HOUR_MS});
@@ -37,7 +37,7 @@ static void percentiles_are_those_of_the_nearest_rank(void **state)
     struct fixture f;
     fixture_open(&f);
     assert_int_equal(statistics_of(&f).n_runs, 0);
-    /* of 1: it; of 2: the 1st, 2nd, 2nd; of 3: the 2nd; …; of 16: the 8th, 16th, 16th */
+    /* Nearest ranks of p50, p95 and p99: with 2 runs the 1st, 2nd and 2nd; with 16 runs the 8th, 16th and 16th. */
     for (uint64_t n = 1; n <= LIMIT_RUNS_PER_SCHEDULE; n++) {
         run_for(&f, (n * 7 % 17) * 100, n % 2 == 0 ? RUN_SUCCEEDED : RUN_FAILED);
         const struct schedule_statistics statistics = statistics_of(&f);
@@ -46,19 +46,19 @@ static void percentiles_are_those_of_the_nearest_rank(void **state)
         if (n == 1) {
             assert_int_equal(statistics.p50_ms, 700);
             assert_int_equal(statistics.p99_ms, 700);
-        } else if (n == 2) { /* 700, 1400 */
+        } else if (n == 2) { /* the durations are 700 and 1400 */
             assert_int_equal(statistics.p50_ms, 700);
             assert_int_equal(statistics.p95_ms, 1400);
-        } else if (n == 3) { /* 400, 700, 1400 */
+        } else if (n == 3) { /* the durations are 400, 700 and 1400 */
             assert_int_equal(statistics.p50_ms, 700);
             assert_int_equal(statistics.p99_ms, 1400);
         }
     }
-    const struct schedule_statistics all = statistics_of(&f); /* 100, 200, … 1600 */
+    const struct schedule_statistics all = statistics_of(&f); /* the durations are 100, 200, … 1600 */
     assert_int_equal(all.p50_ms, 800);
     assert_int_equal(all.p95_ms, 1600);
     assert_int_equal(all.p99_ms, 1600);
-    run_for(&f, 5, RUN_SUCCEEDED); /* the first, 700, is forgotten */
+    run_for(&f, 5, RUN_SUCCEEDED); /* evicts the oldest run, which took 700 ms */
     assert_int_equal(statistics_of(&f).n_runs, LIMIT_RUNS_PER_SCHEDULE);
     assert_int_equal(statistics_of(&f).last_ms, 5);
     assert_int_equal(statistics_of(&f).p50_ms, 800);
@@ -78,7 +78,7 @@ static void only_runs_that_say_how_long_count(void **state)
     assert_int_equal(statistics_of(&f).n_runs, 1);
     assert_int_equal(statistics_of(&f).last_ms, 30);
     (void)fixture_expire(&f, NULL);
-    assert_int_equal(statistics_of(&f).n_runs, 1); /* it runs still */
+    assert_int_equal(statistics_of(&f).n_runs, 1); /* no entry has expired the lock yet */
     fixture_tick(&f);
     assert_int_equal(statistics_of(&f).n_runs, 2);
     assert_int_equal(statistics_of(&f).last_ms, MINUTE_MS);
@@ -98,7 +98,7 @@ static void failures_count_since_the_newest_success(void **state)
     run_for(&f, 10, RUN_SUCCEEDED);
     assert_int_equal(statistics_of(&f).n_failures, 0);
     run_for(&f, 10, RUN_FAILED);
-    run_for(&f, 10, RUN_ABANDONED); /* neither of these says anything of the job */
+    run_for(&f, 10, RUN_ABANDONED); /* abandoned and revoked runs are neither failures nor successes */
     run_for(&f, 10, RUN_REVOKED);
     assert_int_equal(statistics_of(&f).n_failures, 1);
     assert_false(statistics_of(&f).has_expired);
@@ -110,13 +110,14 @@ static void failures_count_since_the_newest_success(void **state)
     struct schedule_view view;
     lock_table_view(f.table, slice_of("job"), &view);
     assert_int_equal(expired.last_expired_wall_ms, view.last_run.ended_wall_ms);
-    expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST); /* late, but it did its work */
+    /* A late success counts as a success. */
+    expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_int_equal(statistics_of(&f).n_failures, 0);
     assert_true(statistics_of(&f).has_expired);
     fixture_close(&f);
 }
 
-/* A view of all slots at once. */
+/* Computes the statistics of a schedule that has the maximum number of slots, all of them taken. */
 static void as_many_runs_as_there_can_be(void **state)
 {
     (void)state;
@@ -127,7 +128,8 @@ static void as_many_runs_as_there_can_be(void **state)
         run_for(&f, 1, RUN_SUCCEEDED);
     }
     (void)fixture_take_many(&f, LIMIT_SLOTS);
-    assert_int_equal(statistics_of(&f).n_runs, LIMIT_RUNS_PER_SCHEDULE - 1); /* a live one counts as one */
+    /* The live runs together take one place in the history. */
+    assert_int_equal(statistics_of(&f).n_runs, LIMIT_RUNS_PER_SCHEDULE - 1);
     f.now_ms += MINUTE_MS;
     fixture_tick(&f);
     assert_int_equal(statistics_of(&f).n_runs, LIMIT_RUNS_PER_SCHEDULE);
@@ -162,7 +164,8 @@ static void a_schedule_is_overdue_after_its_last_success(void **state)
     uint64_t created_ms = f.now_ms;
     f.now_ms += 500;
     expect_every(&f, HOUR_MS);
-    assert_int_equal(overdue_ms(&f), created_ms + HOUR_MS); /* the policy is as old as it was */
+    /* Changing the policy did not reset its creation time. */
+    assert_int_equal(overdue_ms(&f), created_ms + HOUR_MS);
     f.now_ms += 500;
     (void)fixture_run(&f, NULL, RUN_FAILED);
     assert_int_equal(overdue_ms(&f), created_ms + HOUR_MS);
@@ -171,7 +174,7 @@ static void a_schedule_is_overdue_after_its_last_success(void **state)
     f.now_ms += 700;
     uint64_t late = fixture_expire(&f, "o");
     expect_code(fixture_release(&f, "job", late, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
-    assert_int_equal(overdue_ms(&f), f.now_ms + HOUR_MS); /* a late success is one */
+    assert_int_equal(overdue_ms(&f), f.now_ms + HOUR_MS); /* a late success counts as a success */
     expect_every(&f, LIMIT_NUMBER_MAX);
     assert_int_equal(overdue_ms(&f), f.now_ms + LIMIT_NUMBER_MAX);
     fixture_close(&f);

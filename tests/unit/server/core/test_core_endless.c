@@ -1,4 +1,4 @@
-/* Grants without an end: only their holder and an admin end them, and nothing that counts time trips over them. */
+/* Non-expiring grants: only their holder or an admin ends them, and the code for deadlines must cope with them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -57,7 +57,7 @@ static void its_holder_is_its_key(void **state)
     assert_true(hold(&f, "m1")->repeated);
     assert_int_equal(f.outcome.grant.token, token);
     expect_code(hold(&f, "m2"), OUTCOME_LOCK_HELD);
-    expect_code(let_go(&f, "m2"), OUTCOME_DONE); /* who has none is free of it */
+    expect_code(let_go(&f, "m2"), OUTCOME_DONE); /* a release without a grant succeeds, and does nothing */
     assert_false(f.outcome.has_run);
     expect_code(let_go(&f, "m1"), OUTCOME_DONE);
     assert_int_equal(f.outcome.run.token, token);
@@ -67,7 +67,7 @@ static void its_holder_is_its_key(void **state)
     fixture_close(&f);
 }
 
-/* A lock that ends isn't taken for one that doesn't, nor ended as one. */
+/* A non-expiring acquire or release by the same holder must not match the holder's expiring grant. */
 static void its_holder_may_have_another_that_ends(void **state)
 {
     (void)state;
@@ -108,7 +108,7 @@ static void a_renewal_leaves_it_as_it_is(void **state)
     fixture_close(&f);
 }
 
-/* Who shows the first to end has to show somebody. */
+/* LOCK_LOST names the holder whose grant expires first. It must name a holder even if no grant expires. */
 static void a_lost_token_is_told_who_has_it(void **state)
 {
     (void)state;
@@ -121,7 +121,7 @@ static void a_lost_token_is_told_who_has_it(void **state)
     fixture_close(&f);
 }
 
-/* After a restore the state may be behind: who seems to have it may have given it back, and another one have it. */
+/* After a restore the state may be stale: the recorded holder may have released the lock, and another may hold it. */
 static void a_freeze_refuses_its_holder_too(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* What is told, in which order, and what isn't. */
+/* The table's events: which changes emit one, and in which order. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,11 +13,11 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Each event as a line: its kind, what it is about, and what else matters of it. */
+/* Records each event as a line of text: its kind, its subject, and its main fields. */
 struct ear {
     struct fixture f;
     char text[4096];
-    uint64_t index; /* of the last event, and so below */
+    uint64_t index; /* the entry of the last event */
     uint32_t next_number;
 };
 
@@ -168,7 +168,7 @@ static void refusals_and_repeats_tell_nothing(void **state)
     expect_code(fixture_renew(f, "job", token, 0), OUTCOME_LOCK_LOST);
     expect_code(fixture_acquire(f, asked), OUTCOME_GRANT_ENDED);
     f->now_ms += LIMIT_FORGET_MS;
-    fixture_tick(f); /* nor does forgetting */
+    fixture_tick(f); /* forgetting a schedule emits no event either */
     assert_int_equal(fixture_count(f).schedules, 0);
     expect_heard(&ear, "");
     fixture_close(f);
@@ -229,8 +229,8 @@ static void a_late_report_is_told_when_it_counts(void **state)
     fixture_close(f);
 }
 
-/* Ends go before commands; locks by deadline and then by token, over all schedules; then freezes, by deadline and then by
- * scope. */
+/* Within an entry, expiries come before the events of commands. Locks expire first, ordered by deadline and then token
+ * across all schedules. Freezes follow, ordered by deadline and then scope. */
 static void an_entry_tells_in_one_order(void **state)
 {
     (void)state;
@@ -275,7 +275,7 @@ static void a_batch_tells_what_it_renewed(void **state)
     fixture_close(f);
 }
 
-/* Numbers are those of the entry's events, whoever listened since when. */
+/* Events are numbered within their entry, including those that were emitted while no observer was set. */
 static void numbers_count_what_nobody_heard(void **state)
 {
     (void)state;

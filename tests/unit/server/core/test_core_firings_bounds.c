@@ -17,7 +17,7 @@
 static struct firing_image records[FIRINGS_MAX + 1];
 static struct declarer_image declarers[LIMIT_DECLARERS + 1];
 
-/* The ledger, newest first, and the runs, oldest first. */
+/* Indexes into the specimen's ledger (newest first), and into its runs (oldest first). */
 enum { TRIGGER, RANGE, SHOWN };
 enum { ENDED, LIVE };
 
@@ -47,7 +47,7 @@ static void specimen_open(struct specimen *specimen)
     image->timetable.declarers = declarers;
 }
 
-/* The first `n_ahead` are ahead. */
+/* Fills the ledger with `n_ahead` records that are marked is_ahead, followed by `n_others` that are not. */
 static int fill_ledger(struct schedule_image *image, size_t n_ahead, size_t n_others)
 {
     const struct firing_image model = records[SHOWN];
@@ -197,7 +197,7 @@ static void expect_invalid(struct fixture *f, const struct command *command, con
     assert_string_equal(f->outcome.field, field);
 }
 
-/* A copy of the command `valid` with one change. */
+/* Expects a copy of the command `valid`, with `change` applied, to be refused because of `field`. */
 #define EXPECT_INVALID(field, change)                                                                                  \
     do {                                                                                                               \
         struct command command = valid;                                                                                \
@@ -449,7 +449,7 @@ static void a_local_time_out_of_range_is_not_recorded(void **state)
     fixture_close(&f);
 }
 
-/* The leader counted `count` firings from 0 to 120 s, and they are run late, the middle one first. */
+/* A tick records `count` missed firings from 0 to 120 s as one range. They then run late, the middle one first. */
 static void run_a_range_of(uint64_t count)
 {
     struct fixture f;

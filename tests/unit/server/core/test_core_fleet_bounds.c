@@ -59,7 +59,7 @@ static const struct outcome *apply_at_size(struct fixture *f, uint64_t bytes)
     return &f->outcome;
 }
 
-/* … and as if one of its sets had this many items more. */
+/* Applies the command as if the table's index `set` had `n` more items. */
 static const struct outcome *apply_with_more(struct fixture *f, struct ordered *set, size_t n)
 {
     set->count += n;

@@ -27,7 +27,7 @@ static void expect_use(const struct fixture *f, uint64_t held, uint64_t schedule
     assert_int_equal(view.schedules, schedules);
 }
 
-/* A group "db" of `slots`, and schedules "a" and "b" in it, of three slots each. */
+/* Creates the group "db" with `slots`, and its schedules "a" and "b", which have three slots each. */
 static void open_group(struct fixture *f, uint32_t slots)
 {
     fixture_open_newest(f);
@@ -98,7 +98,7 @@ static void a_full_group_shows_who_has_its_slots(void **state)
     fixture_close(&f);
 }
 
-/* However a grant or a policy goes, its group knows. */
+/* The group's counts must drop however a grant ends, and however a policy leaves the group. */
 static void every_way_out_is_counted(void **state)
 {
     (void)state;
@@ -131,7 +131,7 @@ static void every_way_out_is_counted(void **state)
     fixture_close(&f);
 }
 
-/* What a grant takes is what it was granted under, whatever the policy says since. */
+/* A grant occupies a slot of the group that it was granted in, even if the policy changes later. */
 static void a_grant_keeps_its_group(void **state)
 {
     (void)state;

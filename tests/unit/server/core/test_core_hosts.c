@@ -29,7 +29,7 @@ static struct fleet_notes beat(struct fixture *f, const char *host, const char *
     return f->outcome.fleet;
 }
 
-/* In the current entry, and without the fixture's checks of the whole table. */
+/* Applies the command in the current entry, without the fixture's checks of the whole table. */
 static enum outcome_code apply_bare(struct fixture *f, struct command command)
 {
     lock_table_apply(f->table, &f->context, &command, &f->outcome);
@@ -179,7 +179,8 @@ static void listed_jobs_are_bounded(void **state)
     }
     assert_int_equal(apply_bare(&f, heartbeat_of("new", "job\n")), OUTCOME_CAPACITY);
     assert_string_equal(f.outcome.field, "jobs");
-    assert_int_equal(apply_bare(&f, heartbeat_of(name, "job\n")), OUTCOME_DONE); /* it frees its old list */
+    /* The agent's old job list makes room for the new one. */
+    assert_int_equal(apply_bare(&f, heartbeat_of(name, "job\n")), OUTCOME_DONE);
     buffer_close(&jobs);
     fixture_close(&f);
 }
@@ -214,7 +215,7 @@ static void join(struct fixture *f, const char *job, const char *host)
     assert_int_equal(apply_bare(f, command), OUTCOME_DONE);
 }
 
-/* Two agents list the first 600 members, and none the other 600. */
+/* Two agents list the first 600 participants, and no agent lists the other 600. */
 static void a_host_is_forgotten_in_portions(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Idempotency-Key: one key, one grant, for as long as its run is kept. */
+/* Idempotency keys: a key yields only one grant for as long as the table keeps that grant's run. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -89,7 +89,7 @@ static void every_field_of_the_body_makes_a_conflict(void **state)
     others[6].ttl_ms = 0;
     others[7].estimate_ms++;
     others[8].estimate_ms = 0;
-    others[9].occurrence = "2026-01-01T00:00:00.0Z"; /* the same instant, written otherwise: bytes count */
+    others[9].occurrence = "2026-01-01T00:00:00.0Z"; /* the same instant, but the bytes are compared */
     struct fixture f;
     fixture_open(&f);
     uint64_t token = fixture_grant(&f, asked);
@@ -118,7 +118,7 @@ static void what_is_sent_counts_and_not_what_it_defaults_to(void **state)
                                                .has_ttl = true,
                                                .ttl_ms = MINUTE_MS};
     expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
-    command.acquire.has_estimate = true; /* of 0, which is the default */
+    command.acquire.has_estimate = true; /* sends the default, 0, explicitly */
     expect_code(fixture_apply(&f, &command), OUTCOME_IDEMPOTENCY_CONFLICT);
     fixture_close(&f);
 }
@@ -133,7 +133,8 @@ static void neighbouring_fields_are_not_confused(void **state)
                 OUTCOME_IDEMPOTENCY_CONFLICT);
     expect_code(fixture_acquire(&f, (struct ask){.key = "k", .holder = "ab", .metadata = "c", .ttl_ms = MINUTE_MS}),
                 OUTCOME_IDEMPOTENCY_CONFLICT);
-    /* Bytes that look like the border between two fields don't pass for one. */
+    /* Bytes inside a field that resemble the separator of two fields must not make two different requests look
+     * equal. */
     static const uint8_t border[] = "a\0\0\0\0\0\0\0\0b\0\0\0\0\0\0\0\0c";
     struct command command = {.kind = COMMAND_ACQUIRE};
     command.acquire = (struct acquire_command){.schedule_id = slice_of("other"),
@@ -192,8 +193,8 @@ static void a_key_is_forgotten_with_its_run(void **state)
     fixture_close(&f);
 }
 
-/* A key of 32 hexadecimal digits, as nodes make them, is kept in half as many bytes; one that only looks like it isn't. Each is
- * found by what it was, also after runs before it were forgotten. */
+/* A key of 32 hexadecimal digits, as nodes generate them, is stored packed into 16 bytes. A key that only resembles one
+ * is stored as is. Both kinds must still be found after older runs have been evicted. */
 static void a_key_comes_back_as_it_was_however_it_is_kept(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* The RFC 3339 grammar, by which rules 1 to 3 read occurrences. */
+/* The RFC 3339 grammar, with which feature versions 1 to 3 parse occurrences. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -120,7 +120,7 @@ static void no_truncation_is_an_instant(void **state)
     assert_true(instant_parse_rfc3339(slice_of(text), &instant));
 }
 
-/* Every day of 400 years and some, counted one by one. */
+/* Parses every date of more than 400 years, and compares it with a running count of seconds. */
 static void days_follow_each_other(void **state)
 {
     (void)state;

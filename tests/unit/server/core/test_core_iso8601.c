@@ -174,7 +174,8 @@ static struct instant draw_spelling(uint64_t *seed, char text[TEXT_BYTES])
 
     static const char *const offsets[] = {"Z", "%c%02d", "%c%02d%02d", "%c%02d:%02d"};
     int64_t offset = draw(seed, COUNT(offsets));
-    bool could_be_minutes = times[form].unit_s == 3600 && thousandths == 0 && offset == 1; /* "T03-15" is a string */
+    /* "T03-15" is ambiguous, so it is not parsed as an instant. */
+    bool could_be_minutes = times[form].unit_s == 3600 && thousandths == 0 && offset == 1;
     int sign = draw(seed, 2) == 0 || could_be_minutes ? 1 : -1;
     int hours = offset >= 1 ? (int)draw(seed, 24) : 0;
     int minutes = offset >= 2 ? (int)draw(seed, 60) : 0;
@@ -197,7 +198,8 @@ static void every_spelling_gives_its_instant(void **state)
     }
 }
 
-/* Logs of earlier rules replay as they were applied only if that grammar is exactly RFC 3339, also for damaged texts. */
+/* Logs of older feature versions replay identically only if their grammar accepts exactly RFC 3339. The test also feeds
+ * it damaged strings. */
 static void the_rfc3339_grammar_is_an_exact_subset(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* The ledger: what ticks, grants, refusals and results make of a firing's record. */
+/* The ledger: how ticks, grants, refusals and outcomes change a firing's record. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -52,7 +52,7 @@ static void a_firing_is_missed_two_seconds_after_its_window(void **state)
     expect_ledger(&f, "0 missed nobody_asked");
     expect_firing_events("missed 0 nobody_asked");
     assert_int_equal(firings_timetable(&f).last_problem.record.planned_s, T0_S);
-    firings_run(&f, 0, RUN_SUCCEEDED); /* a host with a late clock */
+    firings_run(&f, 0, RUN_SUCCEEDED); /* a host with a slow clock runs the missed firing */
     expect_ledger(&f, "0 succeeded");
     assert_false(firings_timetable(&f).has_last_problem);
     fixture_close(&f);
@@ -69,7 +69,7 @@ static void a_refusal_is_the_reason_of_a_miss(void **state)
     firings_at(&f, -10);
     uint64_t token = firings_grant(&f, (struct firing_ask){.is_bare = true});
     expect_code(firings_acquire(&f, (struct firing_ask){.at_s = -10, .holder = "b"}),
-                OUTCOME_LOCK_HELD); /* before the tick */
+                OUTCOME_LOCK_HELD); /* no tick has opened this firing yet */
     assert_false(f.outcome.notes.is_same_occurrence);
     expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
     expect_code(fixture_put_group(&f, "g", 0), OUTCOME_DONE);
@@ -309,7 +309,7 @@ static void the_oldest_records_are_dropped(void **state)
     fixture_close(&f);
 }
 
-/* As if other schedules took `bytes`. */
+/* Applies a tick at `s` as if other schedules took up `bytes` of the state. */
 static void tick_in_crowded_table(struct fixture *f, int64_t s, uint64_t bytes)
 {
     int64_t instants_s[LIMIT_TICK_INSTANTS];

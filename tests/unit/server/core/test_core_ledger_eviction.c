@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-#define PERIOD_S ((int64_t)7200) /* the next firing is far enough to be marked ahead */
+#define PERIOD_S ((int64_t)7200) /* long enough that a run of the next firing is marked is_ahead */
 
 /* Leaves two old records: a trigger that stays open, and the second firing, which ran ahead of time. */
 static void open_with_trigger_and_ahead(struct fixture *f, enum run_outcome of_ahead)
@@ -29,7 +29,8 @@ static void the_limit_of_open_firings_spares_triggers_and_those_ahead(void **sta
     struct fixture f;
     open_with_trigger_and_ahead(&f, RUN_FAILED);
     expect_ledger(&f, "7200+ open exit_code, 0 succeeded, -30! open nobody_asked");
-    /* A tick that opened its instant would remove its mark. A change of the timetable moves the cursor past it without one. */
+    /* A tick that opened the second firing would clear its is_ahead mark. Changing the timetable moves the cursor past
+     * that firing without a tick. */
     firings_at(&f, PERIOD_S + 1);
     struct declaration declaration = {.definition = firings_timetable(&f).plan.definition};
     declaration.definition.timezone = slice_of("Etc/UTC");

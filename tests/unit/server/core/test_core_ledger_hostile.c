@@ -1,5 +1,5 @@
-/* Random commands, many with false facts, and damaged images. Apply never aborts and never makes what load refuses; what load
- * takes of a damaged image is as safe to go on with. */
+/* Fuzzes the ledger with random commands, many with false facts, and with damaged images. Applying a command must never
+ * abort, nor produce a state that loading refuses. A damaged image that does load must be just as safe to use. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -192,7 +192,7 @@ static void damage(struct schedule_image *image, struct firing_image *record)
     }
 }
 
-/* NULL: it was refused. */
+/* Loads a damaged snapshot of the table. Returns NULL if loading refuses it. */
 static struct lock_table *load_damaged(struct lock_table *table)
 {
     static struct firing_image records[FIRINGS_MAX];

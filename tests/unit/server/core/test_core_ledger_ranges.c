@@ -39,7 +39,8 @@ static void a_range_shrinks_to_a_single_miss(void **state)
     fixture_close(&f);
 }
 
-/* The neighbors of an instant are then those of the new timetable, and may lie outside the range or skip a miss in it. */
+/* After the change, the leader computes an instant's neighbors from the new timetable. They may lie outside the range,
+ * or skip a miss in it. */
 static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
 {
     (void)state;
@@ -91,7 +92,7 @@ static void a_range_of_a_deleted_timetable_keeps_its_ends(void **state)
     }
 }
 
-/* Otherwise the range would reach the new cursor, and be dropped as a whole. */
+/* If the early miss were merged into a range, that range would reach the new cursor, and be dropped as a whole. */
 static void an_early_miss_stays_single_when_a_timetable_is_deleted_and_declared_again(void **state)
 {
     (void)state;
@@ -139,7 +140,7 @@ static void a_range_never_covers_an_instant_that_no_tick_has_opened(void **state
     fixture_close(&f);
 }
 
-/* Without facts, so that it gets no record. */
+/* Grants the occurrence without the leader's facts, so that the ledger gets no record of it. */
 static uint64_t grant_unrecorded(struct fixture *f, int64_t at_s, const char *holder)
 {
     struct command command = firings_acquire_command(f, (struct firing_ask){.at_s = at_s, .holder = holder});

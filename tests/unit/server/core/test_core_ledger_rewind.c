@@ -37,7 +37,7 @@ static void declare(struct fixture *f, uint64_t every_ms, bool has_agreed_clock)
     expect_firing_events("timetable");
 }
 
-/* Of a timetable that fires every two minutes. */
+/* Expects the miss at 120 s to be reported. The timetable must fire every two minutes. */
 static void expect_next_miss_reported(struct fixture *f)
 {
     firings_tick_at(f, 120);
@@ -78,7 +78,7 @@ static void a_timetable_that_is_deleted_and_declared_again_drops_future_misses(v
     (void)state;
     struct fixture f;
     open_with_future_misses(&f);
-    firings_run(&f, -60, RUN_SUCCEEDED); /* keeps the schedule */
+    firings_run(&f, -60, RUN_SUCCEEDED); /* this run keeps the schedule from being deleted */
     assert_true(firings_delete(&f, "h1", false)->is_timetable_gone);
     expect_firing_events("timetable gone");
     declare(&f, 2 * MINUTE_MS, true);

@@ -1,4 +1,5 @@
-/* The wordings of 0.5.0 and 0.6.0 that stand for a fact, and the fields that replace them. */
+/* Versions 0.5.0 and 0.6.0 stated some facts only through the wording of a message. These tests check that the wording
+ * is still recognized, and that the newer fields take precedence. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,6 +1,5 @@
-/* Lists against the simplest way to make them: every schedule there may be is looked at by itself (lock_table_view,
- * lock_table_policy), in order, and what the query doesn't ask for is left out. The seed is printed; BATON_SEED sets
- * another one. */
+/* Compares the table's lists with a naive model, which looks up every possible id in order (lock_table_view,
+ * lock_table_policy) and filters by the query. The seed is printed; BATON_SEED sets another one. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -36,7 +35,7 @@ static uint64_t draw_below(struct scene *scene, uint64_t bound)
     return (z ^ z >> 31) % bound;
 }
 
-/* Holders' names begin with each other as well. */
+/* Some holder names are prefixes of others, as some ids are. */
 static const char *const holders[HOLDERS] = {"h", "ha", "haz", "i", "hb", "\xff"};
 
 static int compare_texts(const void *a, const void *b)
@@ -44,7 +43,8 @@ static int compare_texts(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-/* All strings of up to four of three characters, the last of them the largest byte there is, and three longer ones. */
+/* The ids are all strings of one to four characters from 'a', '/' and 0xff (the largest byte), plus three longer
+ * ones. */
 static void make_ids(struct scene *scene)
 {
     static const char characters[3] = {'a', '/', '\xff'};
@@ -139,7 +139,7 @@ static void revoke(struct scene *scene, const char *id, uint64_t token, bool for
     (void)apply(scene, &command);
 }
 
-/* A token of the schedule's live grants; 0: there is none. */
+/* Returns the token of a random live grant of the schedule, or 0 if it has none. */
 static uint64_t draw_token(struct scene *scene, const char *id)
 {
     struct schedule_view view;
@@ -165,7 +165,7 @@ static void change_something(struct scene *scene)
     }
 }
 
-/* ---- the simplest way ---- */
+/* ---- the naive model ---- */
 
 struct lock {
     const char *id;
@@ -278,7 +278,7 @@ static void expect_policies(struct scene *scene, const struct list_query *query)
 
 /* ---- tests ---- */
 
-/* Absent, empty, one that is an id or begins one, or one that is neither. */
+/* Draws an id or prefix for a query: absent, empty, an existing id, a prefix of one, or a string that is neither. */
 static struct slice draw_id(struct scene *scene)
 {
     static const char *const strange[] = {"", "aaaaaaaa", "b", "\x01", "a/b", "/\xff\xff\xff\xff\xff"};
@@ -319,7 +319,7 @@ static void every_question_is_answered(void **state)
         for (uint64_t changes = draw_below(&scene, 60); changes > 0; changes--) {
             change_something(&scene);
         }
-        if (round % 100 == 99) { /* nearly everything ends */
+        if (round % 100 == 99) { /* let nearly all locks expire */
             scene.context.now_ms += 320000;
         }
         lock_table_check(scene.table);
@@ -333,7 +333,7 @@ static void every_question_is_answered(void **state)
     lock_table_close(scene.table);
 }
 
-/* From the first page to the last; each goes on where the one before says, as the service does it. */
+/* Reads all pages of a list. Each query continues after the previous page, as the service does. */
 static size_t read_pages(struct scene *scene, struct list_query query, struct lock locks[LOCKS_MAX],
                          unsigned changes_between)
 {
@@ -396,7 +396,7 @@ static void every_limit_gives_the_same(void **state)
     lock_table_close(scene.table);
 }
 
-/* All that lives from before the first page until after the last is there once, and nothing is there twice. */
+/* A lock that is held during the whole listing appears exactly once, and no lock appears twice. */
 static void what_changes_between_pages_hides_nothing(void **state)
 {
     (void)state;
@@ -435,7 +435,7 @@ static void what_changes_between_pages_hides_nothing(void **state)
     lock_table_close(scene.table);
 }
 
-/* The indexes are made anew from an image. */
+/* Loading a snapshot rebuilds the indexes that lists use. */
 static void a_loaded_table_lists_the_same(void **state)
 {
     (void)state;

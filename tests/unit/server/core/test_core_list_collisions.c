@@ -10,7 +10,7 @@
 
 #include "core/store/index.h"
 
-/* They collide under seed 0. */
+/* These two names have the same hash under seed 0. */
 #define ONE   "host-4173357"
 #define OTHER "host-960818"
 
@@ -21,7 +21,7 @@ static void open_with_collision(struct fixture *f)
     assert_int_equal(index_holder_hash(f->table, slice_of(ONE)), index_holder_hash(f->table, slice_of(OTHER)));
 }
 
-/* The holder has exactly the lock with this token; 0: none. */
+/* Expects the holder's list to contain only the lock with this token, or nothing if `token` is 0. */
 static void expect_held(struct fixture *f, const char *holder, uint64_t token)
 {
     struct grant_view view;

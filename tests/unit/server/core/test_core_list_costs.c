@@ -1,6 +1,6 @@
-/* A page costs what it shows, and a look-up, however much there is that isn't asked for; and so does the question whether a
- * schedule is frozen. That is counted, not timed: the
- * linker's --wrap (CMakeLists.txt) lets the calls that cost something pass through here. */
+/* The cost of a page must be one index lookup plus its items, however large the table is. Checking whether a schedule
+ * is frozen must be cheap too. The tests count calls instead of measuring time: the linker's --wrap (CMakeLists.txt)
+ * routes the costly functions through this file. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -96,7 +96,8 @@ static void release(struct scene *scene, const char *id, uint64_t token)
     (void)apply(scene, &command);
 }
 
-/* One in a hundred has a policy, all but the last hundred were released, and "rare" holds three of `n`. */
+/* Creates `n` schedules. One in a hundred has a policy, all but the last hundred are released, and the holder "rare"
+ * has three. */
 static void fill(struct scene *scene, unsigned n)
 {
     for (unsigned i = 0; i < n; i++) {
@@ -113,7 +114,7 @@ static void fill(struct scene *scene, unsigned n)
     }
 }
 
-/* Some eighteen comparisons find one of 200,000. */
+/* A lookup among 200,000 schedules takes about 18 comparisons. */
 static void expect_costs(size_t n_shown)
 {
     assert_true(costs.unpacked <= n_shown + 1);
@@ -176,7 +177,7 @@ static void pages_of_a_large_table_cost_the_same(void **state)
 
 /* ---- groups and freezes ---- */
 
-/* "g00000" and so on; scopes of two lengths, and one that covers "s1…". */
+/* Creates the groups "g00000" and so on, freezes whose scopes have two different lengths, and one that covers "s1…". */
 static void fill_names(struct scene *scene)
 {
     struct command rules = {.kind = COMMAND_RULES, .rules = {.version = rules_version_newest()}};
@@ -208,7 +209,8 @@ static void expect_groups(struct scene *scene, struct list_query query, size_t n
     expect_costs(query.limit);
 }
 
-/* A look-up for each length that scopes have, and one for the id itself; some ten comparisons each. */
+/* lock_table_is_frozen may do one lookup for each scope length in use, and one for the id itself. Each takes about ten
+ * comparisons. */
 static void expect_cheap_question(struct scene *scene, const char *id, bool frozen)
 {
     memset(&costs, 0, sizeof costs);

@@ -1,4 +1,4 @@
-/* Pages of groups and of freezes, against all of them in order, of which is left out what the query doesn't ask for. */
+/* Compares pages of groups and of freezes with a naive model: all names in order, filtered by the query. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -16,7 +16,8 @@
 
 enum { NAMES = 3 + 9 + 27 };
 
-/* All strings of up to three of three characters, in order. Those at even places exist. */
+/* `names` has all strings of up to three characters from a three-character alphabet, sorted. Only those at even indexes
+ * exist in the table. */
 struct scene {
     struct fixture f;
     char names[NAMES][4];
@@ -50,7 +51,7 @@ static void scene_open(struct scene *scene)
         expect_code(fixture_put_group(&scene->f, scene->names[at], (uint32_t)at), OUTCOME_DONE);
         expect_code(fixture_put_freeze(&scene->f, scene->names[at], 1000 + at), OUTCOME_DONE);
     }
-    for (size_t i = 0; i < NAMES; i += 2) { /* those that the walk above left out */
+    for (size_t i = 0; i < NAMES; i += 2) { /* add the names that the loop above skipped */
         expect_code(fixture_put_group(&scene->f, scene->names[i], (uint32_t)i), OUTCOME_DONE);
         expect_code(fixture_put_freeze(&scene->f, scene->names[i], 1000 + i), OUTCOME_DONE);
     }
@@ -128,7 +129,8 @@ static void pages_follow_one_another(void **state)
         const struct slice name = scene.groups[n_page - 1].name;
         (void)snprintf(last, sizeof last, "%.*s", SLICE_PRINT(name));
         query.after_id = slice_of(last);
-        expect_code(fixture_delete_group(&scene.f, last), OUTCOME_DONE); /* it may be gone meanwhile */
+        /* Paging must work although after_id is gone. */
+        expect_code(fixture_delete_group(&scene.f, last), OUTCOME_DONE);
     }
     assert_int_equal(n, (NAMES + 1) / 2);
     fixture_close(&scene.f);

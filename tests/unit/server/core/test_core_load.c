@@ -1,4 +1,5 @@
-/* Images: what a table writes it reads again, every field of it counts, and what apply could never have made is refused. */
+/* Loading images: a table loads what it saved, every field affects the digest, and a state that no command could
+ * produce is refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,15 +11,15 @@
 
 #include <stdio.h>
 
-/* A schedule with a policy, a floor, full memories, an ended run of every kind, and a live grant: runs[15] is the live
- * one, the one before it expired and was reported late. */
+/* The specimen has a policy, a floor, the maximum number of runs and occurrences, an ended run of every kind, and a
+ * live grant. runs[15] is the live run; runs[14] expired and has a late outcome. */
 enum { LAST_RUN = LIMIT_RUNS_PER_SCHEDULE - 1, LAST_OCCURRENCE = LIMIT_OCCURRENCES_PER_SCHEDULE - 1 };
 
 static void make_history(struct fixture *f)
 {
     fixture_open(f);
     char name[40];
-    uint64_t first = fixture_grant(f, (struct ask){.ttl_ms = MINUTE_MS}); /* of no occurrence */
+    uint64_t first = fixture_grant(f, (struct ask){.ttl_ms = MINUTE_MS}); /* without an occurrence */
     expect_code(fixture_release(f, "job", first, RUN_SUCCEEDED), OUTCOME_DONE);
     for (int i = 0; i < 66; i++) {
         (void)snprintf(name, sizeof name, "2026-01-%02dT%02d:00:00.5Z", 1 + i / 24, i % 24);
@@ -56,7 +57,7 @@ static void specimen_open(struct specimen *specimen)
     assert_int_equal(specimen->runs[LAST_RUN - 1].late_outcome, RUN_SUCCEEDED);
 }
 
-/* The same without the live grant. */
+/* Opens the specimen without its live grant. */
 static void idle_specimen_open(struct specimen *specimen)
 {
     *specimen = (struct specimen){0};
@@ -65,7 +66,7 @@ static void idle_specimen_open(struct specimen *specimen)
     assert_int_equal(specimen->image.n_grants, 0);
 }
 
-/* Each is one change of the specimen that apply could never have made. */
+/* Changes to the specimen that no command could produce. Loading must refuse each. */
 #define HOSTILE(X)                                                                                                     \
     X(id_absent, image->id = NOTHING)                                                                                  \
     X(id_empty, image->id = long_slice(0))                                                                             \
@@ -191,7 +192,7 @@ static void idle_specimen_open(struct specimen *specimen)
 
 HOSTILE(CHANGE_DEFINE)
 
-/* Each is one change that leaves the specimen sound, but another one. */
+/* Changes that leave the specimen valid. Each must load, and alter the digest. */
 #define SOUND(X)                                                                                                       \
     X(other_id, image->id = TEXT("other"))                                                                             \
     X(other_floor, image->floor_s--)                                                                                   \
@@ -279,7 +280,7 @@ static void an_idle_schedule_must_be_forgotten_in_time(void **state)
     specimen.image.forget_ms = 0;
     assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
     specimen.image.forget_ms = forget_ms;
-    specimen.numbers.now_ms += 100; /* its policy may have gone later than its lock */
+    specimen.numbers.now_ms += 100; /* the policy may have been deleted up to 100 ms after the last run */
     for (uint64_t later_ms = 99; later_ms <= 101; later_ms++) {
         specimen.image.forget_ms = forget_ms + later_ms;
         assert_int_equal(specimen_load(&specimen, &digest), later_ms <= 100 ? ERROR_NONE : ERROR_CORRUPT);
@@ -287,7 +288,7 @@ static void an_idle_schedule_must_be_forgotten_in_time(void **state)
     specimen.image.forget_ms = forget_ms;
     specimen.numbers.now_ms = forget_ms - 1;
     assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
-    specimen.numbers.now_ms = forget_ms; /* it would be forgotten */
+    specimen.numbers.now_ms = forget_ms; /* by now the table would have forgotten the schedule */
     assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
     specimen_close(&specimen);
 }
@@ -307,7 +308,7 @@ static void hostile_numbers_are_refused(void **state)
     bad[4].now_ms = UINT64_MAX / 2 + 1;
     bad[5].wall_ms = INT64_MIN;
     bad[6].wall_ms = INT64_MAX;
-    bad[8].next_member_id = UINT64_MAX; /* the next one would be 0 */
+    bad[8].next_member_id = UINT64_MAX; /* the next id would wrap to 0 */
     bad[9].index = UINT64_MAX;
     bad[7].rules_version = rules_version_newest() + 1;
     struct lock_table *table = lock_table_open();
@@ -335,12 +336,12 @@ static void a_schedule_comes_once(void **state)
     specimen_close(&specimen);
 }
 
-/* A copy is checked, with all its indexes. */
+/* Copying the table also checks the copy's invariants, including its indexes. */
 static void schedules_come_in_any_order(void **state)
 {
     (void)state;
     enum { LOCKS = 1000, HOLDERS = 10 };
-    const size_t strides[] = {1, 7, LOCKS - 1}; /* the last one: from the end to the beginning */
+    const size_t strides[] = {1, 7, LOCKS - 1}; /* the last stride gives descending order */
     for (size_t way = 0; way < sizeof strides / sizeof strides[0]; way++) {
         struct fixture f;
         fixture_open(&f);

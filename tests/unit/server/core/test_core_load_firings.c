@@ -13,7 +13,7 @@
 
 static struct specimen specimen;
 
-/* Closes the specimen. `f` continues with its image. */
+/* Loads the specimen's image into a new table in `f`, and closes the specimen. */
 static void continue_from_specimen(struct fixture *f)
 {
     *f = specimen.f;
@@ -40,7 +40,7 @@ static void a_declarer_without_a_name_has_the_empty_one(void **state)
     specimen_close(&specimen);
 }
 
-/* The index's count stands in for the other timetables. */
+/* The test raises the index's count instead of loading that many timetables. */
 static void no_more_timetables_are_loaded_than_the_limit(void **state)
 {
     (void)state;
@@ -135,7 +135,7 @@ static void an_attempt_is_given_back_when_the_newest_run_is_not_kept(void **stat
     fixture_close(&f);
 }
 
-/* Otherwise the next snapshot would be refused. */
+/* With more attempts than fencing tokens issued, the next snapshot would be refused. */
 static void a_late_success_counts_no_more_attempts_than_tokens(void **state)
 {
     (void)state;

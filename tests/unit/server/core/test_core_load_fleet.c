@@ -19,7 +19,7 @@
 static struct declarer_image declarer;
 static struct firing_image record;
 
-/* A timetable, and a trigger that has failed, under feature version 4. */
+/* Opens a specimen at feature version 4 that has a timetable and a failed trigger. */
 static void open_old(struct specimen *specimen)
 {
     char name[FIRING_NAME_BYTES];
@@ -169,7 +169,7 @@ static bool load(enum fleet_item_kind kind)
     return lock_table_load_fleet_item(table, &items[kind]) == ERROR_NONE;
 }
 
-/* Starts again with sound items, and loads the kinds before this one. */
+/* Resets the table and the items to valid values, and loads the kinds of item that come before `kind`. */
 static void load_until(enum fleet_item_kind kind)
 {
     const struct table_image numbers = {
@@ -200,11 +200,12 @@ static void load_until(enum fleet_item_kind kind)
 
 #define expect_refused(kind, change) (load_until(kind), (void)(change), assert_false(load(kind)))
 
-/* A counter of the table stands in for the other items. */
+/* Expects an item to be refused at its limit. The macro raises the table's counter instead of loading that many
+ * items. */
 #define expect_bounded(kind, counter, limit)                                                                           \
     (expect_refused(kind, (counter) += (limit)), (counter) -= (limit), assert_true(load(kind)))
 
-/* A name that is too long, between two texts. */
+/* Returns `before`, an overlong name and `after`, concatenated. */
 static struct slice around_long_name(const char *before, const char *after)
 {
     static char text[2 * LIMIT_NAME_BYTES];

@@ -1,5 +1,4 @@
-/* Images of groups, of freezes, and of schedules that name groups: what they write they read again, and nothing else is
- * taken. */
+/* Loading groups, freezes, and schedules that belong to groups: valid images load, and all others are refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -111,7 +110,7 @@ static void expect_freeze(uint32_t rules_version, const struct freeze_image *ima
     X(NOT_TAKEN, image.deadline_ms = 4999)                                                                             \
     X(NOT_TAKEN, image.deadline_ms = 6001)                                                                             \
     X(NOT_TAKEN, image.deadline_ms = UINT64_MAX)                                                                       \
-    X(NOT_TAKEN, (image.ttl_ms = 6000, image.deadline_ms = 5999)) /* it began before time did */                       \
+    X(NOT_TAKEN, (image.ttl_ms = 6000, image.deadline_ms = 5999)) /* it would begin before time 0 */                   \
     X(NOT_TAKEN, image.created_wall_ms = INT64_MAX)                                                                    \
     X(NOT_TAKEN, image.created_wall_ms = INT64_MIN)                                                                    \
     X(TAKEN, image.scope = TEXT("*"))                                                                                  \
@@ -156,7 +155,7 @@ static enum error load_into(struct lock_table *table, const struct specimen *spe
     return lock_table_load_schedule(table, &specimen->image);
 }
 
-/* A schedule whose policy and grants are of group "db"; its groups are loaded by whoever loads it. */
+/* Opens a specimen whose policy and grants belong to the group "db". The caller must load the groups first. */
 static void member_open(struct specimen *specimen)
 {
     *specimen = (struct specimen){0};
@@ -234,7 +233,7 @@ static void only_groups_that_are_there_may_be_named(void **state)
 #undef MEMBER_ROW
 }
 
-/* Under the first rules a policy has neither a group nor a period. */
+/* At feature version 1 a policy may have neither a group nor expected_every_ms. */
 static void a_group_and_a_period_need_their_rules(void **state)
 {
     (void)state;
@@ -253,7 +252,7 @@ static void a_group_and_a_period_need_their_rules(void **state)
     specimen_close(&specimen);
 }
 
-/* What the end of a load says to one group with `grants` in all, two of each schedule. */
+/* Loads one group with `grants` grants, two for each schedule. Returns the result of lock_table_load_end. */
 static enum error load_grants(uint64_t grants)
 {
     static struct specimen specimen;
@@ -279,7 +278,7 @@ static enum error load_grants(uint64_t grants)
     return error;
 }
 
-/* No group ever had more grants than slots can be set. */
+/* A group can never have more grants than LIMIT_GROUP_SLOTS. */
 static void a_group_has_no_more_grants_than_it_can_have(void **state)
 {
     (void)state;
@@ -287,7 +286,7 @@ static void a_group_has_no_more_grants_than_it_can_have(void **state)
     assert_int_equal(load_grants(LIMIT_GROUP_SLOTS + 2), NOT_TAKEN);
 }
 
-/* Tokens are given once; in one group two schedules would take the same place. */
+/* Fencing tokens are unique. Two schedules with the same token would collide in their group's index. */
 static void a_token_stands_once_in_a_group(void **state)
 {
     (void)state;
@@ -298,7 +297,7 @@ static void a_token_stands_once_in_a_group(void **state)
     const struct group_image group = {.name = slice_of("db"), .slots = 1};
     assert_int_equal(lock_table_load_group(table, &group), ERROR_NONE);
     assert_int_equal(load_into(table, &specimen), TAKEN);
-    specimen.image.id = slice_of("another"); /* which is seen when all are there */
+    specimen.image.id = slice_of("another"); /* same tokens; only lock_table_load_end can detect that */
     assert_int_equal(load_into(table, &specimen), TAKEN);
     assert_int_equal(lock_table_load_end(table), NOT_TAKEN);
     lock_table_close(table);

@@ -1,4 +1,4 @@
-/* The state that feature versions 6 to 8 add: what load refuses, and that the rest is part of the digest. */
+/* Loading the state that feature versions 6 to 8 add: invalid values are refused, and valid ones affect the digest. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,9 +9,10 @@
 #include "firings.h"
 #include "specimen.h"
 
-static struct firing_image record; /* the specimen's only one */
+static struct firing_image record; /* the specimen's only ledger record */
 
-/* A member whose first run has expired and whose second is live. Its trigger is open. Feature version 5 can hold all of it. */
+/* Opens a participant whose first run has expired, whose second run is live, and whose trigger is open. All of this is
+ * valid at feature version 5. */
 static void open_member(struct specimen *specimen)
 {
     struct fixture *f = &specimen->f;

@@ -1,4 +1,4 @@
-/* Images of what slots, revocations and policies leave: what they write they read again, and nothing else is taken. */
+/* Loading schedules with several slots, revocations and policies: valid images load, and all others are refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,8 +10,8 @@
 
 #include <stdio.h>
 
-/* grants[0] of "a" lives, grants[1] of "b" is being revoked; runs[2] of "c" was revoked and released as failed, runs[3] of
- * "d" was revoked by force, runs[4] of "e" expired. Nothing has succeeded. */
+/* The specimen has five holders: "a" is live (grants[0]), "b" is being revoked (grants[1]), "c" was revoked and
+ * released as failed (runs[2]), "d" was revoked by force (runs[3]), and "e" expired (runs[4]). No run has succeeded. */
 static void slots_open(struct specimen *specimen)
 {
     *specimen = (struct specimen){0};
@@ -103,7 +103,7 @@ static void every_field_of_slots_counts_and_survives(void **state)
     expect_sound(slots_open, changes, sizeof changes / sizeof changes[0]);
 }
 
-/* A policy, and nobody ever locked the schedule. */
+/* Opens a specimen that has a policy but no runs. */
 static void untouched_open(struct specimen *specimen)
 {
     *specimen = (struct specimen){0};
@@ -112,7 +112,7 @@ static void untouched_open(struct specimen *specimen)
     specimen->f.now_ms += LIMIT_FORGET_MS;
     fixture_tick(&specimen->f);
     specimen->f.now_ms += LIMIT_FORGET_MS;
-    fixture_tick(&specimen->f); /* a token was given out, and all else is forgotten */
+    fixture_tick(&specimen->f); /* forgets the schedule; only the token counter remains */
     expect_code(fixture_put(&specimen->f, "job", policy_default()), OUTCOME_DONE);
     specimen_take(specimen);
     assert_int_equal(specimen->image.n_runs, 0);
@@ -137,8 +137,8 @@ static void an_untouched_schedule_has_a_policy_and_nothing_else(void **state)
     expect_hostile(untouched_open, changes, sizeof changes / sizeof changes[0]);
 }
 
-/* As much as there can be: 63 occurrences and 15 runs that are over, and all slots taken. Token 1 is another schedule's
- * that is forgotten. */
+/* Opens a specimen at every limit: 63 occurrences, 15 ended runs, and all slots taken. Token 1 went to another
+ * schedule, which has been forgotten. */
 static void full_open(struct specimen *specimen)
 {
     *specimen = (struct specimen){0};
@@ -162,7 +162,7 @@ static void full_open(struct specimen *specimen)
     assert_int_equal(specimen->image.n_occurrences, LIMIT_SLOTS + LIMIT_OCCURRENCES_PER_SCHEDULE - 1);
 }
 
-/* Token 1 is free for one more run, at the front. */
+/* Inserts one more run at the front, with the unused token 1. */
 static void add_run(struct specimen *specimen)
 {
     for (size_t i = specimen->image.n_runs++; i > 0; i--) {
@@ -181,7 +181,7 @@ static void add_occurrence(struct specimen *specimen)
     specimen->numbers.next_token++;
 }
 
-/* A run that was over lives again. */
+/* Turns an ended run back into a live grant. */
 static void add_grant(struct specimen *specimen)
 {
     struct run_image *run = &specimen->runs[0];
@@ -215,7 +215,8 @@ static void give_grant_up(struct specimen *specimen)
     X(one_grant_more, add_grant(specimen))
 HOSTILE_FULL(CHANGE_DEFINE)
 
-/* What makes each of the above hostile is that it is one too many. */
+/* Control cases: the same additions load once an item is removed, so the cases above fail only because of the
+ * limits. */
 #define SOUND_FULL(X)                                                                                                  \
     X(another_run, (image->runs++, image->n_runs--, specimen->runs[1].token--))                                        \
     X(another_occurrence, (image->occurrences++, image->n_occurrences--, occurrences[1].attempts++))                   \
@@ -231,7 +232,7 @@ static void there_is_an_end_to_everything(void **state)
     expect_sound(full_open, sound, sizeof sound / sizeof sound[0]);
 }
 
-/* Each kind of state goes on from an image as if nothing had happened. */
+/* After loading, commands must treat each kind of state as they would have in the original table. */
 static void what_was_loaded_goes_on(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Changes of the members: one is wanted at a time, and what the leader knows of the members decides with. */
+/* Membership changes in the table: only one may be pending, and the leader's facts about the members can refuse it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -69,7 +69,7 @@ static void one_change_is_wanted_at_a_time(void **state)
     expect_code(outcome, OUTCOME_CHANGE_IN_PROGRESS);
     expect_text(outcome->member.name, "n4");
     expect_code(drop(&f, "n1", (struct member_facts){.id = 1}), OUTCOME_CHANGE_IN_PROGRESS);
-    end(&f, 3, false); /* of another change */
+    end(&f, 3, false); /* ends a different change, so it is ignored */
     assert_int_equal(lock_table_member_change(f.table)->id, 4);
     end(&f, 4, false);
     assert_int_equal(lock_table_member_change(f.table)->kind, MEMBER_CHANGE_NONE);
@@ -91,7 +91,7 @@ static void who_never_comes_is_given_up_and_its_id_stays_its_own(void **state)
     open_three(&f);
     assert_int_equal(add(&f, "n4", 1, (struct member_facts){0})->member.id, 4);
     assert_int_equal(drop(&f, "n4", (struct member_facts){0})->member.id, 4);
-    end(&f, 4, false); /* it had joined just before */
+    end(&f, 4, false); /* the addition completes after the removal was requested */
     assert_int_equal(lock_table_member_change(f.table)->kind, MEMBER_CHANGE_REMOVE);
     end(&f, 4, true);
     assert_int_equal(add(&f, "n4", 1, (struct member_facts){0})->member.id, 5);
@@ -144,7 +144,7 @@ static void what_is_wanted_survives_an_image(void **state)
     lock_table_close(copy);
     struct table_image image = {.next_token = 1, .next_member_id = 4, .rules_version = 2, .change = change};
     struct lock_table *table = lock_table_open();
-    image.change.id = 4; /* that nobody was given yet */
+    image.change.id = 4; /* an id that has not been assigned yet */
     assert_int_equal(lock_table_load_table(table, &image), ERROR_CORRUPT);
     image.change.id = 3;
     image.rules_version = 1;
@@ -165,7 +165,7 @@ static enum error load_change(const struct member_change *change)
     return error;
 }
 
-/* Each is one thing that makes of an addition what apply could never have wanted. */
+/* Each line turns a valid addition of a member into a change that no command could produce. */
 #define HOSTILE(X)                                                                                                     \
     X(change.id = 0)                                                                                                   \
     X(change.replaced_id = change.id)                                                                                  \
@@ -173,7 +173,7 @@ static enum error load_change(const struct member_change *change)
     X(change.http[0] = 0)                                                                                              \
     X(change.raft[0] = 0)                                                                                              \
     X(change.kind = MEMBER_CHANGE_NONE)                                                                                \
-    X(change.kind = MEMBER_CHANGE_REMOVE) /* of which no address is known */                                           \
+    X(change.kind = MEMBER_CHANGE_REMOVE) /* a removal has no address */                                               \
     X(change.kind = (enum member_change_kind)(MEMBER_CHANGE_REMOVE + 1))
 
 static void only_a_change_that_can_be_wanted_is_loaded(void **state)

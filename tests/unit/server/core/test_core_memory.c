@@ -1,4 +1,4 @@
-/* What a held lock costs, as the allocator counts it: all blocks, indexes and heaps, less its strings. */
+/* Measures the memory of a held lock as the allocator counts it: all blocks, indexes and heaps, minus its strings. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,17 +23,17 @@ static size_t used_bytes(void)
 struct crowd {
     unsigned locks;
     unsigned holders;
-    unsigned stride; /* prime to `locks`: names come in this order */
+    unsigned stride; /* the step between ids, which sets the insertion order; coprime to `locks` */
 };
 
-/* With the names and the keys that a service of ten thousands has; the key is one that a node made. */
+/* Uses ids and holders that are typical of a large installation, and idempotency keys as a node generates them. */
 static void expect_small_locks(struct crowd crowd)
 {
     struct lock_table *table = lock_table_open();
     size_t empty = used_bytes();
     if (empty == 0) {
         lock_table_close(table);
-        skip(); /* a sanitizer's allocator, which counts nothing here */
+        skip(); /* a sanitizer's allocator reports nothing to mallinfo2 */
     }
     struct apply_context context = {.now_ms = 400ull * 24 * HOUR_MS, .wall_ms = 1800000000000};
     size_t strings = 0;

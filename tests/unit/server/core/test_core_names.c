@@ -1,4 +1,4 @@
-/* The names that the contract gives to outcomes. */
+/* The names of outcomes in the API, and which outcomes are a valid response to which command. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -68,7 +68,7 @@ static void an_outcome_answers_a_command_only_with_what_its_answer_is_made_of(vo
     const struct outcome refusal = {.code = OUTCOME_LOCK_LOST};
     const struct {
         const struct outcome *outcome;
-        const char *answers; /* one letter for each of the commands */
+        const char *answers; /* one character for each command; '-' means that the outcome doesn't fit it */
     } rows[] = {
         {&nothing, "-----v"},      {&grant, "ar---v"},      {&other_grant, "-----v"},  {&run, "--l--v"},
         {&other_run, "-----v"},    {&policy, "---pdv"},     {&other_policy, "-----v"}, {&two_runs, "-----v"},
@@ -78,7 +78,8 @@ static void an_outcome_answers_a_command_only_with_what_its_answer_is_made_of(vo
         for (size_t j = 0; j < sizeof commands / sizeof commands[0]; j++) {
             assert_int_equal(outcome_answers(rows[i].outcome, commands[j]), rows[i].answers[j] != '-');
         }
-        for (int kind = COMMAND_NOOP; kind <= COMMAND_RULES; kind++) { /* those that nobody waits to see */
+        /* Any outcome fits a command other than acquire, renew and release. */
+        for (int kind = COMMAND_NOOP; kind <= COMMAND_RULES; kind++) {
             const struct command command = {.kind = (enum command_kind)kind};
             bool is_seen = kind == COMMAND_ACQUIRE || kind == COMMAND_RENEW || kind == COMMAND_RELEASE;
             assert_true(is_seen || outcome_answers(rows[i].outcome, &command));
@@ -115,7 +116,7 @@ static void what_has_a_name_of_its_own_answers_only_by_it(void **state)
         assert_int_equal(outcome_answers(&unnumbered, &commands[i]), commands[i].kind != COMMAND_ADD_MEMBER);
     }
     const struct command transfer = {.kind = COMMAND_TRANSFER, .transfer.to = a};
-    assert_true(outcome_answers(&other, &transfer)); /* to whom is shown, and asked no further */
+    assert_true(outcome_answers(&other, &transfer)); /* the outcome of a transfer may name any member */
     assert_false(outcome_answers(&half, &transfer));
 }
 

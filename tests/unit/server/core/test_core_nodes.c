@@ -21,7 +21,7 @@ static void put_node(const char *name, const char *boot_id)
     apply((struct command){COMMAND_PUT_NODE, .put_node = {slice_of(name), slice_of(boot_id)}});
 }
 
-/* The agent is stopped, so that it can be forgotten. */
+/* Adds an agent that has stopped, so that the test can forget it. */
 static void put_agent(const char *host, const char *agent, const char *boot_id)
 {
     const struct agent_report report = {.version = slice_of("1"),
@@ -39,7 +39,7 @@ static void forget(const char *host)
     apply((struct command){COMMAND_FORGET_HOST, .forget_host = {slice_of(host)}});
 }
 
-/* Also after a snapshot. */
+/* Checks the node's host in a copy of the table, so the link must also survive a snapshot. */
 static void expect_host(const char *node, const char *host)
 {
     struct lock_table *copy = table_copy(f.table);

@@ -139,7 +139,7 @@ static void the_last_64_instants_are_remembered_and_the_floor_rises(void **state
     for (int day = 0; day < 70; day++) {
         (void)fixture_run(&f, instant_name(name, day), day == 3 ? RUN_ABANDONED : RUN_SUCCEEDED);
     }
-    for (int day = 0; day < 70; day++) { /* the first six lie below the floor, also the one that never ran */
+    for (int day = 0; day < 70; day++) { /* the first six are below the floor, even the abandoned one */
         expect_code(fixture_try(&f, instant_name(name, day)), OUTCOME_OCCURRENCE_DONE);
         assert_int_equal(f.outcome.has_run, day >= 70 - (int)LIMIT_RUNS_PER_SCHEDULE);
     }
@@ -155,10 +155,11 @@ static void the_earliest_instant_goes_and_not_the_oldest(void **state)
     struct fixture f;
     fixture_open(&f);
     char name[32];
-    for (int day = 69; day >= 0; day--) { /* backwards: each new one is the earliest */
+    for (int day = 69; day >= 0; day--) { /* descending, so each new instant is the earliest */
         (void)fixture_run(&f, instant_name(name, day), RUN_FAILED);
         if (day == 5) {
-            /* 65 instants would be remembered; the newest is live when the earliest goes, so it is day 6 that went. */
+            /* Day 5 is the 65th instant. It is the earliest, but it was live during the eviction, so day 6 was
+             * evicted. */
             expect_code(fixture_try(&f, instant_name(name, 6)), OUTCOME_OCCURRENCE_DONE);
             expect_code(fixture_try(&f, instant_name(name, 5)), OUTCOME_ATTEMPTS_EXHAUSTED);
             expect_code(fixture_try(&f, instant_name(name, 4)), OUTCOME_OCCURRENCE_DONE);
@@ -182,7 +183,8 @@ static void the_oldest_string_goes_when_there_is_no_instant(void **state)
         (void)snprintf(name, sizeof name, "string-%d", i);
         expect_code(fixture_try(&f, name), OUTCOME_OCCURRENCE_DONE);
     }
-    (void)fixture_grant(&f, (struct ask){.occurrence = "string-0", .ttl_ms = MINUTE_MS}); /* 64 is the limit */
+    /* Only 64 occurrences are remembered, so string-0 was evicted. */
+    (void)fixture_grant(&f, (struct ask){.occurrence = "string-0", .ttl_ms = MINUTE_MS});
     fixture_close(&f);
 }
 
@@ -194,7 +196,7 @@ static void instants_are_forgotten_before_strings(void **state)
     char name[32];
     fixture_run_strings(&f, (struct span){0, 62}, RUN_FAILED);
     (void)fixture_run(&f, instant_name(name, 0), RUN_FAILED);
-    (void)fixture_run(&f, instant_name(name, 1), RUN_FAILED); /* the 65th */
+    (void)fixture_run(&f, instant_name(name, 1), RUN_FAILED); /* the 65th occurrence */
     const struct outcome *outcome = fixture_try(&f, "2026-01-01T00:00:00Z");
     expect_code(outcome, OUTCOME_OCCURRENCE_DONE); /* below the floor, but its run is kept */
     assert_true(outcome->has_run);
@@ -210,20 +212,20 @@ static void a_live_occurrence_is_never_forgotten(void **state)
     struct fixture f;
     fixture_open(&f);
     fixture_run_strings(&f, (struct span){0, 63}, RUN_FAILED);
-    /* The only instant, hence the first to be forgotten, but it is live: string-0 goes. */
+    /* Instants are evicted before strings, but this instant is live, so string-0 is evicted instead. */
     uint64_t token = fixture_grant(&f, (struct ask){.occurrence = "2026-01-01T00:00:00Z", .ttl_ms = MINUTE_MS});
     expect_code(fixture_try(&f, "2026-01-01T00:00:00Z"), OUTCOME_LOCK_HELD);
     expect_code(fixture_release(&f, "job", token, RUN_FAILED), OUTCOME_DONE);
     expect_code(fixture_try(&f, "2026-01-01T00:00:00Z"), OUTCOME_ATTEMPTS_EXHAUSTED);
     expect_code(fixture_try(&f, "string-1"), OUTCOME_ATTEMPTS_EXHAUSTED);
-    /* Now it isn't live any more. */
+    /* The instant is no longer live, so the next grant evicts it. */
     (void)fixture_run(&f, "string-0", RUN_FAILED);
     expect_code(fixture_try(&f, "2026-01-01T00:00:00Z"), OUTCOME_OCCURRENCE_DONE);
     expect_code(fixture_try(&f, "string-1"), OUTCOME_ATTEMPTS_EXHAUSTED);
     fixture_close(&f);
 }
 
-/* The last 64 are remembered beside it; under the first rules it was one of them. */
+/* An old live occurrence is remembered in addition to the last 64. At feature version 1 it counted as one of them. */
 static void an_older_live_occurrence_takes_no_place(void **state)
 {
     (void)state;
@@ -240,7 +242,7 @@ static void an_older_live_occurrence_takes_no_place(void **state)
     }
 }
 
-/* What was live beyond the 64 is remembered until the next grant, and then the limit holds again. */
+/* Occurrences that exceeded the limit of 64 because they were live stay until the next grant, which evicts them. */
 static void occurrences_that_were_freed_by_force_are_forgotten_with_the_next_grant(void **state)
 {
     (void)state;
@@ -253,7 +255,7 @@ static void occurrences_that_were_freed_by_force_are_forgotten_with_the_next_gra
         fixture_run_strings(&f, (struct span){0, 63}, RUN_SUCCEEDED);
         expect_code(fixture_revoke(&f, (struct revoke_ask){.force = true}), OUTCOME_DONE);
         expect_code(fixture_try(&f, "live-1"), OUTCOME_ATTEMPTS_EXHAUSTED);
-        uint64_t token = fixture_take(&f, "c"); /* of no occurrence */
+        uint64_t token = fixture_take(&f, "c"); /* a grant without an occurrence */
         expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
         expect_code(fixture_try(&f, "string-63"), OUTCOME_OCCURRENCE_DONE);
         expect_code(fixture_try(&f, "live-1"), OUTCOME_DONE);

@@ -1,5 +1,5 @@
-/* The order of checks (openapi/baton.yaml): for each adjacent pair, a request that breaks both is refused for the
- * one that goes first. The walk at the end breaks all of them, and mends one after another. */
+/* The order of checks (openapi/baton.yaml). For each adjacent pair of checks, a request that fails both must be refused
+ * by the first. One test starts with a request that fails all checks, and removes the causes one by one. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -116,7 +116,7 @@ static void a_running_occurrence_goes_before_attempts_exhausted(void **state)
 {
     (void)state;
     struct fixture f;
-    (void)set_scene(&f); /* the running one has used its only attempt */
+    (void)set_scene(&f); /* the live occurrence has used its only attempt */
     expect_code(fixture_try(&f, LIVE_AT), OUTCOME_LOCK_HELD);
     fixture_close(&f);
 }
@@ -140,13 +140,13 @@ static void a_running_occurrence_goes_before_its_last_attempt(void **state)
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
     (void)fixture_run(&f, FAILED_AT, RUN_FAILED);
     uint64_t token = fixture_grant(&f, (struct ask){.occurrence = FAILED_AT, .holder = "a", .ttl_ms = MINUTE_MS});
-    expect_code(fixture_try(&f, FAILED_AT), OUTCOME_LOCK_HELD); /* slots are free, attempts are not */
+    expect_code(fixture_try(&f, FAILED_AT), OUTCOME_LOCK_HELD); /* a slot is free, but no attempt is left */
     expect_code(fixture_release(&f, "job", token, RUN_FAILED), OUTCOME_DONE);
     expect_code(fixture_try(&f, FAILED_AT), OUTCOME_ATTEMPTS_EXHAUSTED);
     fixture_close(&f);
 }
 
-/* As set_scene, under rules with freezes, and with everything frozen. */
+/* Like set_scene, but at the newest feature version, and with every id frozen. */
 static uint64_t set_frozen_scene(struct fixture *f)
 {
     uint64_t token = set_scene(f);
@@ -215,7 +215,7 @@ static void lock_held_goes_before_cooling_down(void **state)
     struct policy policy = policy_strict();
     policy.slots = 2;
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
-    expect_code(fixture_try(&f, "new"), OUTCOME_LOCK_HELD); /* h1 has a slot: the same refusal, at the same place */
+    expect_code(fixture_try(&f, "new"), OUTCOME_LOCK_HELD); /* h1 already has a slot, which is also LOCK_HELD */
     expect_code(fixture_acquire(&f, (struct ask){.holder = "other", .ttl_ms = MINUTE_MS}), OUTCOME_COOLING_DOWN);
     expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
     expect_code(fixture_try(&f, "new"), OUTCOME_COOLING_DOWN);
@@ -236,7 +236,7 @@ static void cooling_down_goes_before_capacity(void **state)
     fixture_close(&f);
 }
 
-/* A group without a slot, and the policy in it. */
+/* Sets `policy` with the group "g", which has no free slot. */
 static void set_full_group(struct fixture *f, struct policy policy)
 {
     fixture_open_newest(f);
@@ -279,7 +279,7 @@ static void group_full_goes_before_capacity(void **state)
     set_full_group(&f, policy_default());
     f.no_growth = true;
     expect_code(fixture_try(&f, "new"), OUTCOME_GROUP_FULL);
-    expect_code(fixture_put_group(&f, "g", 1), OUTCOME_DONE); /* no group more */
+    expect_code(fixture_put_group(&f, "g", 1), OUTCOME_DONE); /* changing an existing group needs no room */
     expect_code(fixture_try(&f, "new"), OUTCOME_CAPACITY);
     fixture_close(&f);
 }
@@ -307,7 +307,7 @@ static void a_policys_form_goes_before_its_group_and_that_before_its_room(void *
     fixture_close(&f);
 }
 
-/* One request that every check would refuse; what refuses it is taken away, one after another. */
+/* Starts with a request that fails every check, and removes the causes one by one. */
 static void the_whole_order_is_walked(void **state)
 {
     (void)state;
@@ -398,10 +398,10 @@ static void release_looks_at_its_form_first(void **state)
     uint64_t token = set_scene(&f);
     expect_code(fixture_release(&f, "job", token, RUN_OUTCOME_NONE), OUTCOME_INVALID_FIELD);
     expect_code(fixture_release(&f, "job", token, RUN_EXPIRED), OUTCOME_INVALID_FIELD);
-    /* … before the repeat … */
+    /* The form is also checked before a repeated release is recognized. */
     expect_code(fixture_release(&f, "job", token - 1, RUN_OUTCOME_NONE), OUTCOME_INVALID_FIELD);
     expect_code(fixture_release(&f, "job", token - 1, RUN_REVOKED), OUTCOME_INVALID_FIELD);
-    /* … and before lock_lost. */
+    /* The form is also checked before the lock is found to be lost. */
     expect_code(fixture_release(&f, "job", 999, RUN_RUNNING), OUTCOME_INVALID_FIELD);
     f.now_ms += MINUTE_MS;
     expect_code(fixture_release(&f, "job", token, RUN_OUTCOME_NONE), OUTCOME_INVALID_FIELD);

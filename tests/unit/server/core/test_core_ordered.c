@@ -1,4 +1,4 @@
-/* The ordered set against a sorted array. The seed is printed; BATON_SEED sets another one. */
+/* Compares the ordered set with a sorted array. The seed is printed; BATON_SEED sets another one. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,8 +14,8 @@
 
 enum { VALUES = 8000, STEPS = 400000 };
 
-/* Values are 0 … VALUES − 1, each stands for its key, and the keys are what is compared: odd and all different, so that
- * even probes fall between them. The array has the values that are in the set, by key. */
+/* The set stores the values 0 to VALUES − 1, and orders them by keys[value]. The keys are odd and distinct, so a search
+ * for an even number falls between two of them. The reference array holds the same values, sorted by key. */
 struct ordered_test {
     struct ordered set;
     uint64_t random;
@@ -70,7 +70,7 @@ static void open_test(struct ordered_test *test)
     ordered_init(&test->set, &by_key, test);
 }
 
-/* ---- the array ---- */
+/* ---- the reference array ---- */
 
 static size_t array_position(const struct ordered_test *test, uint64_t key)
 {
@@ -108,7 +108,7 @@ static void array_remove(struct ordered_test *test, uint64_t value)
     memmove(test->array + position, test->array + position + 1, (test->len - position) * sizeof test->array[0]);
 }
 
-/* ---- both ---- */
+/* ---- operations on both the set and the array ---- */
 
 static void insert(struct ordered_test *test, uint64_t value)
 {
@@ -189,7 +189,7 @@ static void random_steps_do_what_an_array_does(void **state)
     ordered_close(&test.set);
 }
 
-/* Each value has the key of its rank. */
+/* Assigns keys that ascend with the values. */
 static void sort_keys(struct ordered_test *test)
 {
     for (uint64_t i = 0; i < VALUES; i++) {
@@ -219,7 +219,7 @@ static void ascending_and_descending(void **state)
     }
 }
 
-/* What isn't there goes in again after the set was empty. */
+/* Fills and empties the same set repeatedly. Each insertion and removal is done twice; the second must do nothing. */
 static void an_emptied_set_is_as_new(void **state)
 {
     (void)state;
@@ -256,7 +256,8 @@ static void every_probe_finds_its_place(void **state)
     ordered_close(&test.set);
 }
 
-/* Some twenty-six comparisons would do for what a tree of 8,000 is asked; restructuring asks again on each level. */
+/* A search among 8,000 values may take 20 comparisons. Insertion and removal may take 40, because restructuring the
+ * tree compares again on each level. */
 static void no_call_compares_often(void **state)
 {
     (void)state;
@@ -283,7 +284,7 @@ static void no_call_compares_often(void **state)
     ordered_close(&test.set);
 }
 
-/* A search is needed only when the last leaf is full. */
+/* Values that are inserted in ascending order need a search only when the last leaf is full. */
 static void what_comes_in_order_is_hardly_compared(void **state)
 {
     (void)state;

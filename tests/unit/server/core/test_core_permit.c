@@ -1,4 +1,4 @@
-/* What a token allows, and a holder that it is bound to. */
+/* Permits: which commands an API token allows, and tokens that are bound to one holder. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -85,7 +85,7 @@ static void a_lock_is_taken_within_the_prefixes_and_as_the_holder(void **state)
     permit.holder = slice_of("h1");
     assert_null(permit_refuse(&permit, &acquire));
     struct command renew = {.kind = COMMAND_RENEW, .renew = {.schedule_id = slice_of("web")}};
-    assert_non_null(permit_refuse(&permit, &renew)); /* the state must be told whom it is bound to */
+    assert_non_null(permit_refuse(&permit, &renew)); /* the command must carry bound_holder for the table to check */
     renew.renew.bound_holder = slice_of("h1");
     assert_null(permit_refuse(&permit, &renew));
 }
@@ -118,7 +118,7 @@ static enum outcome_code release_as(struct fixture *f, uint64_t token, const cha
     return fixture_apply(f, &command)->code;
 }
 
-/* The fixture holds that a refusal leaves the state as it was. */
+/* The fixture also checks that each refusal leaves the state unchanged. */
 static void anothers_run_is_forbidden_before_it_is_lost(void **state)
 {
     (void)state;
@@ -127,7 +127,7 @@ static void anothers_run_is_forbidden_before_it_is_lost(void **state)
     uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
     assert_int_equal(renew_as(&f, token, "h2"), OUTCOME_FORBIDDEN);
     assert_int_equal(release_as(&f, token, "h2"), OUTCOME_FORBIDDEN);
-    assert_int_equal(renew_as(&f, token + 1, "h2"), OUTCOME_LOCK_LOST); /* nobody's */
+    assert_int_equal(renew_as(&f, token + 1, "h2"), OUTCOME_LOCK_LOST); /* no grant has this token */
     assert_int_equal(renew_as(&f, token, "h1"), OUTCOME_DONE);
     assert_int_equal(release_as(&f, token, "h1"), OUTCOME_DONE);
     assert_int_equal(release_as(&f, token, "h1"), OUTCOME_DONE);

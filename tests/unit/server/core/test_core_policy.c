@@ -1,4 +1,4 @@
-/* Policies and rules: setting and deleting them, and how long they are remembered. */
+/* Setting and deleting policies, when their schedules are forgotten, and raising the feature version. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -83,7 +83,7 @@ static void a_policy_is_replaced_whole_and_keeps_its_age(void **state)
 static void a_deleted_policy_is_answered_as_it_was(void **state)
 {
     (void)state;
-    for (int locked = 0; locked < 2; locked++) { /* with a run the schedule stays, without it goes */
+    for (int locked = 0; locked < 2; locked++) { /* the schedule outlives its policy only if it has a run */
         struct fixture f;
         fixture_open(&f);
         struct policy policy = policy_full();
@@ -99,7 +99,7 @@ static void a_deleted_policy_is_answered_as_it_was(void **state)
         assert_int_equal(outcome->policy.has_success, locked);
         assert_int_equal(fixture_count(&f).policies, 0);
         assert_int_equal(fixture_count(&f).schedules, locked);
-        for (int is_empty = 0; is_empty < 2; is_empty++) { /* or absent */
+        for (int is_empty = 0; is_empty < 2; is_empty++) { /* the description is absent, then empty */
             policy.description = slice_of(is_empty ? "" : NULL);
             expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
             expect_code(fixture_delete(&f, "job"), OUTCOME_DONE);
@@ -140,8 +140,8 @@ static void expect_put(struct fixture *f, struct policy policy, const char *fiel
     assert_string_equal(outcome->field, field);
 }
 
-#define CHANGED(change)                                                                                                \
-    ((void)(policy = policy_default(), policy.margin_ms = 0), (void)(change), policy) /* of a policy without a margin */
+/* Yields the default policy with a margin of 0 and `change` applied. */
+#define CHANGED(change) ((void)(policy = policy_default(), policy.margin_ms = 0), (void)(change), policy)
 
 static void each_field_has_its_range(void **state)
 {
@@ -263,7 +263,7 @@ static void a_policy_ends_the_wait_for_forgetting(void **state)
     fixture_close(&f);
 }
 
-/* ---- rules ---- */
+/* ---- feature versions ---- */
 
 static void rules_are_raised_and_never_lowered(void **state)
 {

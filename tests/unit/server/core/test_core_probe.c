@@ -1,5 +1,5 @@
-/* A probe says what an acquire would be answered, and changes nothing. (That it always says the same as apply is shown by
- * the random test.) */
+/* A probe predicts the outcome of an acquire without changing the state. The random test checks that probes always
+ * agree with lock_table_apply. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,7 +11,7 @@
 
 #include "base/limits.h"
 
-/* The state is the same before and after, and an acquire by another holder comes to what was said. */
+/* Probes an acquire, and checks that the table's digest stays the same. */
 static struct probe probe(struct fixture *f, const char *id, const char *holder, const char *occurrence)
 {
     const struct acquire_command command = {.schedule_id = slice_of(id),
@@ -124,7 +124,7 @@ static void a_probe_of_a_key_that_has_its_grant(void **state)
     fixture_close(&f);
 }
 
-/* The last command's answer still is what it was: a probe is no change. */
+/* The last command's outcome must stay valid after a probe. */
 static void a_probe_leaves_the_last_answer_alone(void **state)
 {
     (void)state;
@@ -156,13 +156,14 @@ static void occurrences_are_compared_by_what_they_mean(void **state)
         const char *b;
         bool same;
     } cases[] = {
+        /* February 30 is no instant, so the bytes are compared. */
         {"2026-01-01T00:00:00Z", "2026-01-01T02:00:00+02:00", true},
         {"2026-01-01T00:00:00Z", "2026-01-01T00:00:00.000z", true},
         {"2026-01-01T00:00:00Z", "2026-01-01T00:00:01Z", false},
         {"2026-01-01T00:00:00Z", "2026-01-01", false},
         {"monday", "monday", true},
         {"monday", "Monday", false},
-        {"2026-02-30T00:00:00Z", "2026-02-30T00:00:00z", false}, /* no instants */
+        {"2026-02-30T00:00:00Z", "2026-02-30T00:00:00z", false},
         {NULL, NULL, true},
         {NULL, "monday", false},
     };

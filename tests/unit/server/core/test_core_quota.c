@@ -45,12 +45,12 @@ static void schedules_under_all_its_prefixes_count(void **state)
     assert_int_equal(acquire(&f, "c.~", "a.*c.*", 2), OUTCOME_DONE);
     assert_int_equal(acquire(&f, "a.2", "a.*c.*", 2), OUTCOME_CAPACITY);
     assert_int_equal(acquire(&f, "d", "*", 4), OUTCOME_CAPACITY);
-    assert_int_equal(acquire(&f, "a.", "a.*c.*", 0), OUTCOME_DONE); /* it exists */
+    assert_int_equal(acquire(&f, "a.", "a.*c.*", 0), OUTCOME_DONE); /* an existing schedule needs no quota */
     assert_int_equal(fixture_count(&f).schedules, 4);
     fixture_close(&f);
 }
 
-/* Over many leaves of the index, and with both ends of the range at every position in one. */
+/* The counted range spans many leaves of the index, and both of its ends take every position within a leaf. */
 static void the_count_is_exact(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* What the table decides on a request to reboot: the majority, and delayed requests. */
+/* How the table decides a request to reboot: keeping a majority of nodes up, and requests that arrive late. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +14,7 @@
 
 #define TURN_TTL_MS HOUR_MS
 
-/* Each host has a job of its own, and the name of a node. */
+/* Each host has its own job, and has the same name as a node. */
 struct turn {
     char id[32];
     uint64_t token;
@@ -37,7 +37,7 @@ static struct turn begin_turn(struct fixture *f, const char *host)
     return turn;
 }
 
-/* Also takes the table through a snapshot first. */
+/* Renews the turn's grant, after checking that the table survives a snapshot. */
 static struct grant_view renew(struct fixture *f, const struct turn *turn, enum grant_phase phase,
                                struct reboot_request reboot)
 {
@@ -169,7 +169,7 @@ static void a_node_counts_as_gone_while_any_host_with_its_boot_id_reboots(void *
     fixture_close(&f);
 }
 
-/* By boot id alone, each of these hosts would have the whole cluster, and could never keep the majority. */
+/* Matched by boot id alone, each of these hosts would run all three nodes, and could never keep the majority. */
 static void containers_with_the_names_of_nodes_still_wait(void **state)
 {
     (void)state;

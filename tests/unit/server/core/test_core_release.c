@@ -1,4 +1,4 @@
-/* Releasing: the run that ends, its repeat, and what is reported too late. */
+/* Releasing: the ended run, repeated releases, and late outcomes. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -122,7 +122,7 @@ static void success_after_expiry_is_recorded_and_closes_the_occurrence(void **st
         struct command command = {.kind = COMMAND_RELEASE};
         command.release = (struct release_command){
             .schedule_id = slice_of("job"), .token = token, .has_outcome = true, .outcome = RUN_SUCCEEDED};
-        if (repeated) { /* in the same entry, to see that nothing changes */
+        if (repeated) { /* repeat it in the same entry, where nothing may change */
             lock_table_apply(f.table, &f.context, &command, &f.outcome);
         } else {
             (void)fixture_apply(&f, &command);
@@ -131,7 +131,8 @@ static void success_after_expiry_is_recorded_and_closes_the_occurrence(void **st
         assert_true(f.outcome.has_run);
         assert_int_equal(f.outcome.run.outcome, RUN_EXPIRED);
         assert_int_equal(f.outcome.run.late_outcome, RUN_SUCCEEDED);
-        assert_int_equal(f.outcome.run.duration_ms, MINUTE_MS + 5); /* it ended with the entry that found it over */
+        /* The run ended at the entry that expired it, not at its deadline. */
+        assert_int_equal(f.outcome.run.duration_ms, MINUTE_MS + 5);
         assert_int_equal(f.outcome.n_holders, 1);
         assert_int_equal(f.outcome.holders[0].token, next);
         struct digest128 digest = lock_table_digest(f.table);
@@ -181,7 +182,7 @@ static void late_success_of_a_forgotten_occurrence_opens_nothing(void **state)
     fixture_open(&f);
     fixture_run_strings(&f, (struct span){0, 63}, RUN_FAILED);
     uint64_t token = fixture_expire(&f, "2026-01-01T00:00:00Z");
-    (void)fixture_run(&f, "string-64", RUN_FAILED); /* the instant is forgotten, its run is kept */
+    (void)fixture_run(&f, "string-64", RUN_FAILED); /* evicts the instant, but its run is kept */
     const struct outcome *outcome = fixture_release(&f, "job", token, RUN_SUCCEEDED);
     expect_code(outcome, OUTCOME_LOCK_LOST);
     assert_int_equal(outcome->run.late_outcome, RUN_SUCCEEDED);
@@ -189,7 +190,8 @@ static void late_success_of_a_forgotten_occurrence_opens_nothing(void **state)
     fixture_close(&f);
 }
 
-/* It closes its occurrence, but under the first rules, and not when that was granted again or has never run. */
+/* The late success still marks its occurrence as done, except at feature version 1, or if the occurrence was granted
+ * again, or if the run was abandoned. */
 static void a_success_whose_run_is_kept_no_longer(void **state)
 {
     (void)state;

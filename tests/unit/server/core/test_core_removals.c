@@ -62,7 +62,7 @@ static void vanish(const char *jobs)
     const struct command timeout = {COMMAND_AGENT_TIMEOUT,
                                     .agent_timeout = {slice_of("h1"), slice_of("a"), .forgets = true}};
     expect_code(fixture_apply(&f, &timeout), OUTCOME_DONE);
-    (void)fixture_apply(&f, &timeout); /* for a second portion */
+    (void)fixture_apply(&f, &timeout); /* the removal may need a second portion */
 }
 
 static uint64_t count_vanished(void)

@@ -38,7 +38,7 @@ static void a_renewal_counts_from_now(void **state)
     f.now_ms += 59999;
     expect_renewed(&f, token, 2 * MINUTE_MS, 2 * MINUTE_MS);
     f.now_ms += 2 * MINUTE_MS - 1;
-    expect_renewed(&f, token, 0, MINUTE_MS); /* the grant's TTL again, not that of the last renewal */
+    expect_renewed(&f, token, 0, MINUTE_MS); /* the grant's original TTL, not that of the last renewal */
     f.now_ms += MINUTE_MS;
     expect_code(fixture_renew(&f, "job", token, 0), OUTCOME_LOCK_LOST);
     fixture_close(&f);
@@ -113,11 +113,11 @@ static void the_minimum_is_what_the_job_still_needs(void **state)
     f.now_ms += 4000;
     expect_refused(&f, token, 6000 + margin_ms - 1, OUTCOME_TTL_TOO_SHORT, 6000 + margin_ms);
     expect_renewed(&f, token, 6000 + margin_ms, 6000 + margin_ms);
-    f.now_ms += 5999; /* counted from the grant, not from the renewal */
+    f.now_ms += 5999; /* the estimate counts from the grant, not from the renewal */
     expect_refused(&f, token, margin_ms, OUTCOME_TTL_TOO_SHORT, 1 + margin_ms);
     f.now_ms += 1;
     expect_renewed(&f, token, margin_ms, margin_ms);
-    f.now_ms += 20000; /* long past the estimate: the margin stays */
+    f.now_ms += 20000; /* long past the estimate, the margin is still required */
     expect_refused(&f, token, margin_ms - 1, OUTCOME_TTL_TOO_SHORT, margin_ms);
     expect_renewed(&f, token, margin_ms, margin_ms);
     expect_renewed(&f, token, 0, HOUR_MS);
@@ -173,14 +173,14 @@ static void tokens_that_nobody_has_are_lost(void **state)
     (void)state;
     struct fixture f;
     fixture_open(&f);
-    expect_code(fixture_renew(&f, "job", 1, 0), OUTCOME_LOCK_LOST); /* of a schedule that nobody knows */
+    expect_code(fixture_renew(&f, "job", 1, 0), OUTCOME_LOCK_LOST); /* the schedule does not exist */
     assert_false(f.outcome.has_run);
     uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
     expect_code(fixture_renew(&f, "job", token + 1, 0), OUTCOME_LOCK_LOST);
     expect_code(fixture_renew(&f, "job", 0, 0), OUTCOME_LOCK_LOST);
     expect_code(fixture_renew(&f, "job", UINT64_MAX, 0), OUTCOME_LOCK_LOST);
     uint64_t other = fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
-    expect_code(fixture_renew(&f, "job", other, 0), OUTCOME_LOCK_LOST); /* it is of another schedule */
+    expect_code(fixture_renew(&f, "job", other, 0), OUTCOME_LOCK_LOST); /* the token belongs to another schedule */
     assert_false(f.outcome.has_run);
     assert_int_equal(fixture_count(&f).schedules, 2);
     fixture_close(&f);

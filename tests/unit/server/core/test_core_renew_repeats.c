@@ -11,7 +11,8 @@
 
 uint64_t __wrap_checksum_64_seeded(const void *bytes, size_t len, uint64_t seed);
 
-/* The seed is the token. All fall into one slot, and only token 3 has another hash. */
+/* The caller passes the token as the seed. All tokens map to the same hash slot, and only token 3 has a different
+ * hash. */
 uint64_t __wrap_checksum_64_seeded(const void *bytes, size_t len, uint64_t seed)
 {
     (void)bytes, (void)len;

@@ -1,4 +1,5 @@
-/* A state that begins another cluster: tokens, the freeze, the rules, and what it keeps. */
+/* lock_table_revive, which prepares a state for a new cluster after a restore: its fencing tokens, the freeze, the
+ * feature version, and what is kept. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -19,7 +20,7 @@ static void revive(struct fixture *f, uint64_t next_token)
     const struct revival revival = {.next_token = next_token, .wall_ms = 5000, .reason = slice_of("restored")};
     lock_table_revive(f->table, &revival);
     lock_table_check(f->table);
-    lock_table_close(table_copy(f->table)); /* it is one that a snapshot may hold */
+    lock_table_close(table_copy(f->table)); /* the revived state must survive a snapshot */
 }
 
 static void tokens_only_grow(void **state)
@@ -28,7 +29,7 @@ static void tokens_only_grow(void **state)
     struct fixture f;
     fixture_open(&f);
     uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
-    const uint64_t since = 1ull << 40; /* what was granted after the state was saved */
+    const uint64_t since = 1ull << 40; /* skipped for tokens that were issued after the state was saved */
     revive(&f, 0);
     assert_int_equal(fixture_count(&f).next_token, token + 1 + since);
     revive(&f, 3 * since);
@@ -49,7 +50,7 @@ static uint64_t first_token_at(const struct fixture *f, int64_t wall_ms)
     return counts.next_token;
 }
 
-/* What it became the first time has granted meanwhile, too. */
+/* The cluster from the first restore has issued tokens in the meantime, and the second must start above them. */
 static void one_state_revived_twice_gives_no_token_twice(void **state)
 {
     (void)state;
@@ -61,7 +62,8 @@ static void one_state_revived_twice_gives_no_token_twice(void **state)
     fixture_close(&f);
 }
 
-/* Monday's backup, restored after Tuesday's cluster, which was restored from Monday's and recovered twice. */
+/* A backup is restored, and that cluster is recovered twice. A later restore of the same backup must start above all
+ * their tokens. */
 static void an_old_state_goes_on_above_all_that_it_became_before(void **state)
 {
     (void)state;
@@ -80,7 +82,7 @@ static void an_old_state_goes_on_above_all_that_it_became_before(void **state)
     fixture_close(&f);
 }
 
-/* Rather none than one that was given before. */
+/* When the tokens run out, the table must stop granting instead of reusing one. */
 static void no_token_is_above_the_last_one(void **state)
 {
     (void)state;
@@ -103,7 +105,7 @@ static void nothing_is_granted_for_the_longest_ttl(void **state)
 {
     (void)state;
     struct fixture f;
-    fixture_open(&f); /* under the first rules, which know no freezes */
+    fixture_open(&f); /* feature version 1, which has no freezes */
     uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
     uint64_t member = fixture_count(&f).next_member_id;
     revive(&f, 0);
@@ -113,7 +115,7 @@ static void nothing_is_granted_for_the_longest_ttl(void **state)
     expect_code(outcome, OUTCOME_FROZEN);
     expect_text(outcome->freeze.scope, "*");
     expect_text(outcome->freeze.reason, "restored");
-    expect_code(fixture_renew(&f, "job", token, 0), OUTCOME_DONE); /* who has a lock goes on */
+    expect_code(fixture_renew(&f, "job", token, 0), OUTCOME_DONE); /* a current holder can still renew */
     uint64_t begun_ms = f.context.now_ms;
     f.now_ms = begun_ms + LIMIT_TTL_MS - 1;
     expect_code(fixture_acquire(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS}), OUTCOME_FROZEN);
@@ -161,7 +163,8 @@ static void among_as_many_freezes_as_there_may_be_the_first_to_end_goes(void **s
     fixture_close(&f);
 }
 
-/* What a start loads may not be above the limit, and a state may be full to its last byte. */
+/* The freeze must add no counted bytes: a state may be completely full, and a node refuses to load one above the
+ * limit. */
 static void a_full_state_has_room_for_the_freeze(void **state)
 {
     (void)state;
@@ -173,7 +176,8 @@ static void a_full_state_has_room_for_the_freeze(void **state)
     fixture_close(&f);
 }
 
-/* Who freezes everything for ten minutes, as before each restart of a database, knows nothing of the week. */
+/* A script that freezes everything for ten minutes, say for a database restart, must not end the restore's week-long
+ * freeze by accident. */
 static void a_shorter_freeze_does_not_end_it(void **state)
 {
     (void)state;
@@ -182,14 +186,14 @@ static void a_shorter_freeze_does_not_end_it(void **state)
     revive(&f, 0);
     const struct outcome *outcome = fixture_put_freeze(&f, "*", 10 * MINUTE_MS);
     expect_code(outcome, OUTCOME_DONE);
-    expect_text(outcome->freeze.reason, "restored"); /* the answer is what is in force */
+    expect_text(outcome->freeze.reason, "restored"); /* the outcome shows the freeze that is in force */
     assert_int_equal(outcome->freeze.remaining_ms, LIMIT_TTL_MS);
     f.now_ms += 10 * MINUTE_MS;
     expect_code(fixture_acquire(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS}), OUTCOME_FROZEN);
     outcome = fixture_put_freeze(&f, "*", LIMIT_TTL_MS);
     assert_int_equal(outcome->freeze.remaining_ms, LIMIT_TTL_MS);
     expect_text(outcome->freeze.actor, REVIVAL_ACTOR);
-    outcome = fixture_put_freeze(&f, "*", MINUTE_MS); /* nor does it end the longer one */
+    outcome = fixture_put_freeze(&f, "*", MINUTE_MS); /* a short freeze does not replace the longer one either */
     assert_int_equal(outcome->freeze.remaining_ms, LIMIT_TTL_MS);
     fixture_close(&f);
 }

@@ -1,4 +1,4 @@
-/* Revoking: who loses the lock, what stays taken, and what is recorded of it. */
+/* Revoking: which grants end, when their slots become free, and what the runs record. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -111,7 +111,9 @@ static void a_revoked_attempt_counts(void **state)
     for (int force = 0; force < 2; force++) {
         struct fixture f;
         uint64_t token = set_scene(&f, force);
-        if (!force) { /* it runs now, so to speak, until its holder gives up; and that gives no attempt back */
+        /* The occurrence stays held until its holder releases it. Abandoning a revoked run does not return the
+         * attempt. */
+        if (!force) {
             expect_code(fixture_try(&f, "x"), OUTCOME_LOCK_HELD);
             expect_code(fixture_release(&f, "job", token, RUN_ABANDONED), OUTCOME_DONE);
             assert_int_equal(f.outcome.run.late_outcome, RUN_ABANDONED);
@@ -181,7 +183,7 @@ static void the_deadline_frees_the_slot_and_is_no_expiration(void **state)
     fixture_close(&f);
 }
 
-/* Forced, or past its deadline: the slot was no longer the holder's. */
+/* The slot was freed by force or at its deadline, so the holder's release is a late outcome. */
 static void success_after_the_slot_was_freed_is_late(void **state)
 {
     (void)state;
@@ -194,7 +196,8 @@ static void success_after_the_slot_was_freed_is_late(void **state)
         expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
         expect_revoked(&f.outcome.run, token, "ops");
         assert_int_equal(f.outcome.run.late_outcome, RUN_SUCCEEDED);
-        expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST); /* it was not released */
+        /* A late outcome is no release, so repeating it is LOCK_LOST again. */
+        expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
         expect_code(fixture_try(&f, "x"), OUTCOME_OCCURRENCE_DONE);
         fixture_close(&f);
     }
@@ -219,7 +222,7 @@ static void success_of_a_revoked_run_closes_nothing_that_was_granted_again(void 
 static void success_of_a_revoked_run_is_a_success(void **state)
 {
     (void)state;
-    for (int force = 0; force < 2; force++) { /* released in time, or too late */
+    for (int force = 0; force < 2; force++) { /* the release comes too late if the revocation was forced */
         struct fixture f;
         uint64_t token = set_scene(&f, force);
         expect_code(fixture_put(&f, "job", policy_default()), OUTCOME_DONE);
@@ -250,7 +253,7 @@ static void who_revoked_first_stays_unless_force_follows(void **state)
     assert_false(f.outcome.repeated);
     expect_revoked(&f.outcome.runs[0], token, "third");
     expect_text(f.outcome.runs[0].reason, "dead");
-    assert_int_equal(f.outcome.runs[0].duration_ms, 5000); /* it ended with the first */
+    assert_int_equal(f.outcome.runs[0].duration_ms, 5000); /* the run ended at the first revocation */
     assert_int_equal(fixture_count(&f).held, 0);
     fixture_close(&f);
 }
@@ -267,7 +270,7 @@ static void all_live_grants_are_revoked_in_the_order_of_their_tokens(void **stat
         expect_code(fixture_renew(&f, "job", first + 3, HOUR_MS), OUTCOME_DONE);
         expect_code(fixture_revoke(&f, (struct revoke_ask){.force = force}), OUTCOME_DONE);
         assert_int_equal(f.outcome.n_runs, LIMIT_SLOTS);
-        for (size_t i = 0; i < LIMIT_SLOTS; i++) { /* all are shown, though not all of them will be kept */
+        for (size_t i = 0; i < LIMIT_SLOTS; i++) { /* the outcome lists all runs, though the table won't keep all */
             expect_revoked(&f.outcome.runs[i], first + i, "ops");
         }
         assert_int_equal(fixture_count(&f).held, force ? 0 : LIMIT_SLOTS);
@@ -296,7 +299,7 @@ static void some_revoked_and_some_not_is_no_repeat(void **state)
     uint64_t first = fixture_take_many(&f, 2);
     expect_code(fixture_revoke(&f, (struct revoke_ask){.actor = "one", .token = first}), OUTCOME_DONE);
     assert_int_equal(f.outcome.n_runs, 1);
-    expect_code(fixture_renew(&f, "job", first + 1, 0), OUTCOME_DONE); /* the other goes on */
+    expect_code(fixture_renew(&f, "job", first + 1, 0), OUTCOME_DONE); /* the other grant is unaffected */
     expect_code(fixture_revoke(&f, (struct revoke_ask){.actor = "two"}), OUTCOME_DONE);
     assert_false(f.outcome.repeated);
     assert_int_equal(f.outcome.n_runs, 2);
@@ -317,7 +320,7 @@ static void expect_news(const struct fixture *f, size_t i, struct news news)
     assert_int_equal(f->outcome.runs[i].is_newly_freed, news.is_freed);
 }
 
-/* Always by the same person and for the same reason, so that nothing else tells what was done before. */
+/* All revocations have the same actor and reason, so only the is_newly_* flags show what each one changed. */
 static void each_revocation_says_what_it_did_itself(void **state)
 {
     (void)state;

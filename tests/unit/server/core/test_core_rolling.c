@@ -9,7 +9,7 @@
 
 #include "firings.h"
 
-/* Its texts are valid until the next call. */
+/* Builds an acquire for the host's participant. Its strings are valid until the next call. */
 static struct command member_ask(const char *host)
 {
     static char id[32];
@@ -87,7 +87,7 @@ static void a_halt_needs_no_room_and_is_never_forgotten(void **state)
     fixture_close(&f);
 }
 
-/* The child's reference is `at_s`, which is a firing of the parent "job". */
+/* Acquires as a child of "job" that depends on the parent's firing at `at_s`. */
 static enum outcome_code ask_as_child(struct fixture *f, int64_t at_s)
 {
     struct command command = member_ask("h1");
@@ -214,7 +214,8 @@ static void a_forgotten_member_blocks_no_child_of_a_job_that_now_runs_on_one_hos
     declare_member(&f);
     assert_int_equal(ask_as_child(&f, 0), OUTCOME_PARENT_PENDING);
     forget_host(&f, "h9");
-    assert_int_equal(ask_as_child(&f, 0), OUTCOME_LOCK_HELD); /* past the parents, by its first grant */
+    /* The parent check passes now, and the child's first grant still holds the lock. */
+    assert_int_equal(ask_as_child(&f, 0), OUTCOME_LOCK_HELD);
     fixture_close(&f);
 }
 

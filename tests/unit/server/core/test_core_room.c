@@ -1,4 +1,4 @@
-/* What groups and freezes take of the counted state, how many there can be, and how many grants a group shows and has. */
+/* The limits on groups and freezes: their bytes in the counted state, their number, and the grants of a group. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -17,7 +17,7 @@ static uint64_t bytes_of(const struct fixture *f)
     return fixture_count(f).state_bytes;
 }
 
-/* By how much the counted state changed since it had `before`. */
+/* Expects the counted state to have grown by `growth` bytes from `before`. */
 static void expect_growth(const struct fixture *f, uint64_t before, int64_t growth)
 {
     assert_int_equal((int64_t)(bytes_of(f) - before), growth);
@@ -59,7 +59,7 @@ static void each_part_has_its_counted_bytes(void **state)
     fixture_close(&f);
 }
 
-/* The sum of the counted state is set, for one command, to `room` bytes below its limit. */
+/* Applies the command as if the counted state were `room` bytes below its limit. */
 static const struct outcome *apply_nearly_full(struct fixture *f, const struct command *command, uint64_t room)
 {
     f->context.index++;
@@ -89,12 +89,12 @@ static void groups_and_freezes_may_use_the_reserve_to_its_last_byte(void **state
     struct command group = {.kind = COMMAND_PUT_GROUP, .put_group = {.name = slice_of("db"), .slots = 1}};
     expect_needs(&f, &group, 160 + 2);
     group.put_group.slots = 9;
-    expect_needs(&f, &group, 0); /* no group more */
+    expect_needs(&f, &group, 0); /* changing an existing group needs no room */
     struct command freeze = {.kind = COMMAND_PUT_FREEZE};
     freeze.put_freeze = (struct put_freeze_command){slice_of("a"), slice_of("me"), slice_of("why"), .ttl_ms = 1000};
     expect_needs(&f, &freeze, 160 + 1 + 2 + 3);
     freeze.put_freeze.reason = slice_of("where");
-    expect_needs(&f, &freeze, 2); /* what the second takes more than the first */
+    expect_needs(&f, &freeze, 2); /* the new reason is two bytes longer */
     freeze.put_freeze.reason = slice_of("y");
     expect_needs(&f, &freeze, 0);
     struct command put = {.kind = COMMAND_PUT_SCHEDULE};
@@ -132,7 +132,7 @@ static void without_growth_nothing_new_is_made_and_the_rest_goes_on(void **state
     fixture_close(&f);
 }
 
-/* ---- how many ---- */
+/* ---- limits on the number ---- */
 
 struct name {
     char text[24];
@@ -210,7 +210,7 @@ static enum outcome_code take(struct fixture *f, unsigned number)
     return f->outcome.code;
 }
 
-/* All slots that a group can have are taken; who is turned away sees the oldest, and how many there are. */
+/* Fills a group that has the maximum number of slots. A refusal lists the oldest holders, and gives the total. */
 static void a_group_can_have_ten_thousand_grants(void **state)
 {
     (void)state;

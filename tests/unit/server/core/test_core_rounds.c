@@ -1,4 +1,4 @@
-/* The outcomes that an unattended round relies on, each as one story. The reference model covers their combinations. */
+/* Scenarios for the rules that an unattended round relies on. The reference model covers their combinations. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,7 +18,7 @@ struct fleet {
     struct constraints constraints[HOSTS];
     uint64_t tokens[HOSTS];
     int64_t round_s;
-    const char *trigger; /* asked for instead of the round; NULL: none */
+    const char *trigger; /* if not NULL, hosts ask for this trigger instead of the round */
     char trigger_name[FIRING_NAME_BYTES];
 };
 
@@ -210,7 +210,7 @@ static void failed_and_absent_hosts_count_together_and_once(void **state)
     assert_int_equal(ask(&fleet, 3), OUTCOME_HOST_DOWN);
     beat(&fleet, 1, false);
     run(&fleet, 3, RUN_SUCCEEDED);
-    drain(&fleet, 5); /* 34 % of five hosts is one */
+    drain(&fleet, 5); /* with five hosts left, 34 % tolerates only one */
     assert_int_equal(ask(&fleet, 4), OUTCOME_HALTED);
     fixture_close(&fleet.f);
 }

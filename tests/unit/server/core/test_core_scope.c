@@ -1,4 +1,4 @@
-/* Freezes: what their scopes cover, which one is named, and when they end. */
+/* Freezes: which ids their scopes cover, which freeze a refusal names, and when they end. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -87,7 +87,7 @@ static void nothing_in_scope_is_granted(void **state)
     }
 }
 
-/* The longest id there is, under each of its beginnings. */
+/* Freezes each prefix of an id of the maximum length in turn. */
 static void every_beginning_of_the_longest_id_covers_it(void **state)
 {
     (void)state;
@@ -144,7 +144,7 @@ static void the_one_that_ends_last_is_named(void **state)
     expect_code(fixture_put_freeze(&f, "db-1", 1000), OUTCOME_DONE);
     expect_named(&f, "db-1");
     expect_code(fixture_put_freeze(&f, "db-*", 1000), OUTCOME_DONE);
-    expect_named(&f, "db-*"); /* both end at once: the wider one */
+    expect_named(&f, "db-*"); /* if both end at the same time, the wider one is named */
     expect_code(fixture_put_freeze(&f, "*", 999), OUTCOME_DONE);
     expect_named(&f, "db-*");
     expect_code(fixture_put_freeze(&f, "db-1", 1001), OUTCOME_DONE);
@@ -153,7 +153,7 @@ static void the_one_that_ends_last_is_named(void **state)
     expect_named(&f, "*");
     expect_code(fixture_put_freeze(&f, "other", HOUR_MS), OUTCOME_DONE);
     expect_named(&f, "*");
-    expect_code(fixture_put_freeze(&f, "*", 10), OUTCOME_DONE); /* the second of one scope replaces the first */
+    expect_code(fixture_put_freeze(&f, "*", 10), OUTCOME_DONE); /* replaces the earlier freeze of this scope */
     expect_named(&f, "db-1");
     assert_int_equal(fixture_count(&f).freezes, 4);
     fixture_close(&f);
@@ -176,7 +176,7 @@ static void a_freeze_ends_at_its_deadline(void **state)
     expect_code(fixture_acquire(&f, ask_of("a")), OUTCOME_FROZEN);
     assert_int_equal(f.outcome.freeze.remaining_ms, 1);
     f.now_ms = set_ms + 2000;
-    assert_true(lock_table_is_frozen(f.table, slice_of("a"))); /* nothing ends between entries */
+    assert_true(lock_table_is_frozen(f.table, slice_of("a"))); /* only an entry can end a freeze */
     (void)fixture_grant(&f, ask_of("a"));
     assert_int_equal(fixture_count(&f).freezes, 1);
     assert_int_equal(lock_table_next_lock_deadline(f.table), set_ms + 3000);
@@ -206,7 +206,7 @@ static void the_longest_freeze_lasts_a_year(void **state)
     fixture_close(&f);
 }
 
-/* A freeze keeps nothing in memory: what is frozen is forgotten as ever. */
+/* A freeze does not keep its schedules in memory: they are forgotten at the usual time. */
 static void a_frozen_schedule_is_forgotten(void **state)
 {
     (void)state;
@@ -277,7 +277,6 @@ static void each_field_has_its_bounds(void **state)
     fixture_close(&f);
 }
 
-/* … of which the shortest ends in the very next entry that time has moved for. */
 static void a_freeze_of_a_millisecond(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Schedules with several slots: who gets one, how they end, and what of their runs and occurrences is kept. */
+/* Schedules with several slots: granting them, their expiry, and which runs and occurrences are kept. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -34,7 +34,7 @@ static void as_many_holders_as_slots_have_one(void **state)
     for (size_t i = 0; i < 3; i++) {
         expect_text(outcome->holders[i].holder, by_end[i]);
         expect_text(outcome->holders[i].occurrence, by_end[i]);
-        expect_text(outcome->holders[i].metadata, NULL); /* with many slots it would be most of the answer */
+        expect_text(outcome->holders[i].metadata, NULL); /* omitted: with many slots it would dominate the response */
         assert_int_equal(outcome->holders[i].remaining_ms, (i + 1) * MINUTE_MS);
     }
     struct schedule_view view;
@@ -100,7 +100,7 @@ static void lowered_slots_stop_only_new_grants(void **state)
         expect_code(fixture_acquire(&f, (struct ask){.holder = "new", .ttl_ms = MINUTE_MS}), OUTCOME_LOCK_HELD);
         expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
     }
-    (void)fixture_take(&f, "new"); /* one of two is left */
+    (void)fixture_take(&f, "new"); /* only one of the two slots is still taken */
     expect_code(fixture_delete(&f, "job"), OUTCOME_DONE);
     expect_code(fixture_acquire(&f, (struct ask){.holder = "more", .ttl_ms = MINUTE_MS}), OUTCOME_LOCK_HELD);
     assert_int_equal(fixture_count(&f).held, 2);
@@ -132,7 +132,7 @@ static void each_slot_has_its_own_deadline(void **state)
     fixture_close(&f);
 }
 
-/* No answer shows this order yet; so the heap itself is looked at. */
+/* No outcome shows this order, so the test inspects the deadline heap. */
 static void of_slots_that_end_at_once_the_older_goes_first(void **state)
 {
     (void)state;
@@ -147,7 +147,8 @@ static void of_slots_that_end_at_once_the_older_goes_first(void **state)
     fixture_close(&f);
 }
 
-/* Several schedules whose grants end in turn: what is due of one goes no further than the first of the other. */
+/* The deadlines of three schedules are interleaved. One entry must expire all the grants that are due, and no
+ * others. */
 static void grants_of_several_schedules_end_in_one_entry(void **state)
 {
     (void)state;
@@ -228,16 +229,18 @@ static void every_live_run_is_kept_and_the_last_of_the_others(void **state)
     fixture_slots(&f, 40);
     uint64_t first = fixture_take_many(&f, 40);
     assert_int_equal(count_kept(&f), 40);
-    for (uint64_t i = 0; i < 39; i++) { /* the newest first, but for the last of all */
+    for (uint64_t i = 0; i < 39; i++) { /* release from newest to oldest, but leave the very newest live */
         f.now_ms += 1;
         expect_code(fixture_release(&f, "job", first + 38 - i, RUN_FAILED), OUTCOME_DONE);
         assert_int_equal(f.outcome.run.token, first + 38 - i);
         size_t ended = i + 1 < LIMIT_RUNS_PER_SCHEDULE ? i + 1 : LIMIT_RUNS_PER_SCHEDULE - 1;
         assert_int_equal(count_kept(&f), 39 - i + ended);
     }
-    expect_code(fixture_release(&f, "job", first + 14, RUN_SUCCEEDED), OUTCOME_DONE); /* among the last 15 to end … */
+    /* This run is among the last 15 that ended, so it is kept. */
+    expect_code(fixture_release(&f, "job", first + 14, RUN_SUCCEEDED), OUTCOME_DONE);
     assert_true(f.outcome.repeated);
-    expect_code(fixture_release(&f, "job", first + 15, RUN_SUCCEEDED), OUTCOME_LOCK_LOST); /* … and not */
+    /* This run ended earlier, and has been evicted. */
+    expect_code(fixture_release(&f, "job", first + 15, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_false(f.outcome.has_run);
     expect_code(fixture_release(&f, "job", first + 39, RUN_FAILED), OUTCOME_DONE);
     assert_int_equal(count_kept(&f), LIMIT_RUNS_PER_SCHEDULE);
@@ -246,7 +249,8 @@ static void every_live_run_is_kept_and_the_last_of_the_others(void **state)
     fixture_close(&f);
 }
 
-/* In one millisecond the token decides, but never against the run that has ended just now: its release may be sent again. */
+/* Among runs that end in the same millisecond, the token decides which is evicted. The run that has just ended always
+ * stays, because its release may be repeated. */
 static void a_run_that_ends_is_kept_whatever_ended_with_it(void **state)
 {
     (void)state;
@@ -261,7 +265,7 @@ static void a_run_that_ends_is_kept_whatever_ended_with_it(void **state)
         expect_code(fixture_release(&f, "job", token, RUN_FAILED), OUTCOME_DONE);
         assert_true(f.outcome.repeated);
     }
-    (void)fixture_kept_run(&f, first + 39); /* the newest grant, for cool-downs are counted from it */
+    (void)fixture_kept_run(&f, first + 39); /* the newest grant stays, because cool-downs count from it */
     fixture_close(&f);
 }
 
@@ -306,7 +310,7 @@ static void live_occurrences_go_beyond_the_limit(void **state)
     for (int i = 0; i < 100; i++) {
         expect_code(fixture_try(&f, instant_name(name, i)), OUTCOME_LOCK_HELD);
     }
-    for (int i = 7; i < 70; i++) { /* one of the live ones counts as one of the 64 */
+    for (int i = 7; i < 70; i++) { /* the live occurrences together take one of the 64 places */
         (void)snprintf(name, sizeof name, "string-%d", i);
         expect_code(fixture_try(&f, name), OUTCOME_OCCURRENCE_DONE);
     }

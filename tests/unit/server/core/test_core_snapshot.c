@@ -1,4 +1,4 @@
-/* A snapshot stays what it was while the table goes on, also when another thread reads it. */
+/* A snapshot stays unchanged while the table changes, even when another thread reads it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -89,7 +89,7 @@ static void delete_policy(struct fixture *f, const char *id)
     lock_table_apply(f->table, &f->context, &command, &f->outcome);
 }
 
-/* The first `n` schedules: number i gets token i + 1. */
+/* Acquires the first `n` schedules. Schedule i gets token i + 1. */
 static void hold(struct fixture *f, struct ids *ids, int n)
 {
     name_all(ids);
@@ -135,7 +135,7 @@ static void an_image_does_not_see_what_comes_after(void **state)
         struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         change_all(&f, &ids, round);
         if (round % 4 == 3) {
-            f.now_ms += LIMIT_FORGET_MS + HOUR_MS; /* the held ones end, the idle ones are forgotten */
+            f.now_ms += LIMIT_FORGET_MS + HOUR_MS; /* held locks expire, and idle schedules are forgotten */
             begin(&f);
             f.now_ms += 1;
             begin(&f);
@@ -224,7 +224,8 @@ static void what_was_replaced_does_not_pile_up_over_snapshots_with_few_large_ent
     fixture_close(&f);
 }
 
-/* The second freeze ends before what the first one left is freed: both go together. */
+/* The second snapshot is released before the first one's old copies are freed. Later entries must free those of
+ * both. */
 static void what_two_snapshots_left_is_freed(void **state)
 {
     (void)state;

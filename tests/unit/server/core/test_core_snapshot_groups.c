@@ -1,5 +1,4 @@
-/* A snapshot of groups and freezes stays what it was while they change, also when another thread reads it. (To freeze
- * a table and to freeze a schedule are two things: the image, and what keeps locks from being granted.) */
+/* The groups and freezes in a snapshot stay unchanged while the table changes, even when another thread reads them. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -55,7 +54,7 @@ static void change_freeze(struct fixture *f, int number, int round)
     apply(f, &command);
 }
 
-/* Policies that name some of them, and grants that take their slots. */
+/* Sets policies that name some of the groups, and acquires slots in those groups. */
 static void change_schedules(struct fixture *f, int round)
 {
     for (int i = 0; i < GROUPS; i += 5) {
@@ -99,7 +98,7 @@ static void an_image_does_not_see_what_comes_after(void **state)
         struct digest128 before = lock_table_digest(f.table);
         struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         change_all(&f, round);
-        change_all(&f, round + 1); /* also what was made since the freeze */
+        change_all(&f, round + 1); /* also changes items that were created after the snapshot */
         lock_table_check(f.table);
         struct lock_table *copy = table_load(snapshot);
         struct digest128 loaded = lock_table_digest(copy);
@@ -148,7 +147,8 @@ static size_t graves(const struct table_graveyard *graveyard)
     return n;
 }
 
-/* What one freeze dooms is no more than there was, however often it changes; and it goes with the entries that follow. */
+/* A snapshot retains at most one old copy of each item, however often the item changes. The entries after its release
+ * free the copies. */
 static void what_was_replaced_does_not_pile_up(void **state)
 {
     (void)state;

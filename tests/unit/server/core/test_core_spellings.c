@@ -1,4 +1,4 @@
-/* ISO 8601 occurrences before, across and after the change to rules 4; and retries of an expanded @hour. */
+/* ISO 8601 occurrences before, across and after the upgrade to feature version 4; and retries of an expanded @hour. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,11 +23,11 @@ static void raise_rules(struct fixture *f, uint32_t version)
                 OUTCOME_DONE);
 }
 
-/* Under the rules of 0.3.0, with two slots and three attempts. */
+/* Opens a table at the feature version of 0.3.0, with two slots and three attempts. */
 static void open_old(struct fixture *f)
 {
     fixture_open(f);
-    f->wall_ahead_ms = 1900000000000; /* 2030: only past instants raise the floor */
+    f->wall_ahead_ms = 1900000000000; /* the year 2030, because only past instants raise the floor */
     raise_rules(f, RULES_VERSION_ENDLESS);
     struct policy policy = policy_default();
     policy.slots = 2;
@@ -35,7 +35,7 @@ static void open_old(struct fixture *f)
     expect_code(fixture_put(f, "job", policy), OUTCOME_DONE);
 }
 
-/* … in the table, and in one that is loaded from its image. */
+/* Expects `code` for each spelling of the instant, both in the table and in a copy loaded from its snapshot. */
 static void expect_in_every_spelling(struct fixture *f, enum outcome_code code)
 {
     static const char *const spellings[] = {RFC3339, BASIC, OFFSET, WEEK};
@@ -64,7 +64,7 @@ static void one_instant_runs_once(void **state)
     uint64_t token = fixture_run(&f, OFFSET, RUN_SUCCEEDED);
     expect_in_every_spelling(&f, OUTCOME_OCCURRENCE_DONE);
     assert_int_equal(f.outcome.run.token, token);
-    (void)fixture_run(&f, "2025-12-25T03:00:00", RUN_SUCCEEDED); /* no offset: a string */
+    (void)fixture_run(&f, "2025-12-25T03:00:00", RUN_SUCCEEDED); /* without an offset, this is not an instant */
     fixture_close(&f);
 }
 
@@ -128,7 +128,8 @@ static void two_spellings_run_across_the_change(void **state)
     fixture_close(&f);
 }
 
-/* Whichever of the two records has the success, and whichever of them is forgotten. */
+/* One instant has two records in different spellings. It must stay done whichever has the success, and whichever is
+ * evicted. */
 static void stored_spellings_stay_done_while_they_are_forgotten(void **state)
 {
     (void)state;

@@ -54,7 +54,7 @@ static void a_forced_trigger_passes_a_planned_pause(void **state)
     expect_code(fixture_apply(&f, &(struct command){COMMAND_PUT_FREEZE, .put_freeze = plan}), OUTCOME_DONE);
     const struct trigger_command forced = {slice_of("job"), slice_of("key"), .is_forced = true};
     (void)firing_name(&fixture_apply(&f, &(struct command){COMMAND_TRIGGER, .trigger = forced})->firing->record, name);
-    f.wall_is_agreed = false; /* so the plan does not become a freeze */
+    f.wall_is_agreed = false; /* so that the planned pause is not turned into a freeze */
     firings_at(&f, 10);
     expect_code(fixture_try(&f, "other"), OUTCOME_FROZEN);
     expect_code(fixture_try(&f, name), OUTCOME_DONE);
@@ -153,7 +153,7 @@ static void a_pause_skips_neither_a_trigger_nor_a_second_attempt(void **state)
     fixture_close(&f);
 
     open_waiting(0);
-    member_run(&f, "h1", RUN_FAILED); /* 30 s early */
+    member_run(&f, "h1", RUN_FAILED); /* 30 s before the firing */
     (void)fixture_put_freeze(&f, "job", HOUR_MS);
     assert_int_equal(tick_at("h1", 10), FIRING_OPEN);
     fixture_close(&f);

@@ -214,7 +214,7 @@ static void a_run_is_stuck_beyond_its_expected_duration(void **state)
     firings_at(&f, 0);
     uint64_t token = grant_for_an_hour(&f, "h1");
     entry_at(&f, 100);
-    expect_state(&f, "new"); /* nothing is expected yet */
+    expect_state(&f, "new"); /* the job has no expected duration yet */
     (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
     (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
     (void)grant_for_an_hour(&f, "h1");
@@ -307,7 +307,7 @@ static void a_job_has_no_host_two_minutes_after_the_last_one_left(void **state)
     fixture_close(&f);
 }
 
-/* ---- bad days ---- */
+/* ---- outages ---- */
 
 static void an_outage_makes_no_run_stuck(void **state)
 {
@@ -744,7 +744,7 @@ static void an_unlisted_declarer_without_an_agent_is_a_host(void **state)
     fixture_close(&f);
 }
 
-/* A member without an agent, and with a timetable whose next firing is given. */
+/* Declares a participant that has no agent, and whose next firing is at `next_s`. */
 static void join_until(struct fixture *f, const char *host, int64_t next_s)
 {
     struct command put = firings_put_command(f, host, (struct declaration){.definition = every(HOURLY)});

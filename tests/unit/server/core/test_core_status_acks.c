@@ -53,7 +53,7 @@ static void require_success_every_minute(struct fixture *f, const char *id)
     expect_code(fixture_put(f, id, policy), OUTCOME_DONE);
 }
 
-/* A member that is overdue after two minutes without a success. */
+/* Declares a participant that is overdue after two minutes without a success. */
 static void declare_watched(struct fixture *f, const char *host)
 {
     struct command command = firings_put_command(f, host,
@@ -64,7 +64,7 @@ static void declare_watched(struct fixture *f, const char *host)
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);
 }
 
-/* ---- a problem that ends between the two walks ---- */
+/* ---- a problem that ends between the two walks (passes) of a status read ---- */
 
 static void expect_still_acknowledged(struct fixture *f, enum job_cause_kind kind)
 {
@@ -170,7 +170,7 @@ static void an_ack_that_is_deleted_during_a_read_is_not_shown(void **state)
     fixture_close(&f);
 }
 
-/* ---- what is a cause ---- */
+/* ---- which problems count as causes ---- */
 
 static void an_ack_of_a_failure_does_not_cover_an_overdue_policy(void **state)
 {
@@ -413,7 +413,7 @@ static void a_new_failure_ends_an_ack_even_after_its_run_is_forgotten(void **sta
 
 /* ---- limits ---- */
 
-/* Without the fixture's checks, which would take too long for so many hosts. */
+/* Skips the fixture's checks, which are too slow for so many hosts. */
 static void add_down_host(struct fixture *f, unsigned number)
 {
     char host[16] = "";
@@ -437,7 +437,7 @@ static void no_ack_holds_with_more_causes_than_fit(void **state)
     struct fixture f = {0};
     open_with_agents(&f);
     for (unsigned n_hosts = 1; n_hosts <= LIMIT_ACK_CAUSES + 1; n_hosts++) {
-        unsigned n_causes = n_hosts + 1; /* no_host itself is one */
+        unsigned n_causes = n_hosts + 1; /* no_host is a cause too */
         add_down_host(&f, n_hosts);
         if (n_causes >= LIMIT_ACK_CAUSES) {
             f.now_ms += STATUS_NO_HOST_MS;

@@ -220,7 +220,7 @@ static void a_retry_does_not_take_the_place_of_an_earlier_retry(void **state)
 
 /* ---- notes ---- */
 
-/* The digit 0 reports no definition. */
+/* The host reports a job definition whose hash repeats `digit`. The digit 0 stands for no definition. */
 static void report_definition(struct fixture *f, const char *host, char digit)
 {
     char digits[DEFINITION_DIGITS + 1] = "";

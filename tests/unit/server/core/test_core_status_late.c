@@ -16,7 +16,7 @@ struct declared {
     struct constraints constraints;
 };
 
-/* By an agent, with two attempts that are 10 s apart. */
+/* Declares the job through an agent, with two attempts that are 10 s apart. */
 static void declare_with(struct fixture *f, struct declared given)
 {
     char jobs[32] = "";
@@ -158,7 +158,7 @@ static void join_expecting(struct fixture *f, const char *host, uint64_t every_m
                member_id(host, ""), host, {.expected_every_ms = every_ms}, {.job = slice_of("job"), .parallel = 1}});
 }
 
-/* The host h2 is overdue from 30 s on, and h1 from that long after -30 s. */
+/* Opens a job with two hosts. h2 is overdue from 30 s on, and h1 from `every_ms` after the start at -30 s. */
 static void open_expecting(struct fixture *f, uint64_t every_ms)
 {
     firings_open(f);

@@ -1,4 +1,4 @@
-/* What the report at the end of its state says about a notifier. */
+/* Notifier faults, which are derived from the report at the end of a notifier's stored state. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -33,7 +33,7 @@ static void put_state(struct fixture *f, uint64_t token, const char *text)
     expect_code(fixture_apply(f, &(struct command){COMMAND_PUT_NOTIFIER, .put_notifier = command}), OUTCOME_DONE);
 }
 
-/* On h1. Returns its token. */
+/* Starts a notifier on h1, and returns the fencing token of its lock. */
 static uint64_t start_notifier(struct fixture *f)
 {
     put_state(f, 0, NULL);

@@ -32,7 +32,7 @@ static struct status_time now_of(const struct fixture *f)
     return (struct status_time){.now_ms = f->now_ms, .wall_ms = firings_wall_ms(f)};
 }
 
-/* The state with which the scan selects the job. */
+/* Returns the job's state according to the scan that lists jobs. */
 static unsigned listed_state(struct fixture *f, struct status_scan scan)
 {
     struct status_scan count = scan;
@@ -97,7 +97,7 @@ static void count_host(void *arg, struct slice host, const struct firing_view *f
     ++*(size_t *)arg;
 }
 
-/* False: there are no more. */
+/* Reads the next round. Returns false if there is none. */
 static bool next_round(struct lock_table *table, struct round_reader *reader)
 {
     size_t n_hosts = 0;
@@ -145,7 +145,7 @@ static void check_rounds(struct lock_table *table)
     }
 }
 
-/* Returns its state. */
+/* Checks that all views of the job agree, and returns the job's state. */
 static unsigned check_job(struct traffic *t, const char *id)
 {
     const struct slice prefixes[] = {slice_of("a"), slice_of("n")};

@@ -1,4 +1,5 @@
-/* What new grants are held to by a policy: TTL rule, attempts, cool-down; and what is remembered beside it. */
+/* How a policy restricts new grants (TTL, attempts, cool-down), and the history that a schedule keeps beside its
+ * policy. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -38,9 +39,9 @@ static void the_ttl_rule_is_the_policys(void **state)
     struct policy policy = policy_full();
     policy.min_hold_ms = 0;
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
-    expect_ttl(&f, (struct ask){0}, 3000); /* estimate and margin of the policy */
+    expect_ttl(&f, (struct ask){0}, 3000); /* the policy's estimate plus its margin */
     expect_ttl(&f, (struct ask){.ttl_ms = 3000}, 3000);
-    expect_ttl(&f, (struct ask){.estimate_ms = 999}, 3000); /* the larger estimate counts … */
+    expect_ttl(&f, (struct ask){.estimate_ms = 999}, 3000); /* the larger of the two estimates counts */
     expect_ttl(&f, (struct ask){.estimate_ms = 1001}, 3001);
     expect_ttl(&f, (struct ask){.ttl_ms = HOUR_MS}, HOUR_MS);
     expect_ttl_refused(&f, (struct ask){.ttl_ms = 2999}, OUTCOME_TTL_TOO_SHORT, 1000);
@@ -94,7 +95,7 @@ static void an_occurrence_may_be_tried_as_often_as_the_policy_says(void **state)
     policy.max_attempts = 3;
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
     (void)fixture_run(&f, "x", RUN_FAILED);
-    (void)fixture_run(&f, "x", RUN_ABANDONED); /* doesn't count */
+    (void)fixture_run(&f, "x", RUN_ABANDONED); /* an abandoned run uses no attempt */
     (void)fixture_expire(&f, "x");
     assert_int_equal(f.outcome.grant.attempt, 2);
     uint64_t token = fixture_run(&f, "x", RUN_FAILED);
@@ -202,7 +203,8 @@ static void slots_cool_down_together(void **state)
     uint64_t newest = fixture_take(&f, "newest");
     uint64_t granted_ms = f.now_ms;
     expect_code(fixture_release(&f, "job", newest, RUN_SUCCEEDED), OUTCOME_DONE);
-    for (uint64_t token = first; token < newest; token++) { /* the newest grant ended first, and counts all the same */
+    /* The newest grant ended first, but the cool-down still counts from it. */
+    for (uint64_t token = first; token < newest; token++) {
         f.now_ms += 1;
         expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
     }
@@ -213,7 +215,7 @@ static void slots_cool_down_together(void **state)
     fixture_close(&f);
 }
 
-/* ---- what is remembered beside the policy ---- */
+/* ---- the schedule's history ---- */
 
 static struct policy_view view_of(struct fixture *f)
 {
@@ -233,11 +235,13 @@ static void the_last_success_is_remembered(void **state)
     uint64_t late = fixture_expire(&f, "c");
     expect_code(fixture_release(&f, "job", late, RUN_FAILED), OUTCOME_LOCK_LOST);
     assert_false(view_of(&f).has_success);
-    expect_code(fixture_release(&f, "job", late, RUN_SUCCEEDED), OUTCOME_LOCK_LOST); /* late, but a success */
+    /* A late success counts as a success. */
+    expect_code(fixture_release(&f, "job", late, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_true(view_of(&f).has_success);
     assert_int_equal(view_of(&f).last_success_wall_ms, f.context.wall_ms);
     f.now_ms += 5000;
-    expect_code(fixture_release(&f, "job", late, RUN_SUCCEEDED), OUTCOME_LOCK_LOST); /* once more: that is no other */
+    /* Repeating it does not count as a new success. */
+    expect_code(fixture_release(&f, "job", late, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_int_equal(view_of(&f).last_success_wall_ms, f.context.wall_ms - 5000);
     (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
     int64_t wall_ms = f.context.wall_ms;

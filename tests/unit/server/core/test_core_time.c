@@ -1,4 +1,4 @@
-/* Cluster time: when locks end, when schedules are forgotten, and what the clock may not do. */
+/* Cluster time: when locks expire, when schedules are forgotten, and clocks that go back or overflow. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -55,7 +55,7 @@ static void time_never_goes_back(void **state)
     fixture_open(&f);
     f.now_ms = 100000;
     (void)fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
-    f.now_ms = 5; /* a new leader that knows less */
+    f.now_ms = 5; /* a new leader whose cluster time is behind */
     fixture_tick(&f);
     assert_int_equal(fixture_count(&f).now_ms, 100000);
     const struct outcome *outcome = fixture_acquire(&f, (struct ask){.ttl_ms = MINUTE_MS});
@@ -116,7 +116,7 @@ static void the_end_of_time_does_not_wrap(void **state)
     fixture_close(&f);
 }
 
-/* Many locks whose deadlines are met in another order than they were granted in, some at once. */
+/* The deadlines are in a different order than the grants, and some are equal. */
 static void locks_end_in_the_order_of_their_deadlines(void **state)
 {
     (void)state;
@@ -138,7 +138,7 @@ static void locks_end_in_the_order_of_their_deadlines(void **state)
     fixture_close(&f);
 }
 
-/* Nothing that can be asked for shows this order yet; events will. So the heap itself is looked at. */
+/* The test inspects the deadline heap directly. */
 static void of_equal_deadlines_the_older_grant_goes_first(void **state)
 {
     (void)state;
@@ -148,7 +148,8 @@ static void of_equal_deadlines_the_older_grant_goes_first(void **state)
     for (uint64_t i = 0; i < 8; i++) {
         assert_int_equal(fixture_grant(&f, (struct ask){.id = ids[i], .ttl_ms = MINUTE_MS}), i + 1);
     }
-    expect_code(fixture_renew(&f, ids[3], 4, 2 * MINUTE_MS), OUTCOME_DONE); /* out of its place, and back */
+    /* Move one deadline away and back. */
+    expect_code(fixture_renew(&f, ids[3], 4, 2 * MINUTE_MS), OUTCOME_DONE);
     expect_code(fixture_renew(&f, ids[3], 4, MINUTE_MS), OUTCOME_DONE);
     for (uint64_t i = 0; i < 8; i++) {
         assert_int_equal(heap_due(f.table, 0).token, i + 1);
@@ -157,7 +158,7 @@ static void of_equal_deadlines_the_older_grant_goes_first(void **state)
     fixture_close(&f);
 }
 
-/* Two a millisecond from the first deadline on, and the same again when they are forgotten. */
+/* Two locks expire in each of 20 milliseconds. The second round checks the same for forgetting their schedules. */
 static void what_is_over_is_counted_in_portions(void **state)
 {
     (void)state;
@@ -222,7 +223,7 @@ static void a_schedule_is_forgotten_forty_days_after_its_last_run(void **state)
     assert_int_equal(lock_table_next_deadline(f.table), UINT64_MAX);
     expect_code(fixture_release(&f, "job", token, RUN_FAILED), OUTCOME_LOCK_LOST);
     uint64_t again = fixture_grant(&f, (struct ask){.occurrence = "x", .ttl_ms = MINUTE_MS});
-    assert_true(again > token); /* tokens aren't forgotten */
+    assert_true(again > token); /* the token counter survives the schedule */
     fixture_close(&f);
 }
 
@@ -239,7 +240,7 @@ static void the_end_of_the_next_lock_is_told_apart_from_forgetting(void **state)
     (void)fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
     assert_int_equal(lock_table_next_lock_deadline(f.table), f.now_ms + MINUTE_MS);
     assert_int_equal(lock_table_next_deadline(f.table), f.now_ms + MINUTE_MS);
-    f.now_ms = forget_ms - 1000; /* it ends, is granted again, and now "job" goes first */
+    f.now_ms = forget_ms - 1000; /* "other" expires and is granted again, with a deadline after "job" is forgotten */
     fixture_tick(&f);
     uint64_t token = fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
     assert_int_equal(lock_table_next_deadline(f.table), forget_ms);
@@ -250,8 +251,8 @@ static void the_end_of_the_next_lock_is_told_apart_from_forgetting(void **state)
     fixture_close(&f);
 }
 
-/* The order of forgetting keeps the low bits of the instants only: those that wait may lie on both sides of where they
- * begin again. */
+/* The index of schedules to forget stores only the low bits of each time. The test puts times on both sides of the
+ * point where those bits wrap around. */
 static void schedules_are_forgotten_in_order_wherever_the_clock_stands(void **state)
 {
     (void)state;
@@ -316,7 +317,7 @@ static void a_held_schedule_is_never_forgotten(void **state)
         expect_code(fixture_renew(&f, "job", token, 0), OUTCOME_DONE);
     }
     expect_code(fixture_acquire(&f, (struct ask){.occurrence = "x", .ttl_ms = MINUTE_MS}), OUTCOME_OCCURRENCE_DONE);
-    f.now_ms += LIMIT_TTL_MS + 123; /* it ends late, and its forty days count from there */
+    f.now_ms += LIMIT_TTL_MS + 123; /* the lock expires late, and the forty days count from then */
     fixture_tick(&f);
     assert_int_equal(lock_table_next_deadline(f.table), f.now_ms + LIMIT_FORGET_MS);
     fixture_close(&f);

@@ -126,7 +126,7 @@ static void naming_needs_a_timetable_and_current_facts(void **state)
     expect_code(firings_put(&f, "h1", every_s(3600)), OUTCOME_DONE);
     expect_code(fixture_apply(&f, &stale), OUTCOME_NOT_READY);
     expect_code(firings_acquire(&f, (struct firing_ask){.wants_firing = true}),
-                OUTCOME_OUTSIDE_WINDOW); /* long before the change */
+                OUTCOME_OUTSIDE_WINDOW); /* the hourly firing was long before the timetable changed */
     fixture_close(&f);
 }
 

@@ -16,7 +16,7 @@ static void lose_agreement_a_day_behind(struct fixture *f)
     f->wall_is_agreed = false;
 }
 
-/* The mark would hide the failure, and the record would be evicted by those that are really ahead. */
+/* A wrong is_ahead mark would hide the failure, and let records that really are ahead evict this one. */
 static void a_due_firing_is_not_marked_ahead(void **state)
 {
     (void)state;
@@ -59,7 +59,8 @@ static void the_next_firing_of_a_rare_job_is_ahead(void **state)
     fixture_close(&f);
 }
 
-/* A future instant is forgotten without raising the floor. */
+/* Evicting a future instant does not raise the floor, so a due firing that was taken for a future one could run
+ * twice. */
 static void a_forgotten_firing_does_not_run_again(void **state)
 {
     (void)state;

@@ -157,7 +157,7 @@ static void the_upgrade_fixes_the_end_that_is_shown_at_that_time(void **state)
     assert_int_equal(fixture_count(f).drains, 1);
 }
 
-/* Ends the restore's own pause too. */
+/* Restores the table after `ms` of wall-clock time, and lifts the pause that the restore sets. */
 static void restore_after(struct fixture *f, uint64_t ms)
 {
     f->wall_ahead_ms += (int64_t)ms;
@@ -242,7 +242,7 @@ static void the_end_is_saved_hashed_and_checked_on_loading(void **state)
     struct freeze_image image = {slice_of("job"),     slice_of("ops"), slice_of("why"), HOUR_MS,
                                  f->now_ms + HOUR_MS, BASE_WALL_MS,    BASE_WALL_MS};
     struct lock_table *other = table_copy(f->table);
-    assert_int_equal(lock_table_load_freeze(other, &image), ERROR_CORRUPT); /* it is over */
+    assert_int_equal(lock_table_load_freeze(other, &image), ERROR_CORRUPT); /* the freeze has already ended */
     image.end_wall_ms++;
     assert_int_equal(lock_table_load_freeze(other, &image), ERROR_NONE);
     image.end_wall_ms++;

@@ -11,7 +11,7 @@
 #include "core/rounds.h"
 #include "traffic.h"
 
-const char *const traffic_jobs[TRAFFIC_JOBS] = {"job", "next", "job@h0"}; /* the last looks like a member */
+const char *const traffic_jobs[TRAFFIC_JOBS] = {"job", "next", "job@h0"}; /* the last id looks like a participant's */
 static const char *const hosts[TRAFFIC_HOSTS] = {"h0", "h1", "h2", "h3", "h4"};
 
 uint32_t traffic_below(struct traffic *t, uint32_t n)
@@ -127,7 +127,7 @@ static void beat(struct traffic *t)
     apply(t, (struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = heartbeat});
 }
 
-/* Mostly the current firing. */
+/* Draws the occurrence of an acquire, which is usually the current firing. */
 static void draw_occurrence(struct traffic *t, struct acquire_command *acquire, char name[FIRING_NAME_BYTES])
 {
     struct timetable_plan plan;
@@ -307,11 +307,11 @@ static void purge(struct traffic *t)
     apply(t, (struct command){.kind = COMMAND_PURGE_SCHEDULE, .purge_schedule = {job_or_member(t)}});
 }
 
-/* ---- the choice ---- */
+/* ---- choosing the next action ---- */
 
 static const struct action {
     void (*perform)(struct traffic *t);
-    uint32_t weight; /* of 8 */
+    uint32_t weight; /* out of 8 */
 } actions[] = {{tick, 8},    {declare, 4},       {withdraw, 1},      {beat, 6},      {acquire, 8},
                {release, 6}, {run, 8},           {fail_to_start, 6}, {pass_time, 2}, {time_out, 3},
                {outage, 1},  {put_timetable, 1}, {put_policy, 1},    {freeze, 1},    {drain, 1},

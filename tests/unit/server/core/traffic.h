@@ -16,10 +16,10 @@ struct traffic {
     uint32_t omitted; /* one bit for each action */
     uint32_t n_jobs;
     uint32_t n_hosts;
-    uint32_t member_share; /* of 4 */
+    uint32_t member_share; /* how many actions out of 4 are about a participant */
     uint32_t rarity;       /* one in so many choices is unusual */
     bool halts;
-    /* Whom the current action is about. */
+    /* The job and host of the current action. */
     const char *job;
     const char *host;
     bool is_member;
