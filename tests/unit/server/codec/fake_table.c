@@ -193,7 +193,7 @@ enum error lock_table_load_group(struct lock_table *table, const struct group_im
     return table->answer;
 }
 
-/* Fleet items go through real tables, in test_fleet.c. */
+/* The fake has no fleet items. test_fleet.c tests them with real tables. */
 uint64_t lock_table_snapshot_fleet_items(const struct lock_table_snapshot *snapshot)
 {
     (void)snapshot;

@@ -1,5 +1,5 @@
-/* fake_table: a lock table in place of core's, for tests of the snapshots' codec alone: it gives images out, of every shape
- * that a schedule may have, and takes them back, however little sense they make. */
+/* fake_table: a stand-in for the core's lock table, so that the snapshot codec can be tested alone. It hands out the
+ * images that a test provides, and loads images without validating them. */
 #ifndef BATON_TESTS_CODEC_FAKE_TABLE_H
 #define BATON_TESTS_CODEC_FAKE_TABLE_H
 
@@ -20,25 +20,25 @@ struct lock_table_snapshot {
 };
 
 struct lock_table {
-    const struct lock_table_snapshot *expected; /* NULL: anything is taken */
+    const struct lock_table_snapshot *expected; /* loaded images must equal these; NULL: accept any */
     uint64_t tables;
     uint64_t groups;
     uint64_t freezes;
-    uint64_t taken;        /* schedules */
-    enum error answer;     /* to the next group, freeze or schedule */
-    enum error end_answer; /* after all of them */
-    size_t touched;        /* so that every byte is read */
+    uint64_t taken;        /* the number of schedules loaded */
+    enum error answer;     /* returned by each load of a group, freeze or schedule */
+    enum error end_answer; /* returned by lock_table_load_end */
+    size_t touched;        /* sums the bytes of loaded strings, so that a sanitizer checks each */
 };
 
 /* ---- images, in `arena` ---- */
 
-/* Two schedules for the golden file: one with nothing optional in it, one with everything. */
+/* Two schedules for the golden file: one without any optional field, and one with all of them. */
 const struct schedule_image *image_two_schedules(struct arena *arena);
-/* … and two groups, two freezes, and a schedule with all that rules 2 added. */
+/* Two groups, two freezes, and a schedule with every field that feature version 2 added. */
 const struct group_image *image_two_groups(struct arena *arena);
 const struct freeze_image *image_two_freezes(struct arena *arena);
 const struct schedule_image *image_schedule_in_group(struct arena *arena);
-/* Everything that a schedule of so many slots may have, as long as it may be. */
+/* Builds the largest image that a schedule with this number of slots can have. */
 void image_longest_schedule(struct arena *arena, uint32_t slots, struct schedule_image *schedule);
 
 #endif

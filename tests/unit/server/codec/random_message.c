@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 
-/* How often a value is drawn to find one that keeps its rule. */
+/* The maximum number of draws to find a value that satisfies its field's rule. */
 #define DRAWS_MAX 1000
 
 static bool chance(struct message_source *source, unsigned in, unsigned of)
@@ -10,7 +10,7 @@ static bool chance(struct message_source *source, unsigned in, unsigned of)
     return sample_below(&source->random, of) < in;
 }
 
-/* One of the bounds, or a neighbor of it. */
+/* Returns one of the bounds, plus -1, 0 or 1. */
 static int64_t near_one_of(struct message_source *source, const int64_t *bounds, size_t n)
 {
     uint64_t bound = (uint64_t)bounds[sample_below(&source->random, n)];

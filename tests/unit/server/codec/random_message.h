@@ -1,5 +1,5 @@
-/* random_message: protobuf-c messages with random fields, built from a layout. Most values keep the rule of their row, so that many
- * messages are valid. */
+/* random_message: protobuf-c messages with random fields, built from a layout. Most values satisfy their field's rule
+ * in the layout, so that many messages are valid. */
 #ifndef BATON_TESTS_CODEC_RANDOM_MESSAGE_H
 #define BATON_TESTS_CODEC_RANDOM_MESSAGE_H
 
@@ -9,8 +9,9 @@
 struct message_source {
     struct sample_random random;
     struct arena arena;       /* holds the messages */
-    unsigned present_percent; /* of the optional fields */
-    unsigned fault_permille;  /* of the values ignore their rule; a tenth as many messages get an unknown field */
+    unsigned present_percent; /* the chance that an optional field is present */
+    /* The chance that a value ignores its rule. A message gets an unknown field with a tenth of this chance. */
+    unsigned fault_permille;
 };
 
 void *random_message(struct message_source *source, const struct layout *layout);

@@ -269,7 +269,7 @@ static const struct run_view *fixed_runs(struct arena *arena)
     return runs;
 }
 
-/* What policies and revoking added. */
+/* The sample outcomes of policy commands and revocations. */
 static void fixed_outcomes_of_policies(struct arena *arena, struct frame_operation_result *results)
 {
     for (size_t i = 0; i < 4; i++) {
@@ -321,7 +321,7 @@ static void fixed_outcomes(struct arena *arena, struct frame_outcomes *outcomes)
     sample_fill(outcomes->run_id, 16, 0x30);
 }
 
-/* Results that share holders with one before them, and runs with what a revocation did to them. */
+/* Sample results that share their holders with an earlier result, and revoked runs with their is_newly_* flags. */
 static void fixed_outcomes_shared(struct arena *arena, struct frame_outcomes *outcomes)
 {
     const size_t n = 5;

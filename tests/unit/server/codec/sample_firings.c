@@ -1,4 +1,4 @@
-/* The fixed values of timetables and firings. No two fields of a value are equal, so that a swap shows. */
+/* Fixed samples of timetables and firings. The fields of a sample all differ, so that tests detect swapped fields. */
 #include "sample.h"
 
 #define AT_S 1803870000
@@ -21,7 +21,7 @@ static struct run_report fixed_report(void)
                                .failure = FIRING_REASON_MAX_RUNTIME};
 }
 
-/* A failure with everything, a range, and a trigger. */
+/* Returns one of three ledger records: a failure with every field set, a range, or a trigger. */
 static struct firing_image fixed_firing(size_t which)
 {
     const struct firing_image firings[] = {

@@ -1,4 +1,4 @@
-/* The fixed values of what rules 2 and protocol 2 added: groups, freezes, batches of renewals, waiting. */
+/* Fixed samples of what feature version 2 and protocol 2 added: groups, freezes, batches of renewals, waiting. */
 #include <string.h>
 
 #include "base/limits.h"
@@ -30,7 +30,7 @@ static struct command fixed_put_freeze(void)
                                            .ttl_ms = 3600000}};
 }
 
-/* A policy that needs rules 2 because of one of its fields alone. */
+/* Sets a policy in which only one field needs feature version 2: the group, or else expected_every_ms. */
 static struct command fixed_put_alone(bool in_group)
 {
     struct policy policy = policy_in_group();
@@ -103,7 +103,7 @@ static const struct grant_view *fixed_holder(struct arena *arena)
     return holder;
 }
 
-/* Everything that a renewal may be answered. */
+/* The outcome of a batch, with each kind of result that a renewal can get. */
 static struct outcome fixed_results(struct arena *arena)
 {
     const size_t n = 5;

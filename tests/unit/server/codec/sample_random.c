@@ -9,7 +9,7 @@
 #include "core/model/feature_version.h"
 #include "sample.h"
 
-/* ---- chance ---- */
+/* ---- random values ---- */
 
 uint64_t sample_next(struct sample_random *random)
 {
@@ -30,7 +30,7 @@ static bool sample_coin(struct sample_random *random)
     return sample_below(random, 2) == 1;
 }
 
-/* Numbers of every length, not mostly long ones. */
+/* Returns a number with a random bit length. Uniform 64-bit numbers would nearly all be long. */
 static uint64_t sample_number(struct sample_random *random)
 {
     return sample_next(random) >> sample_below(random, 64);
@@ -69,7 +69,7 @@ static struct slice sample_metadata(struct sample_random *random, struct arena *
     return (struct slice){.base = base, .len = metadata.len + 1};
 }
 
-/* Every one that is allowed, and none too. */
+/* Returns a valid free text: absent, empty, multi-byte UTF-8, or random ASCII. */
 static struct slice sample_sentence(struct sample_random *random, struct arena *arena)
 {
     switch (sample_below(random, 4)) {
@@ -112,8 +112,7 @@ static void sample_renew(struct sample_random *random, struct arena *arena, stru
     renew->ttl_ms = renew->has_ttl ? 1 + sample_number(random) % LIMIT_NUMBER_MAX : 0;
 }
 
-/* No schedule and token twice: the token says which of them it is. */
-/* Of a third of them; a batch's renewals have none of their own. */
+/* Returns a holder one time in three, and otherwise an absent slice. */
 static struct slice sample_bound_holder(struct sample_random *random, struct arena *arena)
 {
     return sample_below(random, 3) == 0 ? sample_printable(random, arena, LIMIT_NAME_BYTES) : (struct slice){0};
@@ -140,7 +139,7 @@ static struct slice sample_scope(struct sample_random *random, struct arena *are
 {
     struct slice scope = sample_name(random, arena);
     if (sample_coin(random)) {
-        ((uint8_t *)scope.base)[scope.len - 1] = '*'; /* alone, when it is a single byte */
+        ((uint8_t *)scope.base)[scope.len - 1] = '*'; /* a scope of one byte becomes just "*" */
     }
     return scope;
 }
@@ -345,7 +344,7 @@ static void sample_outcome_lists(struct sample_random *random, struct arena *are
     }
 }
 
-/* A group or a freeze, where the code needs one and sometimes elsewhere. */
+/* Adds a group or a freeze to the outcome: always if its code requires one, and sometimes otherwise. */
 static void sample_terms(struct sample_random *random, struct arena *arena, struct outcome *outcome)
 {
     outcome->has_group = outcome->code == OUTCOME_GROUP_FULL || outcome->code == OUTCOME_UNKNOWN_GROUP ||
@@ -372,7 +371,7 @@ static void sample_terms(struct sample_random *random, struct arena *arena, stru
     }
 }
 
-/* What one renewal may be answered, with everything that it may have. */
+/* Draws the result of one renewal in a batch, with any of its optional parts. */
 static void sample_result(struct sample_random *random, struct arena *arena, struct outcome *result)
 {
     const enum outcome_code codes[] = {OUTCOME_DONE, OUTCOME_LOCK_LOST, OUTCOME_TTL_TOO_SHORT, OUTCOME_TTL_TOO_LONG};

@@ -1,4 +1,4 @@
-/* Backups: the file's bytes, and that nothing but all of them is taken. */
+/* Backup files: their golden bytes, and the refusal of a truncated, altered or extended file. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -39,7 +39,7 @@ static void apply(struct lock_table *table, uint64_t index, const struct command
     assert_int_equal(outcome.code, OUTCOME_DONE);
 }
 
-/* A chunk each of the numbers, a group, a freeze and two schedules. */
+/* Builds a table that encodes to four chunks: its counters, a group, a freeze, and two schedules. */
 static struct lock_table *make_table(void)
 {
     struct lock_table *table = lock_table_open();
@@ -99,7 +99,7 @@ static int teardown(void **state)
     return 0;
 }
 
-/* What comes out; `text` says at which offset. */
+/* Reads the backup into a scratch table. On an error, `text` names the offset. */
 static enum error try_read(struct file *file, struct backup_info *info, struct error_text *text)
 {
     struct lock_table *table = lock_table_open();
@@ -157,7 +157,7 @@ static void every_truncation_is_refused_where_it_is(void **state)
     assert_int_equal(try_read(file, &info, &text), ERROR_NONE);
 }
 
-/* The offset is that of the part that the byte stands in: the head, a record, or its payload. */
+/* The error must name the offset of the part that contains the flipped byte: the head, a record, or its payload. */
 static void every_flipped_byte_is_refused_near_its_place(void **state)
 {
     struct file *file = *state;

@@ -1,4 +1,4 @@
-/* Batches of renewals, and what they are answered: up to their bounds, and nothing beyond. */
+/* Batches of renewals and their results: the codec accepts them up to their limits, and refuses anything beyond. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 
 /* ---- commands ---- */
 
-/* `n` renewals of one schedule, each of a token of its own. */
+/* Returns `n` renewals of one schedule, each with a different token. */
 static struct renew_command *renewals_of(struct fixture *f, size_t n)
 {
     struct renew_command *renewals = arena_alloc(&f->sample_arena, n * sizeof *renewals);
@@ -38,7 +38,7 @@ static void a_batch_has_one_to_a_thousand_renewals(void **state)
     assert_false(batch_is_taken(f, renewals, 0));
 }
 
-/* Wherever the two stand. */
+/* Tries the duplicate at many pairs of positions in the batch. */
 static void a_schedule_and_token_may_stand_there_once(void **state)
 {
     struct fixture *f = *state;
@@ -79,7 +79,8 @@ static void each_renewal_keeps_to_its_rules(void **state)
 
 /* ---- hostile commands ---- */
 
-/* A batch of `n` times the renewal in `bytes`, whose sixth byte is its token. */
+/* Decodes a batch of `n` copies of the renewal in `bytes`. If `len` is 8, each copy gets a different token in its last
+ * two bytes. */
 static bool decode_batch(struct fixture *f, size_t n, const char *bytes, size_t len)
 {
     struct buffer batch;
@@ -126,7 +127,7 @@ static bool decode_batch(struct fixture *f, size_t n, const char *bytes, size_t 
 static void hostile_batches_are_refused(void **state)
 {
     struct fixture *f = *state;
-    const char numbered[] = "\x0a\6\x0a\1s\x10\x80\0"; /* gets a token of its own each time */
+    const char numbered[] = "\x0a\6\x0a\1s\x10\x80\0"; /* decode_batch gives each copy a different token */
     assert_true(DECODE_BATCH(f, 1, numbered));
     assert_int_equal(f->frame.operations.operations[0].command.kind, COMMAND_RENEW_BATCH);
     assert_true(DECODE_BATCH(f, LIMIT_RENEWALS, numbered));
@@ -142,7 +143,7 @@ static void hostile_batches_are_refused(void **state)
     assert_false(DECODE_BATCH(f, 1, "\x0a\5\x0a\1/\x10\1"));
     assert_false(DECODE_BATCH(f, 1, "\x0a\7\x0a\1s\x10\1\x18\0"));
     assert_false(DECODE_BATCH(f, 1, "\x0a\7\x0a\1s\x10\1\x20\1")); /* a field that isn't known */
-    assert_false(DECODE_BATCH(f, 1, "\x0a\5\x0a\1s\x10\1\x10\1")); /* beside the renewals */
+    assert_false(DECODE_BATCH(f, 1, "\x0a\5\x0a\1s\x10\1\x10\1")); /* an unknown field in the batch itself */
 }
 
 /* ---- results ---- */
@@ -168,7 +169,7 @@ static void an_outcome_has_no_more_results_than_a_batch_has_renewals(void **stat
     assert_false(fixture_outcome_is_sent(&outcome));
 }
 
-/* What crosses as a result is what a renewal alone may be answered. */
+/* A result in a batch may have only the parts that the outcome of a single renewal can have. */
 static void a_result_has_only_what_a_renewal_is_answered(void **state)
 {
     struct fixture *f = *state;
@@ -215,10 +216,10 @@ static void a_result_has_only_what_a_renewal_is_answered(void **state)
             result->has_policy = true;
             break;
         case 10:
-            result->code = OUTCOME_INVALID_FIELD; /* which one? */
+            result->code = OUTCOME_INVALID_FIELD; /* without the field's name */
             break;
         case 11:
-            result->code = OUTCOME_GROUP_FULL; /* which one? */
+            result->code = OUTCOME_GROUP_FULL; /* without the group */
             break;
         default:
             result->grant.holder = slice_of("");
@@ -269,7 +270,7 @@ static struct outcome longest_result(struct fixture *f)
     };
 }
 
-/* More than any renewal is answered, a thousand times. */
+/* A full batch in which every result is longer than any real one. */
 static void the_longest_outcome_of_a_batch_fits_a_frame(void **state)
 {
     struct fixture *f = *state;
@@ -286,11 +287,11 @@ static void the_longest_outcome_of_a_batch_fits_a_frame(void **state)
     assert_frame_equal(&frame, &f->frame);
     assert_true(f->body.len <= frame_operation_result_size(&result));
     assert_uint_in_range(frame_operation_result_size(&result), LIMIT_FRAME_OUTCOMES_BYTES / 2,
-                         LIMIT_FRAME_OUTCOMES_BYTES - 64); /* and its head */
+                         LIMIT_FRAME_OUTCOMES_BYTES - 64); /* leaves room for the frame's own fields */
 }
 
-/* The shortest ones take most memory for their bytes. As many batches of them as a sender puts into a frame come back within
- * what a receiver allows, and stay far below what it ever does. */
+/* The shortest results need the most memory for each encoded byte. A frame that is full of them must decode within the
+ * receiver's limit, and use less than half of LIMIT_FRAME_DECODED_BYTES. */
 static void a_frame_of_the_shortest_results_fits_its_memory(void **state)
 {
     struct fixture *f = *state;
@@ -324,29 +325,29 @@ static void a_frame_of_the_shortest_results_fits_its_memory(void **state)
 static void hostile_results_are_refused(void **state)
 {
     struct fixture *f = *state;
-    assert_true(DECODE(f, "\x08\1\x82\1\2\x08\x0e\x82\1\2\x08\x0e")); /* lost, lost */
+    assert_true(DECODE(f, "\x08\1\x82\1\2\x08\x0e\x82\1\2\x08\x0e")); /* two results, both lock_lost */
     assert_int_equal(f->frame.outcomes.results[0].outcome.n_results, 2);
     assert_int_equal(f->frame.outcomes.results[0].outcome.results[1].code, OUTCOME_LOCK_LOST);
-    assert_false(DECODE(f, "\x08\x0e\x82\1\2\x08\x0e")); /* of a refusal */
+    assert_false(DECODE(f, "\x08\x0e\x82\1\2\x08\x0e")); /* results in a refusal */
     assert_false(DECODE(f, "\x08\1\x82\1\0"));           /* no code */
     assert_false(DECODE(f, "\x08\1\x82\1\2\x08\x42"));   /* a code that isn't known */
-    assert_false(DECODE(f, "\x08\1\x82\1\2\x08\x0a"));   /* held by nobody */
-    assert_false(DECODE(f, "\x08\1\x82\1\2\x08\2"));     /* a wrong field without its name */
+    assert_false(DECODE(f, "\x08\1\x82\1\2\x08\x0a"));   /* lock_held without holders */
+    assert_false(DECODE(f, "\x08\1\x82\1\2\x08\2"));     /* invalid_field without the field's name */
     assert_true(DECODE(f, "\x08\1\x82\1\5\x08\2\x12\1t"));
     assert_string_equal(f->frame.outcomes.results[0].outcome.results[0].field, "t");
     assert_false(DECODE(f, "\x08\1\x82\1\5\x08\2\x12\1 "));
     assert_true(DECODE(f, "\x08\1\x82\1\x16\x08\1\x1a\x12" GRANT));
     assert_false(DECODE(f, "\x08\1\x82\1\x1a\x08\1\x1a\x16" GRANT "\x22\2{}")); /* with metadata */
     assert_true(DECODE(f, "\x08\1\x82\1\x16\x08\x0e\x22\x12" RUN));
-    assert_false(DECODE(f, "\x08\1\x82\1\x18\x08\x0e\x22\x14" RUN "\x70\1")); /* which this freed */
+    assert_false(DECODE(f, "\x08\1\x82\1\x18\x08\x0e\x22\x14" RUN "\x70\1")); /* a run with is_newly_freed */
     assert_true(DECODE(f, "\x08\1\x82\1\x16\x08\x0e\x2a\x12" GRANT));
     assert_int_equal(f->frame.outcomes.results[0].outcome.results[0].n_holders, 1);
     assert_false(DECODE(f, "\x08\1\x82\1\x19\x08\x0e\x2a\x15" GRANT "\xf8\7\1")); /* a field that isn't known */
     assert_false(DECODE(f, "\x08\1\x82\1\4\x08\x0e\x50\1"));
-    assert_false(DECODE(f, "\x08\1\x82\1\7\x08\x0e\x82\1\2\x08\x0e")); /* results of a result */
+    assert_false(DECODE(f, "\x08\1\x82\1\7\x08\x0e\x82\1\2\x08\x0e")); /* nested results */
 }
 
-/* The head of a frame of one outcome, whose lengths take four bytes each. */
+/* Writes the start of a frame with one outcome of `len` bytes. Each length prefix takes four bytes. */
 static void begin_long_outcome(struct buffer *body, size_t len)
 {
     struct frame frame = {.kind = FRAME_OUTCOMES};
@@ -378,8 +379,8 @@ static void more_results_than_renewals_are_refused(void **state)
     }
 }
 
-/* Each the only thing in the one around it, as many as a frame has room for: a decoder that went down into all of them would
- * run out of its stack. */
+/* Nests results as deeply as a frame has room for. A decoder that recursed into all of them would overflow its
+ * stack. */
 static void results_inside_each_other_are_refused_however_deep(void **state)
 {
     struct fixture *f = *state;

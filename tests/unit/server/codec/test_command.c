@@ -1,5 +1,5 @@
-/* Commands: what the contract allows is taken, up to its bounds; what it doesn't allow neither leaves (its sender aborts) nor
- * enters. */
+/* Validation of commands: the codec accepts what the API allows, up to its limits. An invalid command aborts the
+ * encoder, and is refused by the decoder. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -88,8 +88,8 @@ static void occurrences_keys_and_metadata_are_taken_up_to_their_length(void **st
     assert_true(metadata_is_taken(f, slice_of("{\"\xf0\x9f\x98\x80\":\"\xe2\x82\xac\"}")));
     assert_false(metadata_is_taken(f, slice_of("[]")));
     assert_false(metadata_is_taken(f, slice_of("{")));
-    assert_false(metadata_is_taken(f, slice_of("{\xff}")));         /* never in UTF-8 */
-    assert_false(metadata_is_taken(f, slice_of("{\xc0\x80}")));     /* longer than need be */
+    assert_false(metadata_is_taken(f, slice_of("{\xff}")));         /* 0xff is never valid in UTF-8 */
+    assert_false(metadata_is_taken(f, slice_of("{\xc0\x80}")));     /* an overlong encoding */
     assert_false(metadata_is_taken(f, slice_of("{\xed\xa0\x80}"))); /* half a surrogate pair */
     assert_false(metadata_is_taken(f, slice_of("{\xf4\x90\x80\x80}")));
     assert_false(metadata_is_taken(f, slice_of("{\xe2\x82}")));
@@ -150,7 +150,7 @@ static void a_policys_durations_leave_room_for_a_ttl(void **state)
     assert_true(policy_is_taken(f, &policy));
     policy.estimate_ms++;
     assert_false(policy_is_taken(f, &policy));
-    policy.estimate_ms = UINT64_MAX; /* whose sum with the margin is small */
+    policy.estimate_ms = UINT64_MAX; /* adding the margin overflows to a small number */
     assert_false(policy_is_taken(f, &policy));
     policy.estimate_ms = 0;
     policy.margin_ms = LIMIT_TTL_MS;
@@ -261,7 +261,7 @@ static void revoking_takes_an_actor_and_a_reason(void **state)
     assert_false(fixture_command_is_taken(f, command));
 }
 
-/* The fields of a revocation, by hand, with those of `altered` in place of their own. */
+/* Decodes a hand-written revocation, after overwriting `len` of its bytes at offset `at` with `altered`. */
 static bool decode_revoke(struct fixture *f, const char *altered, size_t len, size_t at)
 {
     char body[] = "\x0a\x10"
@@ -284,7 +284,6 @@ static bool decode_revoke(struct fixture *f, const char *altered, size_t len, si
     return fixture_decode_untold(f, FRAME_OPERATIONS, bytes) == ERROR_NONE;
 }
 
-/* What no honest member sends. */
 static void a_hostile_revocation_is_refused(void **state)
 {
     struct fixture *f = *state;
@@ -292,15 +291,15 @@ static void a_hostile_revocation_is_refused(void **state)
     assert_int_equal(f->frame.operations.operations[0].command.kind, COMMAND_REVOKE);
     assert_true(decode_revoke(f, "\x28\1", 2, 11)); /* force */
     assert_true(f->frame.operations.operations[0].command.revoke.force);
-    assert_false(decode_revoke(f, "/", 1, 2));        /* the schedule */
-    assert_false(decode_revoke(f, " ", 1, 5));        /* the actor */
-    assert_false(decode_revoke(f, "\xff", 1, 8));     /* the reason */
-    assert_false(decode_revoke(f, "\x20\0", 2, 11));  /* the token twice, and nothing about force */
+    assert_false(decode_revoke(f, "/", 1, 2));        /* an invalid schedule id */
+    assert_false(decode_revoke(f, " ", 1, 5));        /* an invalid actor */
+    assert_false(decode_revoke(f, "\xff", 1, 8));     /* a reason that is not UTF-8 */
+    assert_false(decode_revoke(f, "\x20\0", 2, 11));  /* the token twice, and no force field */
     assert_false(decode_revoke(f, "\x30\0", 2, 11));  /* a field that isn't known */
-    assert_false(decode_revoke(f, "\x1a\x40", 2, 6)); /* a reason beyond the end */
+    assert_false(decode_revoke(f, "\x1a\x40", 2, 6)); /* the reason's length runs past the end */
 }
 
-/* ---- rules ---- */
+/* ---- feature versions ---- */
 
 static void rules_are_raised_to_versions_that_this_build_knows(void **state)
 {

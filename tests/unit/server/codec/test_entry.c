@@ -1,5 +1,5 @@
-/* The log entry: its bytes are those of the golden file, nothing that isn't one is taken, and an older build says that it
- * is too old rather than misread a newer one. */
+/* Log entries: they encode to the golden bytes, malformed ones are refused, and an entry from a newer build gives
+ * ERROR_VERSION instead of being misread. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -115,7 +115,7 @@ static void every_truncation_is_refused(void **state)
     }
 }
 
-/* Not even those that leave the padding whole: a body cut short whose length field was cut with it. */
+/* Shortens the body, and adjusts the length field and the padding to match, so that only the body shows the damage. */
 static void every_truncation_of_the_body_is_refused_or_loses_whole_commands(void **state)
 {
     struct fixture *f = *state;
@@ -135,10 +135,10 @@ static void every_truncation_of_the_body_is_refused_or_loses_whole_commands(void
         }
         free(copy);
     }
-    assert_int_equal(taken, f->sample.n_commands); /* after the header, and between two commands */
+    assert_int_equal(taken, f->sample.n_commands); /* only cuts after the header or between commands decode */
 }
 
-/* What is taken keeps to the rules: encoding it again aborts otherwise. */
+/* Each accepted entry is encoded again, which aborts if the entry is invalid. */
 static void every_altered_byte_is_refused_or_decodes_within_bounds(void **state)
 {
     struct fixture *f = *state;
@@ -351,7 +351,7 @@ static void a_memory_bound_that_is_too_small_is_refused(void **state)
 
 /* ---- versions ---- */
 
-/* An entry with an empty header's place taken by `body`, as a later build might write it. */
+/* Wraps the hand-written `body` in an entry's 16-byte prefix and padding, and decodes it. */
 static enum error decode_body(struct fixture *f, const char *body, size_t len)
 {
     struct buffer bytes;
@@ -367,7 +367,7 @@ static enum error decode_body(struct fixture *f, const char *body, size_t len)
     return error;
 }
 
-/* run id, batch, now, wall */
+/* The header's fields: run id, batch number, cluster time, wall clock. */
 #define HEADER_FIELDS                                                                                                  \
     "\x0a\x10"                                                                                                         \
     "0123456789abcdef"                                                                                                 \
@@ -386,7 +386,7 @@ static void what_this_build_does_not_know_is_another_version(void **state)
     assert_int_equal(DECODE(f, HEADER), ERROR_NONE);
     assert_int_equal(DECODE(f, HEADER "\x12\2\x08\1"), ERROR_NONE);                /* a no-op */
     assert_int_equal(DECODE(f, HEADER "\x12\3\xfa\3\0"), ERROR_VERSION);           /* command kind 63 */
-    assert_int_equal(DECODE(f, HEADER "\x12\4\x12\2\x08\1"), ERROR_NONE);          /* leader */
+    assert_int_equal(DECODE(f, HEADER "\x12\4\x12\2\x08\1"), ERROR_NONE);          /* a leader command */
     assert_int_equal(DECODE(f, HEADER "\x12\6\x12\4\x08\1\x10\1"), ERROR_VERSION); /* with a new field */
     assert_int_equal(DECODE(f, HEADER "\x12\5\x08\1\xf0\3\1"), ERROR_VERSION);     /* a new field beside the kind */
     assert_int_equal(DECODE(f, HEADER "\x1a\0"), ERROR_VERSION);                   /* a new list in the entry */
@@ -425,7 +425,7 @@ static void a_command_that_raises_the_rules_beyond_this_build_is_another_version
     assert_true(aborts(encode_entry, &entry));
 }
 
-/* So that what an entry says of itself is enough to know whether a build can apply it. */
+/* A build must be able to tell from the entry's feature version alone whether it can apply the entry. */
 static void an_entry_says_rules_that_are_enough_for_its_commands(void **state)
 {
     struct fixture *f = *state;
@@ -447,9 +447,9 @@ static void garbage_is_invalid_and_not_another_version(void **state)
 {
     struct fixture *f = *state;
     assert_int_equal(DECODE(f, ""), ERROR_INVALID);                    /* no header */
-    assert_int_equal(DECODE(f, "\x0a\0"), ERROR_INVALID);              /* an empty one */
+    assert_int_equal(DECODE(f, "\x0a\0"), ERROR_INVALID);              /* an empty header */
     assert_int_equal(DECODE(f, HEADER "\x12\0"), ERROR_INVALID);       /* a command without a kind */
-    assert_int_equal(DECODE(f, HEADER "\x12\2\x08\0"), ERROR_INVALID); /* a no-op that is none */
+    assert_int_equal(DECODE(f, HEADER "\x12\2\x08\0"), ERROR_INVALID); /* a no-op whose flag is false */
     assert_int_equal(DECODE(f, HEADER "\x12\x7f"), ERROR_INVALID);     /* a length beyond the end */
     assert_int_equal(DECODE(f, HEADER "\x12\xff\xff\xff\xff\x0f"), ERROR_INVALID);
     assert_int_equal(DECODE(f, "\x0a\x2e\x0a\x11"

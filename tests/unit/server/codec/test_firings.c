@@ -1,5 +1,5 @@
-/* Timetables and firings in commands and outcomes: their bounds, and what members of 0.3.0 are spared. Their golden bytes,
- * truncations and altered bytes are in test_entry.c and test_frame.c. */
+/* Timetables and firings in commands and outcomes: their limits, and compatibility with members of 0.3.0. Their golden
+ * bytes, truncations and altered bytes are tested in test_entry.c and test_frame.c. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -104,7 +104,7 @@ static void a_frame_has_a_bounded_number_of_zones(void **state)
     static const uint64_t numbers[LIMIT_COMPARED_ZONES];
     const struct frame frame = {.kind = FRAME_ZONES,
                                 .zones = {.keys = numbers, .digests = numbers, .n_zones = LIMIT_COMPARED_ZONES}};
-    static const uint8_t one_more[2][9] = {{0x11}, {0x19}}; /* a key, and a digest */
+    static const uint8_t one_more[2][9] = {{0x11}, {0x19}}; /* one extra key; one extra digest */
     struct buffer body;
     buffer_init(&body);
     frame_encode(&frame, &body);
@@ -129,7 +129,8 @@ static void a_report_has_a_bounded_message_and_a_reason_of_failure(void **state)
     assert_false(fixture_command_is_taken(f, command));
 }
 
-/* Such facts leave the command's rules version at 1, so a member of 0.3.0 may have to decode it. */
+/* Facts without a hash don't raise the command's feature version above 1, so a member of 0.3.0 may have to decode
+ * it. */
 static void facts_without_a_hash_leave_no_bytes(void **state)
 {
     struct command command = {
@@ -195,7 +196,7 @@ static void hostile_notes_are_refused(void **state)
     assert_false(DECODE(f, "\x08\1\x92\1\x22" CONFLICTS_8 CONFLICTS_8 "\x52\0"));
 }
 
-/* An outcome whose timetable has `n` copies of a list item, as no encoder would write it. */
+/* Returns whether the decoder accepts a hand-written outcome whose timetable has `n` copies of the list item. */
 static bool is_taken_with(struct fixture *f, struct slice item, size_t n)
 {
     static const char head[] = "\x0a\1s\x12\x0a\x10\xe8\7\x1a\3UTC\x30\1\x19\1\0\0\0\0\0\0\0\x20\0\x28\0";
@@ -207,7 +208,7 @@ static bool is_taken_with(struct fixture *f, struct slice item, size_t n)
     struct frame frame = {.kind = FRAME_OUTCOMES};
     buffer_clear(&f->body);
     frame_encode(&frame, &f->body);
-    /* Lengths are written in two bytes each: result, outcome, timetable. */
+    /* The headers of the enclosing result, outcome and timetable. Each length takes two bytes. */
     const uint8_t wrap[] = {0x1a,
                             (uint8_t)((body.len + 20) | 0x80),
                             (uint8_t)((body.len + 20) >> 7),

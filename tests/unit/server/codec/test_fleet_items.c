@@ -37,7 +37,7 @@ static void the_newest_removals_are_kept_and_survive_a_snapshot(void **state)
     const struct removal_image second = {slice_of("job1"), slice_of("web-1"), context.wall_ms};
     struct outcome outcome;
     lock_table_advance(table, &context);
-    assert_false(removals_load(table, &second)); /* before its feature version */
+    assert_false(removals_load(table, &second)); /* refused: the feature version is too old */
     lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_REMOVALS}}, &outcome);
     for (unsigned i = 0; i <= LIMIT_REMOVALS; i++) {
         char job[16];

@@ -1,4 +1,4 @@
-/* Frames: every kind has its golden bytes, comes back as it was, and nothing else is taken for one. */
+/* Frames: each kind encodes to its golden bytes and decodes unchanged, and malformed frames are refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 #include "codec/frame.h"
 #include "fixture.h"
 
-/* A body as another sender might write it. */
+/* Decodes a hand-written frame body. */
 static bool decode_text(struct fixture *f, enum frame_kind kind, const char *text, size_t len)
 {
     uint8_t *copy = exact_copy((const uint8_t *)text, len);
@@ -53,8 +53,8 @@ static void encoding_gives_the_golden_bytes_and_they_decode_to_the_same(void **s
     }
 }
 
-/* Where the body may end besides its end. A list whose last items are cut off whole is still a list: that the frame ends
- * where it does is what the length and the checksum before it say. */
+/* Returns how many truncations of the sample's body still decode. A list that loses whole items at its end stays valid;
+ * only the length and checksum in the frame's header detect that. */
 static size_t count_ends(const struct frame *sample)
 {
     switch (sample->kind) {
@@ -66,7 +66,7 @@ static size_t count_ends(const struct frame *sample)
         return sample->founding_answer.n_founders > 0 ? sample->founding_answer.n_founders - 1 : 0;
     case FRAME_READ_INDEX:
         return sample->read_index.n_waiting_of;
-    case FRAME_READ_INDEX_RESULT: /* all counts in one field */
+    case FRAME_READ_INDEX_RESULT: /* all counts are packed into one field */
         return sample->read_index_result.n_waiting > 0;
     case FRAME_SNAPSHOT_CHUNK: /* raw bytes come last */
         return sample->snapshot_chunk.bytes.len;
@@ -96,7 +96,8 @@ static void every_truncation_is_refused_or_ends_between_two_items(void **state)
     }
 }
 
-/* What is taken keeps to the rules (encoding it again aborts otherwise) and comes back the same. */
+/* Alters each byte of the sample in turn. A body that is still accepted must encode again without aborting, and decode
+ * to the same frame. */
 static void alter_every_byte(struct fixture *f, const struct frame *sample)
 {
     struct buffer again;
@@ -108,7 +109,7 @@ static void alter_every_byte(struct fixture *f, const struct frame *sample)
     for (size_t at = 0; at < f->body.len; at++) {
         for (unsigned flip = 1; flip < 256; flip++) {
             if (__builtin_popcount(flip) > 1 && (flip + at) % 8 != 0) {
-                continue; /* each single bit, and an eighth of the other values; tests/fuzz tries the rest */
+                continue; /* try each single bit and an eighth of the other values; tests/fuzz does the rest */
             }
             uint8_t *copy = exact_copy(f->body.base, f->body.len);
             copy[at] ^= (uint8_t)flip;
@@ -165,7 +166,7 @@ static void a_field_that_is_not_known_ends_every_frame_but_the_hello(void **stat
         frame_encode(sample, &f->body);
         buffer_append(&f->body, "\xf8\x07\1", 3); /* field 127 = 1 */
         if (sample->kind == FRAME_SNAPSHOT_CHUNK) {
-            continue; /* that is three bytes more of the chunk */
+            continue; /* here the three bytes would just extend the chunk's data */
         }
         assert_int_equal(fixture_decode(f, sample->kind, buffer_slice(&f->body)), sample->kind == FRAME_HELLO);
     }
@@ -207,7 +208,7 @@ static void lengths_of_ids_and_counts_are_checked(void **state)
                         "abc"));
 }
 
-/* The body of `append` with one number of its only entry changed in place. */
+/* Decodes an append_entries with one log entry of this `type`, which claims `stated` bytes and has `present` bytes. */
 static bool decode_log_entry(struct fixture *f, uint32_t type, uint32_t stated, size_t present)
 {
     uint8_t payload[64] = {0};
@@ -216,7 +217,7 @@ static bool decode_log_entry(struct fixture *f, uint32_t type, uint32_t stated, 
     buffer_clear(&f->body);
     frame_encode(&frame, &f->body);
     f->body.len -= 8;
-    assert_int_equal(f->body.base[f->body.len - 3], 1); /* type, and after its tag the length */
+    assert_int_equal(f->body.base[f->body.len - 3], 1); /* the last three bytes: type, a tag, length */
     f->body.base[f->body.len - 3] = (uint8_t)type;
     f->body.base[f->body.len - 1] = (uint8_t)stated;
     buffer_append(&f->body, payload, present);
@@ -255,7 +256,7 @@ static void more_log_entries_than_the_limit_abort_the_sender_and_are_refused(voi
     frame.append_entries.n_entries = LIMIT_APPEND_ENTRIES;
     frame_encode(&frame, &f->body);
     assert_true(fixture_decode(f, FRAME_APPEND_ENTRIES, buffer_slice(&f->body)));
-    /* One more, by hand: its message behind the others, its bytes at the end. */
+    /* Add one log entry over the limit by hand: its description after the others, and its data at the end. */
     uint32_t len = bytes_get_u32(f->body.base);
     struct buffer more;
     buffer_init(&more);
@@ -334,7 +335,7 @@ static void the_longest_chunk_configuration_and_founding_answer_fit(void **state
     assert_frame_equal(&frame, &f->frame);
 }
 
-/* As a sender without our bounds would write it: `text`, all of `body`'s that is as long, has one byte more. */
+/* Makes the string of `len` bytes in the encoded `body` one byte longer, as a sender without our limits could. */
 static void lengthen(struct buffer *body, size_t len)
 {
     uint8_t length[3] = {(uint8_t)(len | 0x80), (uint8_t)(len >> 7 | 0x80), (uint8_t)(len >> 14)};
@@ -346,7 +347,7 @@ static void lengthen(struct buffer *body, size_t len)
     (void)buffer_extend(body, 1);
     at = body->base + before;
     memmove(at + 1, at, body->len - 1 - before);
-    at[-(ptrdiff_t)n]++; /* the bounds are even */
+    at[-(ptrdiff_t)n]++; /* the limits are even, so incrementing the length's low byte cannot carry */
 }
 
 static void texts_one_byte_too_long_are_refused(void **state)

@@ -1,4 +1,4 @@
-/* Groups and freezes: commands, policies that name a group, and what is answered. */
+/* Encoding of groups and freezes: their commands, policies that name a group, and outcomes. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -78,7 +78,7 @@ static bool scope_is_taken(struct fixture *f, struct slice scope)
     return taken;
 }
 
-/* Everything, one schedule, or what an id may begin with; the star counts into the length. */
+/* A scope is "*", an id, or a prefix followed by '*'. The star counts toward the length limit. */
 static void a_freeze_has_a_scope(void **state)
 {
     struct fixture *f = *state;
@@ -91,7 +91,7 @@ static void a_freeze_has_a_scope(void **state)
     assert_false(scope_is_taken(f, slice_of("**")));
     assert_false(scope_is_taken(f, slice_of("*a")));
     assert_false(scope_is_taken(f, slice_of("a*b")));
-    assert_false(scope_is_taken(f, slice_of("-*"))); /* no id begins like that */
+    assert_false(scope_is_taken(f, slice_of("-*"))); /* no id begins with '-' */
     assert_false(scope_is_taken(f, slice_of("a b*")));
     struct slice scope = text_of(f, LIMIT_NAME_BYTES);
     assert_true(scope_is_taken(f, scope));
@@ -133,7 +133,7 @@ static void a_freeze_has_an_actor_a_reason_and_an_end(void **state)
 
 /* ---- hostile commands ---- */
 
-/* A command as another sender might write it, alone in a frame. */
+/* Wraps the hand-written bytes of one command in a frame, and decodes that. */
 static bool decode_command(struct fixture *f, const char *command, size_t len)
 {
     struct frame frame = {.kind = FRAME_OPERATIONS};
@@ -160,7 +160,7 @@ static void hostile_groups_are_refused(void **state)
     assert_int_equal(decoded(f)->put_group.slots, LIMIT_GROUP_SLOTS);
     assert_false(DECODE(f, "\x5a\7\x0a\2db\x10\x91\x4e"));
     assert_false(DECODE(f, "\x5a\4\x0a\2db"));               /* no slots */
-    assert_false(DECODE(f, "\x5a\6\x0a\2d/\x10\1"));         /* the name */
+    assert_false(DECODE(f, "\x5a\6\x0a\2d/\x10\1"));         /* an invalid name */
     assert_false(DECODE(f, "\x5a\x08\x0a\2db\x10\1\x18\1")); /* a field that isn't known */
     assert_true(DECODE(f, "\x62\4\x0a\2db"));
     assert_int_equal(decoded(f)->kind, COMMAND_DELETE_GROUP);
@@ -177,7 +177,7 @@ static void hostile_freezes_are_refused(void **state)
     assert_true(DECODE(f, "\x6a\x0c" FREEZE "\x20\1"));
     assert_int_equal(decoded(f)->kind, COMMAND_PUT_FREEZE);
     assert_slice_equal(decoded(f)->put_freeze.scope, slice_of("d*"));
-    assert_false(DECODE(f, "\x6a\x0a" FREEZE)); /* no end */
+    assert_false(DECODE(f, "\x6a\x0a" FREEZE)); /* no ttl_ms */
     assert_false(DECODE(f, "\x6a\x0c" FREEZE "\x20\0"));
     assert_false(DECODE(f, "\x6a\x15" FREEZE "\x20\xff\xff\xff\xff\xff\xff\xff\xff\xff\1"));
     assert_false(DECODE(f, "\x6a\x0e" FREEZE "\x20\1\x28\1")); /* a field that isn't known */
@@ -191,7 +191,7 @@ static void hostile_freezes_are_refused(void **state)
     assert_false(DECODE(f, "\x72\0"));
 }
 
-/* A policy's numbers, then its group or how often success is expected. */
+/* The start of a put_schedule command, and its policy's required numbers. Cases append a group or expected_every_ms. */
 #define POLICY  "\x0a\1s\x12"
 #define NUMBERS "\x08\0\x10\0\x18\1\x20\0\x28\1\x30\1"
 
@@ -204,7 +204,7 @@ static void hostile_policies_are_refused(void **state)
     assert_slice_equal(decoded(f)->put_schedule.policy.group, slice_of("db"));
     assert_true(DECODE(f, "\x3a\x13" POLICY "\x0e" NUMBERS "\x48\5"));
     assert_int_equal(decoded(f)->put_schedule.policy.expected_every_ms, 5);
-    assert_true(DECODE(f, "\x3a\x13" POLICY "\x0e" NUMBERS "\x48\0")); /* the same as none */
+    assert_true(DECODE(f, "\x3a\x13" POLICY "\x0e" NUMBERS "\x48\0")); /* expected_every_ms = 0 means absent */
     assert_false(DECODE(f, "\x3a\x13" POLICY "\x0e" NUMBERS "\x42\0"));
     assert_false(DECODE(f, "\x3a\x15" POLICY "\x10" NUMBERS "\x42\2d*"));
     assert_false(DECODE(f, "\x3a\x1c" POLICY "\x17" NUMBERS "\x48\xff\xff\xff\xff\xff\xff\xff\xff\xff\1"));
@@ -235,14 +235,14 @@ static void a_full_group_shows_so_many_holders_without_metadata(void **state)
     assert_true(fixture_outcome_is_sent(&full));
     full = group_full(f, LIMIT_GROUP_HOLDERS + 1);
     assert_false(fixture_outcome_is_sent(&full));
-    full = group_full(f, 0); /* a group of no slots */
+    full = group_full(f, 0); /* a group with 0 slots is full without holders */
     assert_true(fixture_outcome_is_sent(&full));
     full = group_full(f, 1);
     ((struct grant_view *)full.holders)[0].metadata = slice_of("{}");
     assert_false(fixture_outcome_is_sent(&full));
 }
 
-/* What they refuse is said with the group, or with the freeze. */
+/* A refusal that a group or a freeze causes must include that group or freeze. */
 static void refusals_come_with_their_group_or_freeze(void **state)
 {
     (void)state;

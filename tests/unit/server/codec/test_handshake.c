@@ -1,5 +1,5 @@
-/* What two members say to each other before anything else: a hello states ranges of versions and proper names, a founding
- * answer names founders exactly when there are any. */
+/* The first frames between two members. A hello must have valid version ranges and names. A response during bootstrap
+ * lists founders exactly when there are any. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -82,7 +82,7 @@ static void a_hello_needs_versions_in_order_and_proper_names(void **state)
     assert_false(aborts(encode_frame, &good));
 }
 
-/* The last bytes of a hello are the state's formats. */
+/* The range of state formats is encoded in the last bytes of a hello. */
 static void a_hello_whose_state_formats_make_no_range_is_refused(void **state)
 {
     struct fixture *f = *state;

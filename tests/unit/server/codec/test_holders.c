@@ -1,4 +1,4 @@
-/* Results of one frame that share their holders: these cross once, and are one array again at the other end. */
+/* Results in one frame can share their list of holders. The list is encoded once, and decodes to one shared array. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -29,7 +29,7 @@ static const struct grant_view *every_slot(struct fixture *f)
     return holders;
 }
 
-/* Two full schedules' refusals in turn: a thousand in little more than what two take. */
+/* A thousand refusals alternate between two full schedules. They must take little more space than the first two. */
 static void shared_holders_cross_once(void **state)
 {
     struct fixture *f = *state;
@@ -60,7 +60,7 @@ static void shared_holders_cross_once(void **state)
     }
 }
 
-/* A result may share what another one shares. */
+/* A result may refer to a result that itself shares the holders of an earlier one. */
 static void what_is_shared_is_shared_on(void **state)
 {
     struct fixture *f = *state;
@@ -98,7 +98,7 @@ static void a_result_that_shares_what_it_has_not_aborts_its_sender(void **state)
     struct frame_operation_result results[2];
     memcpy(results, good, sizeof results);
     assert_false(aborts(encode, results));
-    results[1].holders_of = 2; /* itself */
+    results[1].holders_of = 2; /* the result refers to itself */
     assert_true(aborts(encode, results));
     results[1].holders_of = 1;
     results[1].outcome.n_holders = 1;
@@ -114,7 +114,7 @@ static void a_result_that_shares_what_it_has_not_aborts_its_sender(void **state)
     assert_true(aborts(encode, results));
 }
 
-/* Results as another sender might write them. */
+/* Wraps hand-written results in a frame, and decodes that. */
 static bool decode_results(struct fixture *f, const char *results, size_t len)
 {
     struct frame frame = {.kind = FRAME_OUTCOMES};
@@ -125,7 +125,8 @@ static bool decode_results(struct fixture *f, const char *results, size_t len)
 }
 #define DECODE(f, results) decode_results(f, results, sizeof(results) - 1)
 
-/* The lengths of results are written where they stand. Outcomes: held by one, held by nobody, not found, revoked. */
+/* Pieces of encoded results; each case adds the length prefixes. The outcomes are lock_held with one holder (HELD) or
+ * none (HELD_BY), not_found (NO_SUCH), and a revocation (REVOKED). */
 #define APPLIED  "\x09\1\0\0\0\0\0\0\0\x10\1"
 #define HELD     "\x1a\x16\x08\x0a\x32\x12\x0a\1s\x12\1h\x28\1\x30\1\x38\1\x40\2\x48\2\x50\1"
 #define HELD_BY  "\x1a\2\x08\x0a"
@@ -140,21 +141,22 @@ static void hostile_sharing_is_refused(void **state)
     struct fixture *f = *state;
     assert_true(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY SHARES_1));
     assert_int_equal(f->frame.outcomes.results[1].outcome.n_holders, 1);
-    assert_false(DECODE(f, FIRST "\x1a\x0f" APPLIED HELD_BY));          /* without holders */
-    assert_false(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY "\x20\0")); /* the same */
-    assert_false(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY "\x20\2")); /* its own */
+    assert_false(DECODE(f, FIRST "\x1a\x0f" APPLIED HELD_BY));          /* lock_held without holders */
+    assert_false(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY "\x20\0")); /* holders_of = 0 shares nothing */
+    assert_false(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY "\x20\2")); /* refers to itself */
     assert_false(DECODE(f, "\x1a\x11" APPLIED HELD_BY SHARES_1));
-    assert_false(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY "\x20\3" FIRST)); /* a later one's */
+    assert_false(DECODE(f, FIRST "\x1a\x11" APPLIED HELD_BY "\x20\3" FIRST)); /* refers to a later result */
     assert_false(DECODE(f, FIRST "\x1a\x15" APPLIED HELD_BY "\x20\xff\xff\xff\xff\x0f"));
     assert_true(DECODE(f, FIRST FIRST));
-    assert_false(DECODE(f, FIRST "\x1a\x25" APPLIED HELD SHARES_1)); /* and its own as well */
+    assert_false(DECODE(f, FIRST "\x1a\x25" APPLIED HELD SHARES_1)); /* shares holders, but has its own too */
     assert_true(DECODE(f, "\x1a\x0f" APPLIED NO_SUCH));
-    assert_false(DECODE(f, "\x1a\x0f" APPLIED NO_SUCH "\x1a\x11" APPLIED HELD_BY SHARES_1)); /* of one without */
+    /* The result that is referred to has no holders. */
+    assert_false(DECODE(f, "\x1a\x0f" APPLIED NO_SUCH "\x1a\x11" APPLIED HELD_BY SHARES_1));
     assert_false(DECODE(f, "\x1a\x0b" UNKNOWN "\x1a\x11" APPLIED HELD_BY SHARES_1));
     assert_true(DECODE(f, FIRST "\x1a\x0b" UNKNOWN));
-    assert_false(DECODE(f, FIRST "\x1a\x0d" UNKNOWN SHARES_1)); /* by one that has no outcome */
+    assert_false(DECODE(f, FIRST "\x1a\x0d" UNKNOWN SHARES_1)); /* shares holders, but has no outcome */
     assert_true(DECODE(f, FIRST "\x1a\x23" APPLIED REVOKED));
-    assert_false(DECODE(f, FIRST "\x1a\x25" APPLIED REVOKED SHARES_1)); /* runs and holders */
+    assert_false(DECODE(f, FIRST "\x1a\x25" APPLIED REVOKED SHARES_1)); /* has runs, and shares holders */
 }
 
 int main(void)

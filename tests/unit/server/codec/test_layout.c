@@ -1,4 +1,5 @@
-/* The layouts against protobuf-c's descriptors, and the walkers on random messages of every layout. */
+/* Checks the layouts against protobuf-c's descriptors. Also tests the generic code that encodes, decodes and copies by
+ * a layout, on random messages of every layout. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -33,7 +34,7 @@ static void list_add(struct layout_list *list, const struct layout *layout)
     }
 }
 
-/* Command kinds are numbered from 1, and the message has one field for each, and the origin. */
+/* Command kinds are numbered from 1. The Command message has one field for each kind, plus one for the origin. */
 static enum command_kind last_kind(void)
 {
     return (enum command_kind)(wire__command__descriptor.n_fields - 1);
@@ -57,7 +58,7 @@ static void list_all(struct layout_list *list)
 
 /* ---- the tables ---- */
 
-/* The size of the C type that the walkers take for a value. */
+/* Returns the size of the C type that the generic encoder and decoder assume for the field. */
 static size_t value_size(const struct field *field, ProtobufCType type)
 {
     switch (type) {
@@ -158,7 +159,7 @@ static void encode(const struct layout *layout, const void *record, struct buffe
     wire_writer_close(&writer);
 }
 
-/* The record points into `arena` only. */
+/* Decodes `bytes` into `record`, whose pointers then refer only to `arena`. */
 static enum error decode(const struct layout *layout, const struct buffer *bytes, struct arena *arena, void *record)
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
@@ -179,7 +180,8 @@ static void *next_message(struct message_source *source, const struct layout *la
     return random_message(source, layout);
 }
 
-/* Encoding validates, so this also shows that what one member accepts cannot abort it when it passes it on. */
+/* The encoder aborts on invalid values. So this also shows that a member can safely forward any message that it
+ * accepted. */
 static void what_is_accepted_encodes_to_bytes_that_decode_to_the_same(void **state)
 {
     (void)state;

@@ -1,5 +1,5 @@
-/* Operations and outcomes, the frames of the hot path: random ones come back, their sizes are upper bounds, and an outcome
- * that makes no answer neither leaves nor enters. */
+/* Operations and outcomes, the frames of the hot path. Random ones survive a round trip, their computed sizes are upper
+ * bounds, and an incomplete outcome is neither encoded nor decoded. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -83,7 +83,7 @@ static void every_command_fits_an_operations_frame_filled_by_its_sizes(void **st
     }
 }
 
-/* Every slot taken by the longest names; the last one is one too many. */
+/* Returns LIMIT_SLOTS + 1 holders with the longest names, which is one more than an outcome may have. */
 static const struct grant_view *longest_holders(struct fixture *f)
 {
     struct command longest;
@@ -106,7 +106,7 @@ static const struct grant_view *longest_holders(struct fixture *f)
     return holders;
 }
 
-/* The same of runs. */
+/* Returns LIMIT_SLOTS + 1 runs with the longest names. */
 static const struct run_view *longest_runs(struct fixture *f)
 {
     struct command longest;
@@ -131,8 +131,8 @@ static const struct run_view *longest_runs(struct fixture *f)
     return runs;
 }
 
-/* The largest outcomes there can be. Several fit a frame, so that whoever fills frames by their sizes never meets one that
- * fits none. */
+/* The largest possible outcomes. Several must fit into a frame, so that a sender never has an outcome that it can't
+ * send. */
 static void outcomes_with_every_slot_come_back_whole_and_fit_a_frame(void **state)
 {
     struct fixture *f = *state;
@@ -149,7 +149,7 @@ static void outcomes_with_every_slot_come_back_whole_and_fit_a_frame(void **stat
     }
 }
 
-/* As many results as a frame has room for, none longer than it must be. */
+/* Fills a frame with as many minimal results as fit. */
 static void a_frame_of_the_shortest_outcomes_fits_64_times_its_memory(void **state)
 {
     struct fixture *f = *state;
@@ -199,7 +199,7 @@ static void the_name_of_a_wrong_field_comes_back_as_text_of_its_own(void **state
     assert_ptr_not_equal(f->frame.outcomes.results[0].outcome.field, result.outcome.field);
 }
 
-/* ---- rules ---- */
+/* ---- validation ---- */
 
 static void an_outcome_without_what_its_answer_needs_aborts_its_sender(void **state)
 {
@@ -212,7 +212,7 @@ static void an_outcome_without_what_its_answer_needs_aborts_its_sender(void **st
     assert_true(fixture_result_is_sent(&result));
     result.outcome.has_grant = true;
     assert_false(fixture_result_is_sent(&result));
-    result.status = OPERATION_UNKNOWN; /* then there is no outcome to look at */
+    result.status = OPERATION_UNKNOWN; /* with this status the outcome is not checked */
     assert_true(fixture_result_is_sent(&result));
     result.status = (enum operation_status)0;
     assert_false(fixture_result_is_sent(&result));
@@ -254,7 +254,7 @@ static void runs_are_those_of_a_revocation_and_no_more_than_the_slots(void **sta
     assert_false(fixture_outcome_is_sent(&outcome));
 }
 
-/* What a command did to a run is told in the answer of a revoke only. */
+/* The is_newly_* flags of a run are allowed only in the list of runs that a revocation returns. */
 static void only_listed_runs_say_what_was_done_to_them(void **state)
 {
     struct fixture *f = *state;
@@ -284,7 +284,7 @@ static void a_policy_in_an_outcome_keeps_to_its_ranges(void **state)
 
 #define DECODE(f, outcome) fixture_decode_outcome(f, outcome, sizeof(outcome) - 1)
 
-/* Schedule and holder, then the numbers; runs have their own outcome among them. */
+/* An encoded grant and an encoded run: schedule id, holder, then the numeric fields (for a run, also its outcome). */
 #define GRANT "\x0a\1s\x12\1h\x28\1\x30\1\x38\1\x40\2\x48\2\x50\1"
 #define RUN   "\x0a\1s\x12\1h\x30\1\x38\1\x40\2\x48\2\x50\5\x60\1"
 
@@ -300,20 +300,21 @@ static void hostile_outcomes_are_refused(void **state)
     assert_false(DECODE(f, "\x08\x0a\x32\x16" GRANT "\x22\2{}")); /* a holder with metadata */
     assert_true(DECODE(f, "\x08\1\x6a\x12" RUN));
     assert_int_equal(f->frame.outcomes.results[0].outcome.n_runs, 1);
-    assert_false(DECODE(f, "\x08\x0f\x6a\x12" RUN));                /* runs of a refusal */
-    assert_false(DECODE(f, "\x08\1\x6a\x12" RUN "\x32\x12" GRANT)); /* runs and holders */
+    assert_false(DECODE(f, "\x08\x0f\x6a\x12" RUN));                /* a refusal with runs */
+    assert_false(DECODE(f, "\x08\1\x6a\x12" RUN "\x32\x12" GRANT)); /* both runs and holders */
     assert_true(DECODE(f, "\x08\1\x6a\x14" RUN "\x68\1"));
     assert_true(f->frame.outcomes.results[0].outcome.runs[0].is_newly_revoked);
     assert_true(DECODE(f, "\x08\1\x6a\x14" RUN "\x70\1"));
     assert_true(f->frame.outcomes.results[0].outcome.runs[0].is_newly_freed);
-    assert_false(DECODE(f, "\x08\1\x2a\x14" RUN "\x70\1")); /* of a run that isn't one of the list */
+    assert_false(DECODE(f, "\x08\1\x2a\x14" RUN "\x70\1")); /* is_newly_freed outside the list of runs */
     assert_false(DECODE(f, "\x08\1\x6a\x14" RUN "\x78\1")); /* a field that isn't known */
     assert_true(DECODE(f, "\x08\1\x62\x11\x0a\1s\x12\x0c\x08\0\x10\0\x18\1\x20\0\x28\1\x30\1"));
-    assert_false(DECODE(f, "\x08\1\x62\x11\x0a\1s\x12\x0c\x08\0\x10\0\x18\1\x20\0\x28\0\x30\1")); /* no slots */
+    /* A policy with 0 slots. */
+    assert_false(DECODE(f, "\x08\1\x62\x11\x0a\1s\x12\x0c\x08\0\x10\0\x18\1\x20\0\x28\0\x30\1"));
     assert_false(DECODE(f, "\x08\1\x62\x13\x0a\1s\x12\x0e\x08\0\x10\0\x18\1\x20\0\x28\1\x30\1\x40\0"));
 }
 
-/* One more than a schedule has slots. */
+/* The encoder refuses more than LIMIT_SLOTS runs, so the test adds the extra run by hand. */
 static void more_runs_than_slots_are_refused(void **state)
 {
     struct fixture *f = *state;
@@ -326,7 +327,7 @@ static void more_runs_than_slots_are_refused(void **state)
                                             .outcome = {.code = OUTCOME_DONE, .runs = runs, .n_runs = LIMIT_SLOTS}};
     struct frame frame = {.kind = FRAME_OUTCOMES, .outcomes = {.results = &result, .n_results = 1}};
     assert_true(fixture_round_trip(f, &frame));
-    /* The lengths of result and outcome, two bytes each, and a run behind the others. */
+    /* Increase the two-byte lengths of the result and the outcome, and append one more run. */
     uint8_t *result_len = NULL;
     for (uint8_t *p = f->body.base; result_len == NULL; p++) {
         result_len = p[0] == 0x1a && p[3] == 0x09 ? p + 1 : NULL;

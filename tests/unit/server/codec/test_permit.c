@@ -1,4 +1,4 @@
-/* What a token allows, as frames carry it, and the holder that it is bound to, as entries do. */
+/* Encoding of permits in frames, and of a token's bound holder in entries. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -18,7 +18,8 @@ static void encode_frame(void *arg)
     buffer_close(&body);
 }
 
-/* True when it may be sent; then it is also taken as it was, and no longer than it was said to be. */
+/* Returns true if the encoder accepts the permit, and then asserts that it decodes unchanged and fits its computed
+ * size. */
 static bool permit_is_taken(struct fixture *f, const struct permit *permit)
 {
     struct frame_operation operation = {.number = 1, .command = {.kind = COMMAND_NOOP}, .permit = permit};
@@ -63,7 +64,7 @@ static void a_permit_crosses_as_it_is(void **state)
     assert_false(permit_is_taken(f, &permit));
 }
 
-/* Behind the run id and the sequence, an operation with a no-op and this permit, as another sender might write it. */
+/* Decodes a frame that has one no-op operation with this hand-written permit. */
 static bool decode_permit(struct fixture *f, const char *permit, size_t len)
 {
     static const char head[] = "\x0a\x10"
@@ -87,12 +88,12 @@ static void hostile_permits_are_refused(void **state)
     assert_int_equal(f->frame.operations.operations[0].permit->role, PERMIT_READ);
     assert_true(DECODE(f, "\x0a\1a\x10\3\x1a\1b\x22\1h"));
     assert_false(DECODE(f, "\x0a\1a\x10\1"));              /* no prefix */
-    assert_false(DECODE(f, "\x0a\0\x10\1\x1a\0"));         /* no name */
-    assert_false(DECODE(f, "\x10\1\x1a\0"));               /* … nor that */
+    assert_false(DECODE(f, "\x0a\0\x10\1\x1a\0"));         /* an empty name */
+    assert_false(DECODE(f, "\x10\1\x1a\0"));               /* no name */
     assert_false(DECODE(f, "\x0a\1a\x10\0\x1a\0"));        /* no role */
-    assert_false(DECODE(f, "\x0a\1a\x10\4\x1a\0"));        /* an unknown one */
-    assert_false(DECODE(f, "\x0a\1a\x10\1\x1a\1/"));       /* no beginning of a name */
-    assert_false(DECODE(f, "\x0a\1a\x10\1\x1a\0\x22\1 ")); /* no holder */
+    assert_false(DECODE(f, "\x0a\1a\x10\4\x1a\0"));        /* an unknown role */
+    assert_false(DECODE(f, "\x0a\1a\x10\1\x1a\1/"));       /* an invalid prefix */
+    assert_false(DECODE(f, "\x0a\1a\x10\1\x1a\0\x22\1 ")); /* an invalid holder */
     assert_false(DECODE(f, "\x0a\1a\x10\1\x1a\0\x28\1"));  /* a field that isn't known */
 }
 

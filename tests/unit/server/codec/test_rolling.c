@@ -143,7 +143,7 @@ static void an_unknown_obstacle_is_refused(void **state)
     assert_false(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0e", 7));
 }
 
-/* Each outcome is also sent through a frame. */
+/* Applies the script's commands to a new table, and checks that each outcome survives a round trip through a frame. */
 static struct lock_table *table_of_commands(struct fixture *f, const struct script *script)
 {
     struct lock_table *table = lock_table_open();
@@ -170,7 +170,7 @@ static struct lock_table *table_of_commands(struct fixture *f, const struct scri
     return table;
 }
 
-/* The golden file has each chunk behind its length, as the fuzzer reads them. */
+/* In the golden file each chunk is preceded by its length, which is the format that the fuzzer reads. */
 static void assert_snapshot_is_complete(struct fixture *f, const struct script *script)
 {
     struct lock_table *table = table_of_commands(f, script);

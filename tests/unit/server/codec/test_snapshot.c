@@ -1,4 +1,4 @@
-/* Snapshots, with a table of these tests in place of core's, so this is the codec alone. */
+/* Tests the snapshot codec alone, with the fake table (fake_table.h) instead of the core's. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -39,7 +39,7 @@ static void long_schedules_fill_chunks_up_to_the_target_and_none_is_split(void *
 {
     struct chunks *f = *state;
     const size_t count = 40;
-    f->snapshot.table.rules_version = RULES_VERSION_GROUPS; /* what is longest has a group */
+    f->snapshot.table.rules_version = RULES_VERSION_GROUPS; /* the longest schedule has a group */
     struct schedule_image *schedules = arena_alloc(&f->arena, count * sizeof *schedules);
     for (size_t i = 0; i < count; i++) {
         image_longest_schedule(&f->arena, 1, &schedules[i]);
@@ -60,7 +60,8 @@ static void long_schedules_fill_chunks_up_to_the_target_and_none_is_split(void *
     }
 }
 
-/* All slots taken, and everything as long as it may be: over the target, within the bound, and in a chunk of its own. */
+/* A schedule with all slots taken and every field at its maximum exceeds the target size of a chunk. It gets a chunk of
+ * its own, which stays within the hard limit. */
 static void the_longest_schedule_there_can_be_fits_a_chunk(void **state)
 {
     struct chunks *f = *state;
@@ -92,7 +93,7 @@ static void the_shortest_schedules_fit_the_memory_of_a_chunk(void **state)
     assert_true(f->n_chunks > 2);
 }
 
-/* A cut between two schedules is seen at the end, by the number that was announced. */
+/* A cut between two schedules is detected only at the end, because the first chunk announces their number. */
 static void every_truncation_is_refused(void **state)
 {
     struct chunks *f = *state;
@@ -162,7 +163,8 @@ static void a_chunk_over_its_bound_is_refused_unread(void **state)
     assert_int_equal(chunks_decode_with(f, &table, 0, nowhere), ERROR_CORRUPT);
 }
 
-/* The table of `encode` with a field appended or a number changed, as a later build might write it. */
+/* Decodes the snapshot with a modified first chunk, as a later build might write it: `more` is appended, and the byte
+ * at `at` (unless 0) is set to `value`. */
 static enum error decode_table(struct chunks *f, size_t at, uint8_t value, const char *more, size_t more_len)
 {
     chunks_encode(f);
@@ -179,7 +181,7 @@ static enum error decode_table(struct chunks *f, size_t at, uint8_t value, const
     return error;
 }
 
-/* Chunk 1 as a later build might write it, behind a table that announces two schedules. */
+/* Decodes a snapshot that announces two schedules, with the hand-written `chunk` in place of chunk 1. */
 static enum error decode_schedules(struct chunks *f, const char *chunk, size_t len)
 {
     fix_two_schedules(f);
@@ -194,28 +196,28 @@ static enum error decode_schedules(struct chunks *f, const char *chunk, size_t l
 static void what_this_build_does_not_know_is_another_version(void **state)
 {
     struct chunks *f = *state;
-    const size_t format = 3; /* tag and length of the table, tag of its first field */
+    const size_t format = 3; /* the format's offset, after two tags and a length */
     const size_t rules = 5;
     assert_int_equal(decode_table(f, 0, 0, "", 0), ERROR_NONE);
     assert_int_equal(decode_table(f, format, SNAPSHOT_FORMAT_NEWEST + 1, "", 0), ERROR_VERSION);
     assert_int_equal(decode_table(f, format, 0, "", 0), ERROR_CORRUPT);
     assert_int_equal(decode_table(f, rules, (uint8_t)(rules_version_newest() + 1), "", 0), ERROR_VERSION);
     assert_int_equal(decode_table(f, 0, 0, "\x7a\0", 2), ERROR_VERSION);
-    /* A schedule with a list that is new; then policies and a success with fields that are. */
+    /* Unknown fields: first in a schedule, then in its policy and its last success. */
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x09\x0a\1a\x18\0\x20\0\x7a\0"), ERROR_VERSION);
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x1b\x0a\1a\x18\0\x20\0\x42\x12"
                                          "\x0a\x0c\x08\0\x10\0\x18\1\x20\0\x28\1\x30\1\x10\5\x78\1"),
                      ERROR_VERSION);
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x1b\x0a\1a\x18\0\x20\0\x42\x12"
                                          "\x0a\x0e\x08\0\x10\0\x18\1\x20\0\x28\1\x30\1\x38\1\x10\5"),
-                     ERROR_CORRUPT); /* a description that isn't bytes */
+                     ERROR_CORRUPT); /* the description has the wrong wire type */
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x1b\x0a\1a\x18\0\x20\0\x42\x12"
                                          "\x0a\x0e\x08\0\x10\0\x18\1\x20\0\x28\1\x30\1\x78\1\x10\5"),
                      ERROR_VERSION);
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x0f\x0a\1a\x18\0\x20\0\x4a\6\x08\1\x10\1\x78\1"), ERROR_VERSION);
 }
 
-/* Each string in turn is one that no request could have brought. */
+/* Each round makes a different string invalid. */
 static void a_string_that_breaks_the_rules_of_the_contract_is_refused(void **state)
 {
     struct chunks *f = *state;
@@ -242,7 +244,7 @@ static void a_string_that_breaks_the_rules_of_the_contract_is_refused(void **sta
     }
 }
 
-/* So that what is loaded may be shown, and a grant under it keeps to the bounds that memory is counted by. */
+/* A loaded policy must be safe to render, and its grants must stay within the limits that memory accounting assumes. */
 static void a_policy_out_of_its_ranges_is_refused(void **state)
 {
     struct chunks *f = *state;

@@ -99,7 +99,7 @@ static void lists_are_bounded(void **state)
     }
 }
 
-/* The first chunk with a `downtime` field appended to its table, as no encoder would write it. */
+/* The test appends `downtime` fields to the first chunk by hand, because the encoder would not exceed the limit. */
 static void outages_are_bounded(void **state)
 {
     static const uint8_t outage[] = {0x22, 4, 0x08, 1, 0x10, 100};

@@ -1,4 +1,4 @@
-/* Groups and freezes in snapshots: format 2, which a table of rules 2 is written as, in its order and within its bounds. */
+/* Snapshot format 2, which is written from feature version 2 on: the order and the limits of its groups and freezes. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -37,11 +37,11 @@ static void format_2_has_its_golden_chunks_and_they_decode_to_the_same(void **st
     assert_golden("snapshot_2_schedules", buffer_slice(&f->chunks[SCHEDULES]));
 }
 
-/* What an older member can't read is written only under rules that it can't apply either. */
+/* A snapshot uses a newer format only at a feature version that older members could not apply anyway. */
 static void the_rules_say_the_format(void **state)
 {
     struct chunks *f = *state;
-    const size_t format = 3; /* tag and length of the table, tag of its first field */
+    const size_t format = 3; /* the format's offset, after two tags and a length */
     for (uint32_t rules = RULES_VERSION_FIRST; rules <= rules_version_newest(); rules++) {
         f->snapshot.table.rules_version = rules;
         assert_comes_back(f);
@@ -63,7 +63,7 @@ static void each_kind_may_be_missing(void **state)
     }
 }
 
-/* As many as there may be, with the longest names and reasons. */
+/* Encodes the maximum number of groups and freezes, with the longest names and reasons. */
 static void the_most_groups_and_freezes_fill_chunks_up_to_the_target(void **state)
 {
     struct chunks *f = *state;
@@ -94,7 +94,7 @@ static void the_most_groups_and_freezes_fill_chunks_up_to_the_target(void **stat
         assert_true(f->chunks[i].len <= LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES);
         not_full += f->chunks[i].len + longest < LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES;
     }
-    assert_int_equal(not_full, 3); /* the last of each kind */
+    assert_int_equal(not_full, 3); /* only the last chunk of each kind is not full */
 }
 
 static void the_shortest_groups_and_freezes_fit_the_memory_of_a_chunk(void **state)
@@ -172,7 +172,7 @@ static void chunks_out_of_order_missing_or_twice_are_refused(void **state)
     fix_one_of_each_kind(f);
     chunks_encode(f);
     static const int orders[][6] = {
-        {TABLE, GROUPS, FREEZES, SCHEDULES, ALL}, /* as it should be */
+        {TABLE, GROUPS, FREEZES, SCHEDULES, ALL}, /* the only valid order */
         {TABLE, FREEZES, GROUPS, SCHEDULES, ALL},
         {TABLE, GROUPS, SCHEDULES, FREEZES, ALL},
         {TABLE, SCHEDULES, GROUPS, FREEZES, ALL},
@@ -192,7 +192,7 @@ static void chunks_out_of_order_missing_or_twice_are_refused(void **state)
         struct lock_table table = {0};
         assert_int_equal(decode_in_order(f, &table, orders[i]), i == 0 ? ERROR_NONE : ERROR_CORRUPT);
         assert_true(table.groups <= 2 && table.freezes <= 2 && table.taken <= 1);
-        assert_true(table.freezes == 0 || table.groups == 2); /* not loaded before */
+        assert_true(table.freezes == 0 || table.groups == 2); /* no freeze is loaded before all groups are */
         assert_true(table.taken == 0 || table.freezes == 2);
     }
 }
@@ -213,7 +213,7 @@ static void a_chunk_of_two_kinds_is_refused(void **state)
     }
 }
 
-/* Fewer and more than what follows, and more than there can be. */
+/* The first chunk announces fewer items than follow, more than follow, or more than the limit. */
 static void counts_that_do_not_fit_are_refused(void **state)
 {
     struct chunks *f = *state;
@@ -223,7 +223,8 @@ static void counts_that_do_not_fit_are_refused(void **state)
         struct buffer table;
         buffer_init(&table);
         buffer_append_slice(&table, buffer_slice(&f->chunks[TABLE]));
-        uint8_t *counts = table.base + table.len - 4; /* tag and number of the groups, then of the freezes */
+        /* The last four bytes: tag and count of groups, then of freezes. */
+        uint8_t *counts = table.base + table.len - 4;
         assert_memory_equal(counts, "\x48\2\x50\2", 4);
         const uint8_t wrong[] = {1, 3, 0};
         counts[which % 2 == 0 ? 1 : 3] = wrong[which / 2];
@@ -264,7 +265,7 @@ static void what_this_build_does_not_know_is_another_version(void **state)
 #define NEWER(chunk, bytes) {chunk, bytes, sizeof(bytes) - 1}
         NEWER(GROUPS, "\x1a\x08\x0a\2db\x10\3\x78\1"),
         NEWER(FREEZES, "\x22\x11\x0a\1*\x12\1r\x1a\1w\x20\1\x28\1\x30\1\x78\1"),
-        NEWER(SCHEDULES, "\x7a\0"), /* a kind of things */
+        NEWER(SCHEDULES, "\x7a\0"), /* an unknown kind of item */
 #undef NEWER
     };
     for (size_t i = 0; i < sizeof newer / sizeof newer[0]; i++) {

@@ -1,4 +1,5 @@
-/* Snapshots of the lock table itself: a table that was loaded from one is the same table, and goes on the same. */
+/* Snapshots of the real lock table: a loaded table equals the original, and gives the same outcomes for later
+ * commands. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -11,7 +12,8 @@
 #include "core/model/feature_version.h"
 #include "sample.h"
 
-/* Few schedules, holders, keys and occurrences, so that they meet. */
+/* Picks one of `count` names. The sets are small, so that commands often hit the same schedule, holder, key or
+ * occurrence. */
 static struct slice pick(struct sample_random *random, struct arena *arena, const char *prefix, unsigned count,
                          const char *suffix)
 {
@@ -75,11 +77,12 @@ static struct slice pick_group(struct sample_random *random, struct arena *arena
 
 static struct slice pick_scope(struct sample_random *random, struct arena *arena)
 {
-    return sample_below(random, 2) == 0 ? pick(random, arena, "schedule-", 4, "*") /* some ten schedules */
+    /* A prefix that covers about ten schedules. */
+    return sample_below(random, 2) == 0 ? pick(random, arena, "schedule-", 4, "*")
                                         : pick(random, arena, "schedule-", 40, "");
 }
 
-/* Of few tokens, so that some of them live. */
+/* Draws a batch of renewals from a small set of tokens, so that some of them match live grants. */
 static void pick_batch(struct sample_random *random, struct arena *arena, const struct release_command *newest,
                        struct renew_batch_command *batch)
 {
@@ -95,7 +98,7 @@ static void pick_batch(struct sample_random *random, struct arena *arena, const 
     *batch = (struct renew_batch_command){.renewals = renewals, .n_renewals = n};
 }
 
-/* What rules 2 added. */
+/* Draws a command of a kind that feature version 2 added. */
 static void pick_newer(struct sample_random *random, struct arena *arena, const struct release_command *newest,
                        struct command *command)
 {
@@ -146,7 +149,7 @@ static void pick_newer(struct sample_random *random, struct arena *arena, const 
     }
 }
 
-/* Of all that is held there, or of the newest grant, which may be over already. */
+/* Draws a revocation, either of all grants of a schedule or of the newest grant, which may have ended. */
 static void pick_revoke(struct sample_random *random, struct arena *arena, const struct release_command *newest,
                         struct revoke_command *revoke)
 {
@@ -194,7 +197,7 @@ static void apply_one(struct lock_table *table, const struct apply_context *cont
     lock_table_apply(table, context, command, outcome);
 }
 
-/* One entry's command for all `tables`, whose outcomes must agree. `newest` remembers the last grant. */
+/* Applies one random command to all `tables`, and checks that their outcomes agree. `newest` tracks the last grant. */
 static void step(struct sample_random *random, uint64_t index, struct lock_table *const *tables, size_t n_tables,
                  struct release_command *newest)
 {
@@ -263,7 +266,8 @@ static void assert_same(struct lock_table *a, struct lock_table *b)
     lock_table_check(b);
 }
 
-/* What this seed made is enough to be worth a test. */
+/* Guards against a trivial test: the random commands must have left locks and policies, and groups and freezes if the
+ * feature version has them. */
 static void assert_worth_while(struct lock_table *table)
 {
     struct lock_table_counts counts;
@@ -306,7 +310,6 @@ static void a_loaded_table_is_the_same_and_goes_on_the_same(void **state)
     }
 }
 
-/* A table that was loaded under rules 1 raises them like any other. */
 static void a_table_loaded_from_format_1_takes_groups_once_its_rules_are_raised(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Waiting as frames carry it: how long an operation may wait, which ones are taken back, and how many wait for a schedule. */
+/* Waiting acquires in frames: wait_ms, cancellations, and queries for the number of a schedule's waiters. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@ static void encode_frame(void *arg)
     buffer_close(&body);
 }
 
-/* True when it may be sent; then it is also taken as it was. */
+/* Returns true if the encoder accepts the frame, and then asserts that it decodes unchanged. */
 static bool frame_is_taken(struct fixture *f, struct frame *frame)
 {
     if (aborts(encode_frame, frame)) {
@@ -66,7 +66,7 @@ static void nothing_else_waits(void **state)
     }
 }
 
-/* A frame's bytes as another sender might write them, behind the run id. */
+/* Decodes a frame that consists of a run id and the hand-written bytes in `text`. */
 static bool decode_text(struct fixture *f, enum frame_kind kind, const char *text, size_t len)
 {
     buffer_clear(&f->body);
@@ -79,7 +79,8 @@ static bool decode_text(struct fixture *f, enum frame_kind kind, const char *tex
 }
 #define DECODE(f, kind, text) decode_text(f, kind, text, sizeof(text) - 1)
 
-/* A sequence, then an operation with its number and an acquire (or a no-op), then how long it waits. */
+/* Pieces of an operations frame: the sequence number, then an operation with an acquire or a no-op. Cases append
+ * wait_ms. */
 #define NUMBER    "\1\0\0\0\0\0\0\0"
 #define OPERATION "\x11" NUMBER "\x1a"
 #define ACQUIRE   "\x09" NUMBER "\x12\x0b\x1a\x09\x0a\1s\x12\1h\x1a\1k"
@@ -136,7 +137,7 @@ static void hostile_cancels_are_refused(void **state)
     struct fixture *f = *state;
     assert_true(DECODE(f, FRAME_CANCEL, "\x12\x08" NUMBER));
     assert_int_equal(f->frame.cancel.n_numbers, 1);
-    assert_true(DECODE(f, FRAME_CANCEL, "\x11" NUMBER "\x11" NUMBER)); /* the same, each by itself */
+    assert_true(DECODE(f, FRAME_CANCEL, "\x11" NUMBER "\x11" NUMBER)); /* two numbers, not packed */
     assert_int_equal(f->frame.cancel.n_numbers, 2);
     assert_false(DECODE(f, FRAME_CANCEL, ""));
     assert_false(DECODE(f, FRAME_CANCEL, "\x12\0"));
@@ -149,7 +150,7 @@ static void hostile_cancels_are_refused(void **state)
                                          "0123456789abcde"
                                          "\x11"
                                          "12345678")));
-    /* One more than the bound. */
+    /* A frame with one number more than the limit. */
     buffer_clear(&f->body);
     buffer_append(&f->body,
                   "\x0a\x10"
@@ -180,7 +181,7 @@ static void one_question_asks_after_so_many_schedules(void **state)
     assert_uint_in_range(f->body.len, LIMIT_READ_COUNTS * LIMIT_NAME_BYTES, frame_limit(FRAME_READ_INDEX));
     frame.read_index.n_waiting_of++;
     assert_false(frame_is_taken(f, &frame));
-    /* One more, by hand. */
+    /* Exceed the limit by one, by editing the encoded frame. */
     frame.read_index.n_waiting_of--;
     for (size_t i = 0; i < LIMIT_READ_COUNTS; i++) {
         schedules[i] = slice_of("s");
@@ -209,7 +210,7 @@ static void one_answer_counts_so_many(void **state)
     frame.read_index_result.n_waiting = LIMIT_READ_COUNTS;
     assert_true(frame_is_taken(f, &frame));
     assert_true(f->body.len <= frame_limit(FRAME_READ_INDEX_RESULT));
-    buffer_append(&f->body, "\x28\1", 2); /* one more, by itself */
+    buffer_append(&f->body, "\x28\1", 2); /* one count over the limit, not packed */
     assert_false(fixture_decode(f, FRAME_READ_INDEX_RESULT, buffer_slice(&f->body)));
     frame.read_index_result.n_waiting++;
     assert_false(frame_is_taken(f, &frame));
@@ -230,7 +231,7 @@ static void hostile_questions_and_counts_are_refused(void **state)
     assert_true(DECODE(f, FRAME_READ_INDEX_RESULT, RESULT "\x2a\3\0\xff\1"));
     assert_int_equal(f->frame.read_index_result.n_waiting, 2);
     assert_int_equal(f->frame.read_index_result.waiting[1], 255);
-    assert_false(DECODE(f, FRAME_READ_INDEX_RESULT, RESULT "\x2a\2\0\xff")); /* ends inside a number */
+    assert_false(DECODE(f, FRAME_READ_INDEX_RESULT, RESULT "\x2a\2\0\xff")); /* the last varint is cut short */
     assert_false(DECODE(f, FRAME_READ_INDEX_RESULT, RESULT "\x2a\x7f\0"));
     assert_false(DECODE(f, FRAME_READ_INDEX_RESULT, RESULT "\x30\1"));
 }
