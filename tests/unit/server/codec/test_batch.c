@@ -39,7 +39,7 @@ static void a_batch_has_one_to_a_thousand_renewals(void **state)
 }
 
 /* Tries the duplicate at many pairs of positions in the batch. */
-static void a_schedule_and_token_may_stand_there_once(void **state)
+static void a_batch_may_not_repeat_a_schedule_and_token(void **state)
 {
     struct fixture *f = *state;
     enum { RENEWALS = 20 };
@@ -170,7 +170,7 @@ static void an_outcome_has_no_more_results_than_a_batch_has_renewals(void **stat
 }
 
 /* A result in a batch may have only the parts that the outcome of a single renewal can have. */
-static void a_result_has_only_what_a_renewal_is_answered(void **state)
+static void a_result_has_only_the_parts_of_a_renewals_outcome(void **state)
 {
     struct fixture *f = *state;
     const struct grant_view grants[2] = {{.schedule_id = slice_of("s"), .holder = slice_of("h")},
@@ -381,7 +381,7 @@ static void more_results_than_renewals_are_refused(void **state)
 
 /* Nests results as deeply as a frame has room for. A decoder that recursed into all of them would overflow its
  * stack. */
-static void results_inside_each_other_are_refused_however_deep(void **state)
+static void nested_results_are_refused_at_any_depth(void **state)
 {
     struct fixture *f = *state;
     enum { DEPTH = 600000, LEVEL = 6 };
@@ -405,16 +405,16 @@ int main(void)
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
         TEST(a_batch_has_one_to_a_thousand_renewals),
-        TEST(a_schedule_and_token_may_stand_there_once),
+        TEST(a_batch_may_not_repeat_a_schedule_and_token),
         TEST(each_renewal_keeps_to_its_rules),
         TEST(hostile_batches_are_refused),
         TEST(an_outcome_has_no_more_results_than_a_batch_has_renewals),
-        TEST(a_result_has_only_what_a_renewal_is_answered),
+        TEST(a_result_has_only_the_parts_of_a_renewals_outcome),
         TEST(the_longest_outcome_of_a_batch_fits_a_frame),
         TEST(a_frame_of_the_shortest_results_fits_its_memory),
         TEST(hostile_results_are_refused),
         TEST(more_results_than_renewals_are_refused),
-        TEST(results_inside_each_other_are_refused_however_deep),
+        TEST(nested_results_are_refused_at_any_depth),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -213,7 +213,7 @@ static void a_command_that_does_not_fit_leaves_no_trace(void **state)
     assert_command_equal(&f->entry.commands[1], &noop);
 }
 
-static void random_entries_come_back_and_are_never_longer_than_their_parts_say(void **state)
+static void random_entries_round_trip_within_their_computed_size(void **state)
 {
     struct fixture *f = *state;
     struct sample_random random = {.state = 1};
@@ -283,7 +283,7 @@ static void an_entry_filled_by_its_sizes_fits_its_bound_and_its_memory(void **st
     fill_to_the_limit(f, &longest);
 }
 
-static void an_entry_filled_with_what_rules_2_added_fits_them_as_well(void **state)
+static void a_full_entry_of_version_2_commands_fits_its_bound_and_its_memory(void **state)
 {
     struct fixture *f = *state;
     fill_to_the_limit(f, &(struct command){.kind = COMMAND_PUT_GROUP, .put_group = {.name = slice_of("a")}});
@@ -380,7 +380,7 @@ static enum error decode_body(struct fixture *f, const char *body, size_t len)
 #define HEADER          "\x0a\x2d" HEADER_FIELDS
 #define DECODE(f, body) decode_body(f, body, sizeof(body) - 1)
 
-static void what_this_build_does_not_know_is_another_version(void **state)
+static void unknown_fields_give_a_version_error(void **state)
 {
     struct fixture *f = *state;
     assert_int_equal(DECODE(f, HEADER), ERROR_NONE);
@@ -426,7 +426,7 @@ static void a_command_that_raises_the_rules_beyond_this_build_is_another_version
 }
 
 /* A build must be able to tell from the entry's feature version alone whether it can apply the entry. */
-static void an_entry_says_rules_that_are_enough_for_its_commands(void **state)
+static void an_entrys_feature_version_covers_its_commands(void **state)
 {
     struct fixture *f = *state;
     for (size_t i = 0; i < f->sample.n_commands; i++) {
@@ -485,9 +485,9 @@ int main(void)
         TEST(every_altered_byte_is_refused_or_decodes_within_bounds),
         TEST_NEWER(every_altered_byte_is_refused_or_decodes_within_bounds),
         TEST_FIRINGS(every_altered_byte_is_refused_or_decodes_within_bounds),
-        TEST(random_entries_come_back_and_are_never_longer_than_their_parts_say),
+        TEST(random_entries_round_trip_within_their_computed_size),
         TEST(an_entry_filled_by_its_sizes_fits_its_bound_and_its_memory),
-        TEST(an_entry_filled_with_what_rules_2_added_fits_them_as_well),
+        TEST(a_full_entry_of_version_2_commands_fits_its_bound_and_its_memory),
         TEST(the_longest_batch_of_renewals_fits_an_entry),
         TEST(a_lower_limit_refuses_all_but_the_first_command),
         TEST(a_command_that_does_not_fit_leaves_no_trace),
@@ -495,11 +495,11 @@ int main(void)
         TEST(a_memory_bound_that_is_too_small_is_refused),
         TEST_NEWER(a_memory_bound_that_is_too_small_is_refused),
         TEST_FIRINGS(a_memory_bound_that_is_too_small_is_refused),
-        TEST(what_this_build_does_not_know_is_another_version),
+        TEST(unknown_fields_give_a_version_error),
         TEST(newer_formats_and_rules_are_another_version),
         TEST(a_command_that_raises_the_rules_beyond_this_build_is_another_version),
-        TEST(an_entry_says_rules_that_are_enough_for_its_commands),
-        TEST_NEWER(an_entry_says_rules_that_are_enough_for_its_commands),
+        TEST(an_entrys_feature_version_covers_its_commands),
+        TEST_NEWER(an_entrys_feature_version_covers_its_commands),
         TEST(garbage_is_invalid_and_not_another_version),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

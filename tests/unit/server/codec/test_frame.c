@@ -157,7 +157,7 @@ static void random_bytes_are_refused_or_decode_within_bounds(void **state)
     }
 }
 
-static void a_field_that_is_not_known_ends_every_frame_but_the_hello(void **state)
+static void an_unknown_field_is_refused_in_every_frame_but_the_hello(void **state)
 {
     struct fixture *f = *state;
     for (size_t i = 0; i < f->n_samples; i++) {
@@ -400,7 +400,7 @@ int main(void)
         TEST(every_truncation_is_refused_or_ends_between_two_items),
         TEST(every_altered_byte_is_refused_or_decodes_within_bounds),
         TEST(random_bytes_are_refused_or_decode_within_bounds),
-        TEST(a_field_that_is_not_known_ends_every_frame_but_the_hello),
+        TEST(an_unknown_field_is_refused_in_every_frame_but_the_hello),
         TEST(lengths_of_ids_and_counts_are_checked),
         TEST(log_entries_must_be_whole_aligned_and_of_a_known_type),
         TEST(more_log_entries_than_the_limit_abort_the_sender_and_are_refused),

@@ -23,7 +23,7 @@ static struct command put_group(struct slice name, uint32_t slots)
     return (struct command){.kind = COMMAND_PUT_GROUP, .put_group = {.name = name, .slots = slots}};
 }
 
-static void a_group_has_a_proper_name_and_so_many_slots(void **state)
+static void a_group_has_a_valid_name_and_a_bounded_number_of_slots(void **state)
 {
     struct fixture *f = *state;
     const struct slice names[] = {text_of(f, LIMIT_NAME_BYTES),
@@ -228,7 +228,7 @@ static struct outcome group_full(struct fixture *f, size_t n_holders)
     };
 }
 
-static void a_full_group_shows_so_many_holders_without_metadata(void **state)
+static void a_full_group_shows_a_bounded_number_of_holders_without_metadata(void **state)
 {
     struct fixture *f = *state;
     struct outcome full = group_full(f, LIMIT_GROUP_HOLDERS);
@@ -383,14 +383,14 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
-        TEST(a_group_has_a_proper_name_and_so_many_slots),
+        TEST(a_group_has_a_valid_name_and_a_bounded_number_of_slots),
         TEST(a_policy_names_a_group_and_how_often_success_is_expected),
         TEST(a_freeze_has_a_scope),
         TEST(a_freeze_has_an_actor_a_reason_and_an_end),
         TEST(hostile_groups_are_refused),
         TEST(hostile_freezes_are_refused),
         TEST(hostile_policies_are_refused),
-        TEST(a_full_group_shows_so_many_holders_without_metadata),
+        TEST(a_full_group_shows_a_bounded_number_of_holders_without_metadata),
         TEST(refusals_come_with_their_group_or_freeze),
         TEST(groups_and_freezes_in_outcomes_keep_to_the_rules),
         TEST(hostile_outcomes_are_refused),

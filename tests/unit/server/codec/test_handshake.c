@@ -32,7 +32,7 @@ static void encode_frame(void *arg)
     buffer_close(&body);
 }
 
-static void founders_come_with_a_list_and_with_nothing_else(void **state)
+static void founders_are_sent_only_in_the_response_that_lists_them(void **state)
 {
     struct fixture *f = *state;
     struct frame frame = *sample_of(f, "founding_answer_list");
@@ -128,7 +128,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup_samples, fixture_teardown)
-        TEST(founders_come_with_a_list_and_with_nothing_else),
+        TEST(founders_are_sent_only_in_the_response_that_lists_them),
         TEST(a_hello_needs_versions_in_order_and_proper_names),
         TEST(a_hello_whose_state_formats_make_no_range_is_refused),
         TEST(a_hello_carries_hints_of_printable_hosts),

@@ -30,7 +30,7 @@ static const struct grant_view *every_slot(struct fixture *f)
 }
 
 /* A thousand refusals alternate between two full schedules. They must take little more space than the first two. */
-static void shared_holders_cross_once(void **state)
+static void shared_holders_are_encoded_once(void **state)
 {
     struct fixture *f = *state;
     enum { RESULTS = 1000 };
@@ -61,7 +61,7 @@ static void shared_holders_cross_once(void **state)
 }
 
 /* A result may refer to a result that itself shares the holders of an earlier one. */
-static void what_is_shared_is_shared_on(void **state)
+static void holders_can_be_shared_transitively(void **state)
 {
     struct fixture *f = *state;
     struct frame_operation_result results[3];
@@ -87,7 +87,7 @@ static void encode(void *arg)
     buffer_close(&body);
 }
 
-static void a_result_that_shares_what_it_has_not_aborts_its_sender(void **state)
+static void an_invalid_reference_to_shared_holders_aborts_the_sender(void **state)
 {
     struct fixture *f = *state;
     const struct outcome held = {.code = OUTCOME_LOCK_HELD, .holders = every_slot(f), .n_holders = 2};
@@ -163,9 +163,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
-        TEST(shared_holders_cross_once),
-        TEST(what_is_shared_is_shared_on),
-        TEST(a_result_that_shares_what_it_has_not_aborts_its_sender),
+        TEST(shared_holders_are_encoded_once),
+        TEST(holders_can_be_shared_transitively),
+        TEST(an_invalid_reference_to_shared_holders_aborts_the_sender),
         TEST(hostile_sharing_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

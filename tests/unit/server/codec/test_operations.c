@@ -11,7 +11,7 @@
 #include "codec/frame.h"
 #include "fixture.h"
 
-static void random_operations_come_back_and_are_never_longer_than_they_say(void **state)
+static void random_operations_round_trip_within_their_computed_size(void **state)
 {
     struct fixture *f = *state;
     struct sample_random random = {.state = 2};
@@ -38,7 +38,7 @@ static void random_operations_come_back_and_are_never_longer_than_they_say(void 
     }
 }
 
-static void random_outcomes_come_back_and_are_never_longer_than_they_say(void **state)
+static void random_outcomes_round_trip_within_their_computed_size(void **state)
 {
     struct fixture *f = *state;
     struct sample_random random = {.state = 3};
@@ -186,7 +186,7 @@ static void a_frame_that_would_take_more_memory_than_it_may_is_refused(void **st
     }
 }
 
-static void the_name_of_a_wrong_field_comes_back_as_text_of_its_own(void **state)
+static void the_name_of_an_invalid_field_is_decoded_as_a_copy(void **state)
 {
     struct fixture *f = *state;
     struct frame_operation_result result = {
@@ -201,7 +201,7 @@ static void the_name_of_a_wrong_field_comes_back_as_text_of_its_own(void **state
 
 /* ---- validation ---- */
 
-static void an_outcome_without_what_its_answer_needs_aborts_its_sender(void **state)
+static void an_incomplete_outcome_aborts_its_sender(void **state)
 {
     (void)state;
     struct frame_operation_result result = {.status = OPERATION_APPLIED, .outcome = {.code = OUTCOME_LOCK_HELD}};
@@ -255,7 +255,7 @@ static void runs_are_those_of_a_revocation_and_no_more_than_the_slots(void **sta
 }
 
 /* The is_newly_* flags of a run are allowed only in the list of runs that a revocation returns. */
-static void only_listed_runs_say_what_was_done_to_them(void **state)
+static void only_the_runs_of_a_revocation_have_is_newly_flags(void **state)
 {
     struct fixture *f = *state;
     struct outcome outcome = {.code = OUTCOME_DONE, .runs = longest_runs(f), .n_runs = 1};
@@ -347,17 +347,17 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
-        TEST(random_operations_come_back_and_are_never_longer_than_they_say),
-        TEST(random_outcomes_come_back_and_are_never_longer_than_they_say),
+        TEST(random_operations_round_trip_within_their_computed_size),
+        TEST(random_outcomes_round_trip_within_their_computed_size),
         TEST(every_command_fits_an_operations_frame_filled_by_its_sizes),
         TEST(outcomes_with_every_slot_come_back_whole_and_fit_a_frame),
         TEST(a_frame_of_the_shortest_outcomes_fits_64_times_its_memory),
         TEST(a_frame_that_would_take_more_memory_than_it_may_is_refused),
-        TEST(the_name_of_a_wrong_field_comes_back_as_text_of_its_own),
-        TEST(an_outcome_without_what_its_answer_needs_aborts_its_sender),
+        TEST(the_name_of_an_invalid_field_is_decoded_as_a_copy),
+        TEST(an_incomplete_outcome_aborts_its_sender),
         TEST(holders_have_no_metadata_and_are_no_more_than_the_slots),
         TEST(runs_are_those_of_a_revocation_and_no_more_than_the_slots),
-        TEST(only_listed_runs_say_what_was_done_to_them),
+        TEST(only_the_runs_of_a_revocation_have_is_newly_flags),
         TEST(a_policy_in_an_outcome_keeps_to_its_ranges),
         TEST(hostile_outcomes_are_refused),
         TEST(more_runs_than_slots_are_refused),

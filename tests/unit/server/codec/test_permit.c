@@ -33,7 +33,7 @@ static bool permit_is_taken(struct fixture *f, const struct permit *permit)
     return true;
 }
 
-static void a_permit_crosses_as_it_is(void **state)
+static void a_permit_round_trips_within_its_limits(void **state)
 {
     struct fixture *f = *state;
     struct slice prefixes[LIMIT_TOKEN_PREFIXES + 1];
@@ -97,7 +97,7 @@ static void hostile_permits_are_refused(void **state)
     assert_false(DECODE(f, "\x0a\1a\x10\1\x1a\0\x28\1"));  /* a field that isn't known */
 }
 
-static void a_bound_holder_stands_once_in_a_batch(void **state)
+static void a_batch_encodes_its_bound_holder_once(void **state)
 {
     struct fixture *f = *state;
     struct renew_command renewal = {.schedule_id = slice_of("s"), .token = 1, .bound_holder = slice_of("h")};
@@ -114,9 +114,9 @@ static void a_bound_holder_stands_once_in_a_batch(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(a_permit_crosses_as_it_is, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(a_permit_round_trips_within_its_limits, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(hostile_permits_are_refused, fixture_setup, fixture_teardown),
-        cmocka_unit_test_setup_teardown(a_bound_holder_stands_once_in_a_batch, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(a_batch_encodes_its_bound_holder_once, fixture_setup, fixture_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

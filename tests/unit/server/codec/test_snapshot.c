@@ -193,7 +193,7 @@ static enum error decode_schedules(struct chunks *f, const char *chunk, size_t l
 }
 #define DECODE_SCHEDULES(f, chunk) decode_schedules(f, chunk, sizeof(chunk) - 1)
 
-static void what_this_build_does_not_know_is_another_version(void **state)
+static void unknown_fields_give_a_version_error(void **state)
 {
     struct chunks *f = *state;
     const size_t format = 3; /* the format's offset, after two tags and a length */
@@ -275,7 +275,7 @@ static void a_schedule_that_the_table_refuses_ends_the_load(void **state)
     assert_int_equal(table.taken, 1);
 }
 
-static void what_the_table_refuses_as_a_whole_is_refused(void **state)
+static void a_failure_of_the_tables_final_check_fails_the_load(void **state)
 {
     struct chunks *f = *state;
     fix_two_schedules(f);
@@ -298,11 +298,11 @@ int main(void)
         TEST(every_altered_byte_is_refused_or_loads_within_bounds),
         TEST(chunks_out_of_order_missing_or_twice_are_refused),
         TEST(a_chunk_over_its_bound_is_refused_unread),
-        TEST(what_this_build_does_not_know_is_another_version),
+        TEST(unknown_fields_give_a_version_error),
         TEST(a_string_that_breaks_the_rules_of_the_contract_is_refused),
         TEST(a_policy_out_of_its_ranges_is_refused),
         TEST(a_schedule_that_the_table_refuses_ends_the_load),
-        TEST(what_the_table_refuses_as_a_whole_is_refused),
+        TEST(a_failure_of_the_tables_final_check_fails_the_load),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -38,7 +38,7 @@ static void format_2_has_its_golden_chunks_and_they_decode_to_the_same(void **st
 }
 
 /* A snapshot uses a newer format only at a feature version that older members could not apply anyway. */
-static void the_rules_say_the_format(void **state)
+static void the_feature_version_selects_the_format(void **state)
 {
     struct chunks *f = *state;
     const size_t format = 3; /* the format's offset, after two tags and a length */
@@ -234,7 +234,7 @@ static void counts_that_do_not_fit_are_refused(void **state)
     }
 }
 
-static void what_does_not_go_with_the_format_is_refused(void **state)
+static void contents_that_contradict_the_format_are_refused(void **state)
 {
     struct chunks *f = *state;
     fix_one_of_each_kind(f);
@@ -251,7 +251,7 @@ static void what_does_not_go_with_the_format_is_refused(void **state)
     }
 }
 
-static void what_this_build_does_not_know_is_another_version(void **state)
+static void unknown_fields_give_a_version_error(void **state)
 {
     struct chunks *f = *state;
     fix_one_of_each_kind(f);
@@ -333,7 +333,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, chunks_setup, chunks_teardown)
         TEST(format_2_has_its_golden_chunks_and_they_decode_to_the_same),
-        TEST(the_rules_say_the_format),
+        TEST(the_feature_version_selects_the_format),
         TEST(each_kind_may_be_missing),
         TEST(the_most_groups_and_freezes_fill_chunks_up_to_the_target),
         TEST(the_shortest_groups_and_freezes_fit_the_memory_of_a_chunk),
@@ -342,8 +342,8 @@ int main(void)
         TEST(chunks_out_of_order_missing_or_twice_are_refused),
         TEST(a_chunk_of_two_kinds_is_refused),
         TEST(counts_that_do_not_fit_are_refused),
-        TEST(what_does_not_go_with_the_format_is_refused),
-        TEST(what_this_build_does_not_know_is_another_version),
+        TEST(contents_that_contradict_the_format_are_refused),
+        TEST(unknown_fields_give_a_version_error),
         TEST(a_string_that_breaks_the_rules_of_the_contract_is_refused),
         TEST(a_group_or_a_freeze_that_the_table_refuses_ends_the_load),
         TEST(groups_under_rules_that_have_none_abort_their_writer),

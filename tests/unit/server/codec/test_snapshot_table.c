@@ -300,7 +300,7 @@ static void go_there_and_back(uint64_t seed, uint32_t rules_version)
     lock_table_close(tables[1]);
 }
 
-static void a_loaded_table_is_the_same_and_goes_on_the_same(void **state)
+static void a_loaded_table_equals_the_original_and_stays_equal(void **state)
 {
     (void)state;
     for (uint32_t rules_version = RULES_VERSION_FIRST; rules_version <= RULES_VERSION_GROUPS; rules_version++) {
@@ -342,7 +342,7 @@ static void an_empty_table_comes_back(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_loaded_table_is_the_same_and_goes_on_the_same),
+        cmocka_unit_test(a_loaded_table_equals_the_original_and_stays_equal),
         cmocka_unit_test(a_table_loaded_from_format_1_takes_groups_once_its_rules_are_raised),
         cmocka_unit_test(an_empty_table_comes_back),
     };

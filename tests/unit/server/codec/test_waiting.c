@@ -42,7 +42,7 @@ static bool wait_is_taken(struct fixture *f, const struct command *command, uint
     return taken;
 }
 
-static void an_acquire_may_wait_so_long(void **state)
+static void the_wait_of_an_acquire_is_bounded(void **state)
 {
     struct fixture *f = *state;
     struct command longest;
@@ -54,7 +54,7 @@ static void an_acquire_may_wait_so_long(void **state)
     assert_false(wait_is_taken(f, &longest, UINT64_MAX));
 }
 
-static void nothing_else_waits(void **state)
+static void only_an_acquire_may_wait(void **state)
 {
     struct fixture *f = *state;
     struct sample_random random = {.state = 9};
@@ -114,7 +114,7 @@ static void a_cancelled_operation_has_no_outcome(void **state)
     assert_false(frame_is_taken(f, &frame));
 }
 
-static void one_frame_takes_back_so_many(void **state)
+static void a_cancel_frame_has_a_bounded_number_of_operations(void **state)
 {
     struct fixture *f = *state;
     uint64_t *numbers = arena_alloc(&f->sample_arena, (LIMIT_CANCELS + 1) * sizeof *numbers);
@@ -167,7 +167,7 @@ static void hostile_cancels_are_refused(void **state)
 
 /* ---- counts ---- */
 
-static void one_question_asks_after_so_many_schedules(void **state)
+static void a_read_index_request_has_a_bounded_number_of_schedules(void **state)
 {
     struct fixture *f = *state;
     struct slice *schedules = arena_alloc(&f->sample_arena, (LIMIT_READ_COUNTS + 1) * sizeof *schedules);
@@ -197,7 +197,7 @@ static void one_question_asks_after_so_many_schedules(void **state)
     }
 }
 
-static void one_answer_counts_so_many(void **state)
+static void a_read_index_result_has_a_bounded_number_of_counts(void **state)
 {
     struct fixture *f = *state;
     uint64_t *waiting = arena_alloc(&f->sample_arena, (LIMIT_READ_COUNTS + 1) * sizeof *waiting);
@@ -216,7 +216,7 @@ static void one_answer_counts_so_many(void **state)
     assert_false(frame_is_taken(f, &frame));
 }
 
-static void hostile_questions_and_counts_are_refused(void **state)
+static void malformed_waiter_queries_and_counts_are_refused(void **state)
 {
     struct fixture *f = *state;
     assert_true(DECODE(f, FRAME_READ_INDEX, "\x11" NUMBER "\x1a\1s\x1a\1t"));
@@ -240,15 +240,15 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
-        TEST(an_acquire_may_wait_so_long),
-        TEST(nothing_else_waits),
+        TEST(the_wait_of_an_acquire_is_bounded),
+        TEST(only_an_acquire_may_wait),
         TEST(hostile_waits_are_refused),
         TEST(a_cancelled_operation_has_no_outcome),
-        TEST(one_frame_takes_back_so_many),
+        TEST(a_cancel_frame_has_a_bounded_number_of_operations),
         TEST(hostile_cancels_are_refused),
-        TEST(one_question_asks_after_so_many_schedules),
-        TEST(one_answer_counts_so_many),
-        TEST(hostile_questions_and_counts_are_refused),
+        TEST(a_read_index_request_has_a_bounded_number_of_schedules),
+        TEST(a_read_index_result_has_a_bounded_number_of_counts),
+        TEST(malformed_waiter_queries_and_counts_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -170,7 +170,7 @@ static void a_ttl_outside_the_rule_is_refused(void **state)
     fixture_close(&f);
 }
 
-static void an_estimate_beyond_all_numbers_does_not_wrap(void **state)
+static void a_huge_estimate_does_not_overflow(void **state)
 {
     (void)state;
     struct fixture f;
@@ -206,7 +206,7 @@ static void a_ttl_is_needed_without_an_estimate(void **state)
     fixture_close(&f);
 }
 
-static void what_is_over_its_bound_is_refused_by_name(void **state)
+static void a_field_over_its_limit_is_named_in_the_refusal(void **state)
 {
     (void)state;
     struct fixture f;
@@ -307,9 +307,9 @@ int main(void)
         cmocka_unit_test(tokens_grow_over_all_schedules),
         cmocka_unit_test(a_ttl_covers_estimate_and_margin),
         cmocka_unit_test(a_ttl_outside_the_rule_is_refused),
-        cmocka_unit_test(an_estimate_beyond_all_numbers_does_not_wrap),
+        cmocka_unit_test(a_huge_estimate_does_not_overflow),
         cmocka_unit_test(a_ttl_is_needed_without_an_estimate),
-        cmocka_unit_test(what_is_over_its_bound_is_refused_by_name),
+        cmocka_unit_test(a_field_over_its_limit_is_named_in_the_refusal),
         cmocka_unit_test(an_unknown_schedule_has_nothing_to_show),
         cmocka_unit_test(a_view_shows_holder_and_last_run),
     };

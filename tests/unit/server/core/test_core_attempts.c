@@ -87,7 +87,7 @@ static void a_late_success_stops_attempts_that_are_not_confirmed(void **state)
     }
 }
 
-static void ended_closes_the_occurrence_and_is_no_success(void **state)
+static void the_outcome_ended_closes_the_occurrence_but_is_no_success(void **state)
 {
     (void)state;
     struct fixture f;
@@ -233,7 +233,7 @@ static void run_many(struct fixture *f, int64_t first_s)
     }
 }
 
-static void future_instants_and_names_push_no_past_instant_out(void **state)
+static void future_instants_and_strings_evict_no_past_instant(void **state)
 {
     (void)state;
     struct fixture f;
@@ -291,14 +291,14 @@ int main(void)
         cmocka_unit_test(no_tick_closes_a_claimed_firing),
         cmocka_unit_test(a_revoked_unconfirmed_grant_gives_its_attempt_back),
         cmocka_unit_test(a_late_success_stops_attempts_that_are_not_confirmed),
-        cmocka_unit_test(ended_closes_the_occurrence_and_is_no_success),
+        cmocka_unit_test(the_outcome_ended_closes_the_occurrence_but_is_no_success),
         cmocka_unit_test(a_report_is_checked_and_kept_with_its_run),
         cmocka_unit_test(no_more_messages_are_kept_than_the_limit_of_runs),
         cmocka_unit_test(the_retry_delay_counts_from_the_last_counted_attempt),
         cmocka_unit_test(an_outage_counts_for_cool_downs_and_overdue_but_not_for_locks),
         cmocka_unit_test(more_outages_than_are_remembered_still_count),
         cmocka_unit_test(no_outage_is_counted_at_cluster_time_zero),
-        cmocka_unit_test(future_instants_and_names_push_no_past_instant_out),
+        cmocka_unit_test(future_instants_and_strings_evict_no_past_instant),
         cmocka_unit_test(a_future_floor_of_older_rules_is_ignored_and_replaced),
         cmocka_unit_test(clearing_forgets_all_but_what_is_running),
     };

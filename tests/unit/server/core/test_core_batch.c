@@ -100,7 +100,7 @@ static void two_slots_of_one_schedule_are_renewed(void **state)
     fixture_close(&f);
 }
 
-static void a_batch_is_what_its_renewals_are_alone(void **state)
+static void a_batch_equals_its_renewals_applied_singly(void **state)
 {
     (void)state;
     struct fixture one;
@@ -132,7 +132,7 @@ static void a_batch_is_what_its_renewals_are_alone(void **state)
 }
 
 /* A full batch whose results have the longest possible strings. The table must have space for all of them. */
-static void the_largest_batch(void **state)
+static void the_largest_batch_has_room_for_all_its_results(void **state)
 {
     (void)state;
     static struct renew_command renewals[LIMIT_RENEWALS + 1];
@@ -182,7 +182,7 @@ static void the_largest_batch(void **state)
     fixture_close(&f);
 }
 
-static void an_answer_fits_its_question(void **state)
+static void the_outcome_of_a_batch_must_match_its_renewals(void **state)
 {
     (void)state;
     struct renew_command renewals[2] = {renewal("a", 1, 0), renewal("b", 2, 0)};
@@ -212,9 +212,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_renewal_is_decided_by_itself),
         cmocka_unit_test(two_slots_of_one_schedule_are_renewed),
-        cmocka_unit_test(a_batch_is_what_its_renewals_are_alone),
-        cmocka_unit_test(the_largest_batch),
-        cmocka_unit_test(an_answer_fits_its_question),
+        cmocka_unit_test(a_batch_equals_its_renewals_applied_singly),
+        cmocka_unit_test(the_largest_batch_has_room_for_all_its_results),
+        cmocka_unit_test(the_outcome_of_a_batch_must_match_its_renewals),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -12,7 +12,7 @@
 
 #include <stdio.h>
 
-static void without_growth_nothing_is_granted_and_the_rest_goes_on(void **state)
+static void no_growth_refuses_grants_but_not_other_commands(void **state)
 {
     (void)state;
     struct fixture f;
@@ -149,7 +149,7 @@ static void a_policy_may_use_the_reserve_to_its_last_byte(void **state)
     fixture_close(&f);
 }
 
-static void what_does_not_grow_is_always_taken(void **state)
+static void a_command_that_adds_no_bytes_is_accepted_when_full(void **state)
 {
     (void)state;
     struct fixture f;
@@ -204,7 +204,7 @@ static void a_revocation_needs_no_room(void **state)
 }
 
 /* A second admin revokes the same grant by force. The new actor and reason don't fit, so the first ones stay. */
-static void a_second_revocation_without_room_keeps_who_was_first(void **state)
+static void a_second_revocation_without_room_keeps_the_first_actor(void **state)
 {
     (void)state;
     struct fixture f;
@@ -372,13 +372,13 @@ static void a_million_schedules_are_remembered_and_some_more_with_a_policy(void 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(without_growth_nothing_is_granted_and_the_rest_goes_on),
+        cmocka_unit_test(no_growth_refuses_grants_but_not_other_commands),
         cmocka_unit_test(each_part_has_its_counted_bytes),
         cmocka_unit_test(a_grant_is_refused_where_it_would_pass_the_limit),
         cmocka_unit_test(a_policy_may_use_the_reserve_to_its_last_byte),
-        cmocka_unit_test(what_does_not_grow_is_always_taken),
+        cmocka_unit_test(a_command_that_adds_no_bytes_is_accepted_when_full),
         cmocka_unit_test(a_revocation_needs_no_room),
-        cmocka_unit_test(a_second_revocation_without_room_keeps_who_was_first),
+        cmocka_unit_test(a_second_revocation_without_room_keeps_the_first_actor),
         cmocka_unit_test(a_release_without_room_keeps_all_but_its_message),
         cmocka_unit_test(the_last_token_is_granted_and_none_after_it),
         cmocka_unit_test(a_trigger_needs_room_and_a_token),

@@ -146,7 +146,7 @@ static void the_same_commands_give_the_same_state(void **state)
     lock_table_close(two);
 }
 
-static void a_restored_table_goes_on_as_the_first(void **state)
+static void a_restored_table_stays_equal_to_the_original(void **state)
 {
     (void)state;
     struct lock_table *one = lock_table_open();
@@ -179,7 +179,7 @@ static void a_restored_table_goes_on_as_the_first(void **state)
     lock_table_close(two);
 }
 
-static void freezing_leaves_no_trace(void **state)
+static void taking_snapshots_does_not_change_the_state(void **state)
 {
     (void)state;
     struct lock_table *one = lock_table_open();
@@ -233,8 +233,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_same_commands_give_the_same_state),
-        cmocka_unit_test(a_restored_table_goes_on_as_the_first),
-        cmocka_unit_test(freezing_leaves_no_trace),
+        cmocka_unit_test(a_restored_table_stays_equal_to_the_original),
+        cmocka_unit_test(taking_snapshots_does_not_change_the_state),
         cmocka_unit_test(a_view_and_a_digest_change_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

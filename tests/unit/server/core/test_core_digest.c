@@ -124,7 +124,7 @@ static void the_digest_under_rules_2_never_changes(void **state)
 }
 
 /* Each round changes one field that feature version 2 added. All seven digests must differ. */
-static void each_new_thing_shows_in_the_digest(void **state)
+static void each_field_of_feature_version_2_changes_the_digest(void **state)
 {
     (void)state;
     struct fixture f;
@@ -157,7 +157,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_digest_of_a_state_never_changes),
         cmocka_unit_test(the_digest_under_rules_2_never_changes),
-        cmocka_unit_test(each_new_thing_shows_in_the_digest),
+        cmocka_unit_test(each_field_of_feature_version_2_changes_the_digest),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -65,7 +65,7 @@ static void percentiles_are_those_of_the_nearest_rank(void **state)
     fixture_close(&f);
 }
 
-static void only_runs_that_say_how_long_count(void **state)
+static void only_runs_with_a_meaningful_duration_count(void **state)
 {
     (void)state;
     struct fixture f;
@@ -118,7 +118,7 @@ static void failures_count_since_the_newest_success(void **state)
 }
 
 /* Computes the statistics of a schedule that has the maximum number of slots, all of them taken. */
-static void as_many_runs_as_there_can_be(void **state)
+static void statistics_cope_with_the_maximum_number_of_runs(void **state)
 {
     (void)state;
     struct fixture f;
@@ -210,9 +210,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(percentiles_are_those_of_the_nearest_rank),
-        cmocka_unit_test(only_runs_that_say_how_long_count),
+        cmocka_unit_test(only_runs_with_a_meaningful_duration_count),
         cmocka_unit_test(failures_count_since_the_newest_success),
-        cmocka_unit_test(as_many_runs_as_there_can_be),
+        cmocka_unit_test(statistics_cope_with_the_maximum_number_of_runs),
         cmocka_unit_test(a_schedule_is_overdue_after_its_last_success),
         cmocka_unit_test(a_new_policy_counts_from_its_creation),
     };

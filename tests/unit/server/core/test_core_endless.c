@@ -32,7 +32,7 @@ static const struct outcome *let_go(struct fixture *f, const char *holder)
     return fixture_apply(f, &command);
 }
 
-static void it_outlasts_every_ttl(void **state)
+static void an_endless_grant_outlasts_every_ttl(void **state)
 {
     (void)state;
     struct fixture f;
@@ -48,7 +48,7 @@ static void it_outlasts_every_ttl(void **state)
     fixture_close(&f);
 }
 
-static void its_holder_is_its_key(void **state)
+static void an_endless_grant_is_identified_by_its_holder(void **state)
 {
     (void)state;
     struct fixture f;
@@ -68,7 +68,7 @@ static void its_holder_is_its_key(void **state)
 }
 
 /* A non-expiring acquire or release by the same holder must not match the holder's expiring grant. */
-static void its_holder_may_have_another_that_ends(void **state)
+static void an_expiring_grant_is_not_mistaken_for_an_endless_one(void **state)
 {
     (void)state;
     struct fixture f;
@@ -80,7 +80,7 @@ static void its_holder_may_have_another_that_ends(void **state)
     fixture_close(&f);
 }
 
-static void a_revocation_frees_it_at_once(void **state)
+static void a_revocation_frees_an_endless_grant_at_once(void **state)
 {
     (void)state;
     for (int force = 0; force < 2; force++) {
@@ -95,7 +95,7 @@ static void a_revocation_frees_it_at_once(void **state)
     }
 }
 
-static void a_renewal_leaves_it_as_it_is(void **state)
+static void a_renewal_leaves_an_endless_grant_unchanged(void **state)
 {
     (void)state;
     struct fixture f;
@@ -109,7 +109,7 @@ static void a_renewal_leaves_it_as_it_is(void **state)
 }
 
 /* LOCK_LOST names the holder whose grant expires first. It must name a holder even if no grant expires. */
-static void a_lost_token_is_told_who_has_it(void **state)
+static void lock_lost_names_the_holder_of_an_endless_grant(void **state)
 {
     (void)state;
     struct fixture f;
@@ -135,7 +135,7 @@ static void a_freeze_refuses_its_holder_too(void **state)
     fixture_close(&f);
 }
 
-static void a_schedule_may_have_to_be_known(void **state)
+static void an_endless_acquire_can_require_a_policy(void **state)
 {
     (void)state;
     struct fixture f;
@@ -153,7 +153,7 @@ static void a_schedule_may_have_to_be_known(void **state)
     fixture_close(&f);
 }
 
-static void one_that_ends_is_shown_first(void **state)
+static void an_expiring_grant_is_listed_before_an_endless_one(void **state)
 {
     (void)state;
     struct fixture f;
@@ -171,15 +171,15 @@ static void one_that_ends_is_shown_first(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(it_outlasts_every_ttl),
-        cmocka_unit_test(its_holder_is_its_key),
-        cmocka_unit_test(its_holder_may_have_another_that_ends),
-        cmocka_unit_test(a_revocation_frees_it_at_once),
-        cmocka_unit_test(a_renewal_leaves_it_as_it_is),
-        cmocka_unit_test(a_lost_token_is_told_who_has_it),
+        cmocka_unit_test(an_endless_grant_outlasts_every_ttl),
+        cmocka_unit_test(an_endless_grant_is_identified_by_its_holder),
+        cmocka_unit_test(an_expiring_grant_is_not_mistaken_for_an_endless_one),
+        cmocka_unit_test(a_revocation_frees_an_endless_grant_at_once),
+        cmocka_unit_test(a_renewal_leaves_an_endless_grant_unchanged),
+        cmocka_unit_test(lock_lost_names_the_holder_of_an_endless_grant),
         cmocka_unit_test(a_freeze_refuses_its_holder_too),
-        cmocka_unit_test(a_schedule_may_have_to_be_known),
-        cmocka_unit_test(one_that_ends_is_shown_first),
+        cmocka_unit_test(an_endless_acquire_can_require_a_policy),
+        cmocka_unit_test(an_expiring_grant_is_listed_before_an_endless_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

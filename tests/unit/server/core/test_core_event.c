@@ -111,7 +111,7 @@ static uint64_t grant(struct ear *ear, const char *id, const char *holder, uint6
     return fixture_grant(&ear->f, (struct ask){.id = id, .holder = holder, .metadata = "{}", .ttl_ms = ttl_ms});
 }
 
-static void each_thing_that_happens_is_told_once(void **state)
+static void each_change_emits_one_event(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -145,7 +145,7 @@ static void each_thing_that_happens_is_told_once(void **state)
     fixture_close(f);
 }
 
-static void refusals_and_repeats_tell_nothing(void **state)
+static void refusals_and_repeats_emit_no_event(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -174,7 +174,7 @@ static void refusals_and_repeats_tell_nothing(void **state)
     fixture_close(f);
 }
 
-static void a_revocation_is_told_as_what_it_does(void **state)
+static void a_revocation_emits_events_for_what_it_changed(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -209,7 +209,7 @@ static void a_revocation_is_told_as_what_it_does(void **state)
     fixture_close(f);
 }
 
-static void a_late_report_is_told_when_it_counts(void **state)
+static void a_late_outcome_emits_an_event_only_if_it_counts(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -231,7 +231,7 @@ static void a_late_report_is_told_when_it_counts(void **state)
 
 /* Within an entry, expiries come before the events of commands. Locks expire first, ordered by deadline and then token
  * across all schedules. Freezes follow, ordered by deadline and then scope. */
-static void an_entry_tells_in_one_order(void **state)
+static void the_events_of_an_entry_have_a_fixed_order(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -255,7 +255,7 @@ static void an_entry_tells_in_one_order(void **state)
     fixture_close(f);
 }
 
-static void a_batch_tells_what_it_renewed(void **state)
+static void a_batch_emits_an_event_for_each_renewed_grant(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -276,7 +276,7 @@ static void a_batch_tells_what_it_renewed(void **state)
 }
 
 /* Events are numbered within their entry, including those that were emitted while no observer was set. */
-static void numbers_count_what_nobody_heard(void **state)
+static void event_numbers_advance_without_an_observer(void **state)
 {
     (void)state;
     static struct ear ear;
@@ -298,10 +298,13 @@ static void numbers_count_what_nobody_heard(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_thing_that_happens_is_told_once), cmocka_unit_test(refusals_and_repeats_tell_nothing),
-        cmocka_unit_test(a_revocation_is_told_as_what_it_does), cmocka_unit_test(a_late_report_is_told_when_it_counts),
-        cmocka_unit_test(an_entry_tells_in_one_order),          cmocka_unit_test(a_batch_tells_what_it_renewed),
-        cmocka_unit_test(numbers_count_what_nobody_heard),
+        cmocka_unit_test(each_change_emits_one_event),
+        cmocka_unit_test(refusals_and_repeats_emit_no_event),
+        cmocka_unit_test(a_revocation_emits_events_for_what_it_changed),
+        cmocka_unit_test(a_late_outcome_emits_an_event_only_if_it_counts),
+        cmocka_unit_test(the_events_of_an_entry_have_a_fixed_order),
+        cmocka_unit_test(a_batch_emits_an_event_for_each_renewed_grant),
+        cmocka_unit_test(event_numbers_advance_without_an_observer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

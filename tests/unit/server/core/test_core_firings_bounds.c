@@ -152,7 +152,7 @@ static void old_specimen_open(struct specimen *specimen)
     X(old_new_leader, DOWNTIME.has_new_leader = true)
 TOO_NEW(CHANGE_DEFINE)
 
-static void an_older_feature_version_has_none_of_it(void **state)
+static void an_older_feature_version_refuses_the_newer_state(void **state)
 {
     (void)state;
     static const struct change changes[] = {TOO_NEW(CHANGE_ROW)};
@@ -246,7 +246,7 @@ static void a_trigger_out_of_bounds_is_refused(void **state)
     fixture_close(&f);
 }
 
-static void an_acquire_cannot_ask_for_opposites(void **state)
+static void an_acquire_with_contradictory_fields_is_refused(void **state)
 {
     (void)state;
     struct fixture f;
@@ -490,7 +490,7 @@ static void an_enforced_timetable_names_no_grant_without_a_deadline(void **state
     fixture_close(&f);
 }
 
-static void a_purge_tells_of_a_timetable_only_if_there_was_one(void **state)
+static void a_purge_reports_a_timetable_only_if_there_was_one(void **state)
 {
     (void)state;
     struct fixture f;
@@ -523,10 +523,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(images_out_of_bounds_are_refused),
-        cmocka_unit_test(an_older_feature_version_has_none_of_it),
+        cmocka_unit_test(an_older_feature_version_refuses_the_newer_state),
         cmocka_unit_test(a_declaration_out_of_bounds_names_the_field),
         cmocka_unit_test(a_trigger_out_of_bounds_is_refused),
-        cmocka_unit_test(an_acquire_cannot_ask_for_opposites),
+        cmocka_unit_test(an_acquire_with_contradictory_fields_is_refused),
         cmocka_unit_test(an_acquire_cannot_declare_as_an_admin),
         cmocka_unit_test(a_lock_token_changes_timetables_but_not_as_an_admin),
         cmocka_unit_test(a_grant_without_a_deadline_has_no_other_terms),
@@ -541,7 +541,7 @@ int main(void)
         cmocka_unit_test(the_service_names_no_instant_that_is_not_a_firing),
         cmocka_unit_test(a_range_is_gone_when_all_its_firings_have_run),
         cmocka_unit_test(an_enforced_timetable_names_no_grant_without_a_deadline),
-        cmocka_unit_test(a_purge_tells_of_a_timetable_only_if_there_was_one),
+        cmocka_unit_test(a_purge_reports_a_timetable_only_if_there_was_one),
         cmocka_unit_test(an_older_feature_version_refuses_without_notes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

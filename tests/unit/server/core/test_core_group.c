@@ -99,7 +99,7 @@ static void a_full_group_shows_who_has_its_slots(void **state)
 }
 
 /* The group's counts must drop however a grant ends, and however a policy leaves the group. */
-static void every_way_out_is_counted(void **state)
+static void a_group_counts_every_end_of_a_grant_or_policy(void **state)
 {
     (void)state;
     struct fixture f;
@@ -204,9 +204,12 @@ static void a_policy_needs_its_group(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_group_is_shown_as_it_was_set),     cmocka_unit_test(a_full_group_shows_who_has_its_slots),
-        cmocka_unit_test(every_way_out_is_counted),           cmocka_unit_test(a_grant_keeps_its_group),
-        cmocka_unit_test(lowered_slots_stop_only_new_grants), cmocka_unit_test(a_policy_needs_its_group),
+        cmocka_unit_test(a_group_is_shown_as_it_was_set),
+        cmocka_unit_test(a_full_group_shows_who_has_its_slots),
+        cmocka_unit_test(a_group_counts_every_end_of_a_grant_or_policy),
+        cmocka_unit_test(a_grant_keeps_its_group),
+        cmocka_unit_test(lowered_slots_stop_only_new_grants),
+        cmocka_unit_test(a_policy_needs_its_group),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

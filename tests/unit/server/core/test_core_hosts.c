@@ -185,7 +185,7 @@ static void listed_jobs_are_bounded(void **state)
     fixture_close(&f);
 }
 
-static void a_frozen_image_keeps_what_is_forgotten_meanwhile(void **state)
+static void a_snapshot_keeps_what_is_forgotten_meanwhile(void **state)
 {
     (void)state;
     struct fixture f;
@@ -375,7 +375,7 @@ int main(void)
         cmocka_unit_test(the_agents_of_a_host_are_bounded),
         cmocka_unit_test(listed_jobs_are_bounded),
         cmocka_unit_test(a_host_is_forgotten_in_portions),
-        cmocka_unit_test(a_frozen_image_keeps_what_is_forgotten_meanwhile),
+        cmocka_unit_test(a_snapshot_keeps_what_is_forgotten_meanwhile),
         cmocka_unit_test(an_author_is_listed_although_no_more_hosts_can_be_remembered),
         cmocka_unit_test(a_stale_unlisted_host_is_recorded_again),
         cmocka_unit_test(an_unlisted_host_is_recorded_under_any_wall_clock),

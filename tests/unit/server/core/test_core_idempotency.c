@@ -103,7 +103,7 @@ static void every_field_of_the_body_makes_a_conflict(void **state)
     fixture_close(&f);
 }
 
-static void what_is_sent_counts_and_not_what_it_defaults_to(void **state)
+static void an_explicit_default_conflicts_with_an_absent_field(void **state)
 {
     (void)state;
     struct fixture f;
@@ -163,7 +163,7 @@ static void a_refused_request_leaves_no_key(void **state)
     fixture_close(&f);
 }
 
-static void a_key_is_of_one_schedule(void **state)
+static void a_key_is_scoped_to_its_schedule(void **state)
 {
     (void)state;
     struct fixture f;
@@ -195,7 +195,7 @@ static void a_key_is_forgotten_with_its_run(void **state)
 
 /* A key of 32 hexadecimal digits, as nodes generate them, is stored packed into 16 bytes. A key that only resembles one
  * is stored as is. Both kinds must still be found after older runs have been evicted. */
-static void a_key_comes_back_as_it_was_however_it_is_kept(void **state)
+static void packed_and_unpacked_keys_are_both_found(void **state)
 {
     (void)state;
     enum { KEYS = LIMIT_RUNS_PER_SCHEDULE + 8 };
@@ -227,12 +227,12 @@ int main(void)
         cmocka_unit_test(a_repeat_after_a_renewal_shows_the_renewed_lock),
         cmocka_unit_test(the_repeat_of_an_ended_grant_tells_its_run),
         cmocka_unit_test(every_field_of_the_body_makes_a_conflict),
-        cmocka_unit_test(what_is_sent_counts_and_not_what_it_defaults_to),
+        cmocka_unit_test(an_explicit_default_conflicts_with_an_absent_field),
         cmocka_unit_test(neighbouring_fields_are_not_confused),
         cmocka_unit_test(a_refused_request_leaves_no_key),
-        cmocka_unit_test(a_key_is_of_one_schedule),
+        cmocka_unit_test(a_key_is_scoped_to_its_schedule),
         cmocka_unit_test(a_key_is_forgotten_with_its_run),
-        cmocka_unit_test(a_key_comes_back_as_it_was_however_it_is_kept),
+        cmocka_unit_test(packed_and_unpacked_keys_are_both_found),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

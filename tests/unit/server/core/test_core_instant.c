@@ -121,7 +121,7 @@ static void no_truncation_is_an_instant(void **state)
 }
 
 /* Parses every date of more than 400 years, and compares it with a running count of seconds. */
-static void days_follow_each_other(void **state)
+static void consecutive_dates_are_one_day_apart(void **state)
 {
     (void)state;
     static const int days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
@@ -159,7 +159,7 @@ int main(void)
         cmocka_unit_test(impossible_dates_and_times_are_strings),
         cmocka_unit_test(other_forms_are_strings),
         cmocka_unit_test(no_truncation_is_an_instant),
-        cmocka_unit_test(days_follow_each_other),
+        cmocka_unit_test(consecutive_dates_are_one_day_apart),
         cmocka_unit_test(instants_are_ordered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -272,7 +272,7 @@ static void an_unplanned_instant_is_marked_and_reported_once(void **state)
     fixture_close(&f);
 }
 
-static void records_ahead_are_bounded_apart(void **state)
+static void records_ahead_have_their_own_limit(void **state)
 {
     (void)state;
     struct fixture f;
@@ -414,7 +414,7 @@ int main(void)
         cmocka_unit_test(equal_misses_collapse_and_a_grant_takes_one_out),
         cmocka_unit_test(a_gap_is_one_record_without_what_ran),
         cmocka_unit_test(an_unplanned_instant_is_marked_and_reported_once),
-        cmocka_unit_test(records_ahead_are_bounded_apart),
+        cmocka_unit_test(records_ahead_have_their_own_limit),
         cmocka_unit_test(the_oldest_records_are_dropped),
         cmocka_unit_test(a_ledger_stops_growing_in_a_crowded_table),
         cmocka_unit_test(too_many_open_firings_close_the_oldest),

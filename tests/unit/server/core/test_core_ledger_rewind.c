@@ -47,7 +47,7 @@ static void expect_next_miss_reported(struct fixture *f)
     fixture_close(f);
 }
 
-static void a_clock_that_goes_back_takes_its_misses_along(void **state)
+static void setting_the_clock_back_drops_future_misses(void **state)
 {
     (void)state;
     struct fixture f;
@@ -245,7 +245,7 @@ static void a_trigger_that_has_run_stays_closed(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_clock_that_goes_back_takes_its_misses_along),
+        cmocka_unit_test(setting_the_clock_back_drops_future_misses),
         cmocka_unit_test(a_changed_timetable_drops_future_misses),
         cmocka_unit_test(a_timetable_that_is_deleted_and_declared_again_drops_future_misses),
         cmocka_unit_test(without_an_agreed_clock_the_first_tick_drops_future_misses),

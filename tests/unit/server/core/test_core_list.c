@@ -308,7 +308,7 @@ static void ask_something(struct scene *scene, const struct lock *all, size_t n_
     expect_policies(scene, &query);
 }
 
-static void every_question_is_answered(void **state)
+static void random_queries_match_the_naive_model(void **state)
 {
     (void)state;
     static struct scene scene;
@@ -364,7 +364,7 @@ static size_t read_pages(struct scene *scene, struct list_query query, struct lo
     return n;
 }
 
-static void every_limit_gives_the_same(void **state)
+static void every_page_size_gives_the_same_list(void **state)
 {
     (void)state;
     static struct scene scene;
@@ -397,7 +397,7 @@ static void every_limit_gives_the_same(void **state)
 }
 
 /* A lock that is held during the whole listing appears exactly once, and no lock appears twice. */
-static void what_changes_between_pages_hides_nothing(void **state)
+static void changes_between_pages_skip_and_repeat_no_lock(void **state)
 {
     (void)state;
     static struct scene scene;
@@ -458,9 +458,9 @@ static void a_loaded_table_lists_the_same(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_question_is_answered),
-        cmocka_unit_test(every_limit_gives_the_same),
-        cmocka_unit_test(what_changes_between_pages_hides_nothing),
+        cmocka_unit_test(random_queries_match_the_naive_model),
+        cmocka_unit_test(every_page_size_gives_the_same_list),
+        cmocka_unit_test(changes_between_pages_skip_and_repeat_no_lock),
         cmocka_unit_test(a_loaded_table_lists_the_same),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

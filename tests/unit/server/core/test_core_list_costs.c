@@ -218,7 +218,7 @@ static void expect_cheap_question(struct scene *scene, const char *id, bool froz
     assert_true(costs.comparisons <= 3 * 12 && costs.steps <= 3);
 }
 
-static void pages_and_questions_of_names(void **state)
+static void group_pages_and_freeze_lookups_are_cheap(void **state)
 {
     (void)state;
     static struct scene scene;
@@ -242,7 +242,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(pages_of_a_small_table),
         cmocka_unit_test(pages_of_a_large_table_cost_the_same),
-        cmocka_unit_test(pages_and_questions_of_names),
+        cmocka_unit_test(group_pages_and_freeze_lookups_are_cheap),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

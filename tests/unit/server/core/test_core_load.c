@@ -257,7 +257,7 @@ static void hostile_images_are_refused(void **state)
     expect_hostile(specimen_open, changes, sizeof changes / sizeof changes[0]);
 }
 
-static void every_field_counts_and_survives(void **state)
+static void every_field_is_in_the_digest_and_survives_a_snapshot(void **state)
 {
     (void)state;
     static const struct change changes[] = {SOUND(CHANGE_ROW)};
@@ -319,7 +319,7 @@ static void hostile_numbers_are_refused(void **state)
     lock_table_close(table);
 }
 
-static void a_schedule_comes_once(void **state)
+static void a_duplicate_schedule_is_refused(void **state)
 {
     (void)state;
     static struct specimen specimen;
@@ -337,7 +337,7 @@ static void a_schedule_comes_once(void **state)
 }
 
 /* Copying the table also checks the copy's invariants, including its indexes. */
-static void schedules_come_in_any_order(void **state)
+static void schedules_load_in_any_order(void **state)
 {
     (void)state;
     enum { LOCKS = 1000, HOLDERS = 10 };
@@ -359,7 +359,7 @@ static void schedules_come_in_any_order(void **state)
     }
 }
 
-static void what_was_loaded_goes_on(void **state)
+static void a_loaded_table_behaves_like_the_original(void **state)
 {
     (void)state;
     struct fixture f;
@@ -383,12 +383,12 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(hostile_images_are_refused),
-        cmocka_unit_test(every_field_counts_and_survives),
+        cmocka_unit_test(every_field_is_in_the_digest_and_survives_a_snapshot),
         cmocka_unit_test(an_idle_schedule_must_be_forgotten_in_time),
         cmocka_unit_test(hostile_numbers_are_refused),
-        cmocka_unit_test(a_schedule_comes_once),
-        cmocka_unit_test(schedules_come_in_any_order),
-        cmocka_unit_test(what_was_loaded_goes_on),
+        cmocka_unit_test(a_duplicate_schedule_is_refused),
+        cmocka_unit_test(schedules_load_in_any_order),
+        cmocka_unit_test(a_loaded_table_behaves_like_the_original),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

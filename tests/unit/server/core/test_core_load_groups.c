@@ -35,7 +35,7 @@ static void expect_group(struct lock_table *table, struct slice name, uint32_t s
     assert_int_equal(counts.state_bytes > bytes_before, expected == TAKEN);
 }
 
-static void only_groups_that_can_be_are_taken(void **state)
+static void only_valid_groups_are_loaded(void **state)
 {
     (void)state;
     struct lock_table *table = table_with(RULES_VERSION_GROUPS);
@@ -53,7 +53,7 @@ static void only_groups_that_can_be_are_taken(void **state)
     lock_table_close(table);
 }
 
-static void no_more_groups_are_taken_than_there_can_be(void **state)
+static void no_more_groups_are_loaded_than_the_limit(void **state)
 {
     (void)state;
     struct lock_table *table = table_with(RULES_VERSION_GROUPS);
@@ -123,7 +123,7 @@ static void expect_freeze(uint32_t rules_version, const struct freeze_image *ima
     X(TAKEN, (image.ttl_ms = LIMIT_FREEZE_MS, image.deadline_ms = LIMIT_FREEZE_MS))                                    \
     X(TAKEN, image.created_wall_ms = -7)
 
-static void only_freezes_that_can_be_are_taken(void **state)
+static void only_valid_freezes_are_loaded(void **state)
 {
     (void)state;
     expect_freeze(RULES_VERSION_GROUPS, good_freeze(), TAKEN);
@@ -208,7 +208,7 @@ static enum error load_member(const struct specimen *specimen, bool has_group)
     X(NOT_TAKEN, grants[1].group = long_slice(LIMIT_NAME_BYTES + 1))                                                   \
     X(NOT_TAKEN, specimen.numbers.rules_version = RULES_VERSION_FIRST)
 
-static void only_groups_that_are_there_may_be_named(void **state)
+static void a_schedule_may_name_only_a_loaded_group(void **state)
 {
     (void)state;
     static struct specimen specimen;
@@ -234,7 +234,7 @@ static void only_groups_that_are_there_may_be_named(void **state)
 }
 
 /* At feature version 1 a policy may have neither a group nor expected_every_ms. */
-static void a_group_and_a_period_need_their_rules(void **state)
+static void a_group_and_expected_every_need_feature_version_2(void **state)
 {
     (void)state;
     static struct specimen specimen;
@@ -279,7 +279,7 @@ static enum error load_grants(uint64_t grants)
 }
 
 /* A group can never have more grants than LIMIT_GROUP_SLOTS. */
-static void a_group_has_no_more_grants_than_it_can_have(void **state)
+static void a_group_with_more_grants_than_the_limit_is_refused(void **state)
 {
     (void)state;
     assert_int_equal(load_grants(LIMIT_GROUP_SLOTS), TAKEN);
@@ -287,7 +287,7 @@ static void a_group_has_no_more_grants_than_it_can_have(void **state)
 }
 
 /* Fencing tokens are unique. Two schedules with the same token would collide in their group's index. */
-static void a_token_stands_once_in_a_group(void **state)
+static void a_duplicate_token_in_a_group_is_refused(void **state)
 {
     (void)state;
     static struct specimen specimen;
@@ -307,13 +307,13 @@ static void a_token_stands_once_in_a_group(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_groups_that_can_be_are_taken),
-        cmocka_unit_test(no_more_groups_are_taken_than_there_can_be),
-        cmocka_unit_test(only_freezes_that_can_be_are_taken),
-        cmocka_unit_test(only_groups_that_are_there_may_be_named),
-        cmocka_unit_test(a_group_and_a_period_need_their_rules),
-        cmocka_unit_test(a_group_has_no_more_grants_than_it_can_have),
-        cmocka_unit_test(a_token_stands_once_in_a_group),
+        cmocka_unit_test(only_valid_groups_are_loaded),
+        cmocka_unit_test(no_more_groups_are_loaded_than_the_limit),
+        cmocka_unit_test(only_valid_freezes_are_loaded),
+        cmocka_unit_test(a_schedule_may_name_only_a_loaded_group),
+        cmocka_unit_test(a_group_and_expected_every_need_feature_version_2),
+        cmocka_unit_test(a_group_with_more_grants_than_the_limit_is_refused),
+        cmocka_unit_test(a_duplicate_token_in_a_group_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -96,7 +96,7 @@ static void hostile_slots_are_refused(void **state)
     expect_hostile(slots_open, changes, sizeof changes / sizeof changes[0]);
 }
 
-static void every_field_of_slots_counts_and_survives(void **state)
+static void every_field_of_slots_is_in_the_digest_and_survives_a_snapshot(void **state)
 {
     (void)state;
     static const struct change changes[] = {SOUND_SLOTS(CHANGE_ROW)};
@@ -223,7 +223,7 @@ HOSTILE_FULL(CHANGE_DEFINE)
     X(another_grant, (give_grant_up(specimen), add_grant(specimen)))
 SOUND_FULL(CHANGE_DEFINE)
 
-static void there_is_an_end_to_everything(void **state)
+static void runs_occurrences_and_grants_load_only_up_to_their_limits(void **state)
 {
     (void)state;
     static const struct change hostile[] = {HOSTILE_FULL(CHANGE_ROW)};
@@ -233,7 +233,7 @@ static void there_is_an_end_to_everything(void **state)
 }
 
 /* After loading, commands must treat each kind of state as they would have in the original table. */
-static void what_was_loaded_goes_on(void **state)
+static void a_loaded_table_behaves_like_the_original(void **state)
 {
     (void)state;
     static struct specimen specimen;
@@ -263,10 +263,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(hostile_slots_are_refused),
-        cmocka_unit_test(every_field_of_slots_counts_and_survives),
+        cmocka_unit_test(every_field_of_slots_is_in_the_digest_and_survives_a_snapshot),
         cmocka_unit_test(an_untouched_schedule_has_a_policy_and_nothing_else),
-        cmocka_unit_test(there_is_an_end_to_everything),
-        cmocka_unit_test(what_was_loaded_goes_on),
+        cmocka_unit_test(runs_occurrences_and_grants_load_only_up_to_their_limits),
+        cmocka_unit_test(a_loaded_table_behaves_like_the_original),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -52,7 +52,7 @@ static void open_three(struct fixture *f)
     (void)fixture_apply(f, &(struct command){.kind = COMMAND_LEADER, .leader = {.member_id_floor = 4}});
 }
 
-static void one_change_is_wanted_at_a_time(void **state)
+static void one_membership_change_is_pending_at_a_time(void **state)
 {
     (void)state;
     struct fixture f;
@@ -84,7 +84,7 @@ static void one_change_is_wanted_at_a_time(void **state)
     fixture_close(&f);
 }
 
-static void who_never_comes_is_given_up_and_its_id_stays_its_own(void **state)
+static void an_addition_can_be_given_up_and_its_id_is_not_reused(void **state)
 {
     (void)state;
     struct fixture f;
@@ -98,7 +98,7 @@ static void who_never_comes_is_given_up_and_its_id_stays_its_own(void **state)
     fixture_close(&f);
 }
 
-static void what_the_leader_objects_to_is_refused(void **state)
+static void the_leaders_facts_can_refuse_a_change(void **state)
 {
     (void)state;
     static const struct {
@@ -127,7 +127,7 @@ static void what_the_leader_objects_to_is_refused(void **state)
     fixture_close(&f);
 }
 
-static void what_is_wanted_survives_an_image(void **state)
+static void a_pending_change_survives_a_snapshot(void **state)
 {
     (void)state;
     struct fixture f;
@@ -176,7 +176,7 @@ static enum error load_change(const struct member_change *change)
     X(change.kind = MEMBER_CHANGE_REMOVE) /* a removal has no address */                                               \
     X(change.kind = (enum member_change_kind)(MEMBER_CHANGE_REMOVE + 1))
 
-static void only_a_change_that_can_be_wanted_is_loaded(void **state)
+static void only_a_valid_pending_change_is_loaded(void **state)
 {
     (void)state;
     const struct member_change removal = {.kind = MEMBER_CHANGE_REMOVE, .id = 3, .name = "n3"};
@@ -199,11 +199,11 @@ static void only_a_change_that_can_be_wanted_is_loaded(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(one_change_is_wanted_at_a_time),
-        cmocka_unit_test(who_never_comes_is_given_up_and_its_id_stays_its_own),
-        cmocka_unit_test(what_the_leader_objects_to_is_refused),
-        cmocka_unit_test(what_is_wanted_survives_an_image),
-        cmocka_unit_test(only_a_change_that_can_be_wanted_is_loaded),
+        cmocka_unit_test(one_membership_change_is_pending_at_a_time),
+        cmocka_unit_test(an_addition_can_be_given_up_and_its_id_is_not_reused),
+        cmocka_unit_test(the_leaders_facts_can_refuse_a_change),
+        cmocka_unit_test(a_pending_change_survives_a_snapshot),
+        cmocka_unit_test(only_a_valid_pending_change_is_loaded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -39,7 +39,7 @@ static void run_outcomes_are_parsed_by_their_names_only(void **state)
     }
 }
 
-static void an_outcome_answers_a_command_only_with_what_its_answer_is_made_of(void **state)
+static void an_outcome_fits_a_command_only_with_the_parts_its_response_needs(void **state)
 {
     (void)state;
     const struct slice a = slice_of("a");
@@ -87,7 +87,7 @@ static void an_outcome_answers_a_command_only_with_what_its_answer_is_made_of(vo
     }
 }
 
-static void what_has_a_name_of_its_own_answers_only_by_it(void **state)
+static void an_outcome_fits_a_command_only_if_their_names_match(void **state)
 {
     (void)state;
     const struct slice a = slice_of("a");
@@ -125,8 +125,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(codes_have_the_names_of_the_contract),
         cmocka_unit_test(run_outcomes_are_parsed_by_their_names_only),
-        cmocka_unit_test(an_outcome_answers_a_command_only_with_what_its_answer_is_made_of),
-        cmocka_unit_test(what_has_a_name_of_its_own_answers_only_by_it),
+        cmocka_unit_test(an_outcome_fits_a_command_only_with_the_parts_its_response_needs),
+        cmocka_unit_test(an_outcome_fits_a_command_only_if_their_names_match),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -120,7 +120,7 @@ static void occurrences_outlive_their_runs(void **state)
     fixture_close(&f);
 }
 
-static void occurrences_are_of_one_schedule(void **state)
+static void occurrences_are_scoped_to_their_schedule(void **state)
 {
     (void)state;
     struct fixture f;
@@ -149,7 +149,7 @@ static void the_last_64_instants_are_remembered_and_the_floor_rises(void **state
     fixture_close(&f);
 }
 
-static void the_earliest_instant_goes_and_not_the_oldest(void **state)
+static void instants_are_evicted_by_time_and_not_by_grant_order(void **state)
 {
     (void)state;
     struct fixture f;
@@ -172,7 +172,7 @@ static void the_earliest_instant_goes_and_not_the_oldest(void **state)
     fixture_close(&f);
 }
 
-static void the_oldest_string_goes_when_there_is_no_instant(void **state)
+static void the_oldest_string_is_evicted_when_there_is_no_instant(void **state)
 {
     (void)state;
     struct fixture f;
@@ -226,7 +226,7 @@ static void a_live_occurrence_is_never_forgotten(void **state)
 }
 
 /* An old live occurrence is remembered in addition to the last 64. At feature version 1 it counted as one of them. */
-static void an_older_live_occurrence_takes_no_place(void **state)
+static void an_older_live_occurrence_does_not_count_against_the_limit(void **state)
 {
     (void)state;
     for (int rules = 1; rules <= 2; rules++) {
@@ -273,13 +273,13 @@ int main(void)
         cmocka_unit_test(an_expired_attempt_counts),
         cmocka_unit_test(an_abandoned_attempt_does_not_count),
         cmocka_unit_test(occurrences_outlive_their_runs),
-        cmocka_unit_test(occurrences_are_of_one_schedule),
+        cmocka_unit_test(occurrences_are_scoped_to_their_schedule),
         cmocka_unit_test(the_last_64_instants_are_remembered_and_the_floor_rises),
-        cmocka_unit_test(the_earliest_instant_goes_and_not_the_oldest),
-        cmocka_unit_test(the_oldest_string_goes_when_there_is_no_instant),
+        cmocka_unit_test(instants_are_evicted_by_time_and_not_by_grant_order),
+        cmocka_unit_test(the_oldest_string_is_evicted_when_there_is_no_instant),
         cmocka_unit_test(instants_are_forgotten_before_strings),
         cmocka_unit_test(a_live_occurrence_is_never_forgotten),
-        cmocka_unit_test(an_older_live_occurrence_takes_no_place),
+        cmocka_unit_test(an_older_live_occurrence_does_not_count_against_the_limit),
         cmocka_unit_test(occurrences_that_were_freed_by_force_are_forgotten_with_the_next_grant),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -308,7 +308,7 @@ static void a_policys_form_goes_before_its_group_and_that_before_its_room(void *
 }
 
 /* Starts with a request that fails every check, and removes the causes one by one. */
-static void the_whole_order_is_walked(void **state)
+static void all_checks_refuse_in_the_documented_order(void **state)
 {
     (void)state;
     struct fixture f;
@@ -443,7 +443,7 @@ int main(void)
         cmocka_unit_test(cooling_down_goes_before_group_full),
         cmocka_unit_test(group_full_goes_before_capacity),
         cmocka_unit_test(a_policys_form_goes_before_its_group_and_that_before_its_room),
-        cmocka_unit_test(the_whole_order_is_walked),
+        cmocka_unit_test(all_checks_refuse_in_the_documented_order),
         cmocka_unit_test(revoke_looks_at_its_form_before_the_token),
         cmocka_unit_test(a_policys_form_goes_before_its_room),
         cmocka_unit_test(renew_finds_the_lock_lost_before_it_looks_at_the_ttl),

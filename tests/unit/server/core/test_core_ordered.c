@@ -258,7 +258,7 @@ static void every_probe_finds_its_place(void **state)
 
 /* A search among 8,000 values may take 20 comparisons. Insertion and removal may take 40, because restructuring the
  * tree compares again on each level. */
-static void no_call_compares_often(void **state)
+static void each_operation_needs_few_comparisons(void **state)
 {
     (void)state;
     static struct ordered_test test;
@@ -285,7 +285,7 @@ static void no_call_compares_often(void **state)
 }
 
 /* Values that are inserted in ascending order need a search only when the last leaf is full. */
-static void what_comes_in_order_is_hardly_compared(void **state)
+static void ascending_insertions_need_few_comparisons(void **state)
 {
     (void)state;
     static struct ordered_test test;
@@ -307,8 +307,8 @@ int main(void)
         cmocka_unit_test(ascending_and_descending),
         cmocka_unit_test(an_emptied_set_is_as_new),
         cmocka_unit_test(every_probe_finds_its_place),
-        cmocka_unit_test(no_call_compares_often),
-        cmocka_unit_test(what_comes_in_order_is_hardly_compared),
+        cmocka_unit_test(each_operation_needs_few_comparisons),
+        cmocka_unit_test(ascending_insertions_need_few_comparisons),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -119,7 +119,7 @@ static enum outcome_code release_as(struct fixture *f, uint64_t token, const cha
 }
 
 /* The fixture also checks that each refusal leaves the state unchanged. */
-static void anothers_run_is_forbidden_before_it_is_lost(void **state)
+static void another_holders_run_gives_forbidden_rather_than_lock_lost(void **state)
 {
     (void)state;
     struct fixture f;
@@ -156,7 +156,7 @@ int main(void)
         cmocka_unit_test(a_role_allows_some_commands),
         cmocka_unit_test(a_lock_is_taken_within_the_prefixes_and_as_the_holder),
         cmocka_unit_test(a_batch_is_refused_for_any_of_its_renewals),
-        cmocka_unit_test(anothers_run_is_forbidden_before_it_is_lost),
+        cmocka_unit_test(another_holders_run_gives_forbidden_rather_than_lock_lost),
         cmocka_unit_test(a_bound_holder_needs_rules_2),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

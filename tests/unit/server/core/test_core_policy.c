@@ -198,7 +198,7 @@ static void a_policy_needs_an_id_within_its_bounds(void **state)
 
 /* ---- forgetting ---- */
 
-static void a_policy_is_never_due(void **state)
+static void a_schedule_with_a_policy_is_never_forgotten(void **state)
 {
     (void)state;
     struct fixture f;
@@ -230,7 +230,7 @@ static void expect_forgotten_in_forty_days(struct fixture *f)
     assert_int_equal(fixture_count(f).schedules, 0);
 }
 
-static void forgetting_counts_from_what_went_last(void **state)
+static void forgetting_counts_from_the_later_of_last_run_and_policy_deletion(void **state)
 {
     (void)state;
     for (int policy_goes_last = 0; policy_goes_last < 2; policy_goes_last++) {
@@ -307,8 +307,8 @@ int main(void)
         cmocka_unit_test(there_is_nothing_to_show_or_delete_without_a_policy),
         cmocka_unit_test(each_field_has_its_range),
         cmocka_unit_test(a_policy_needs_an_id_within_its_bounds),
-        cmocka_unit_test(a_policy_is_never_due),
-        cmocka_unit_test(forgetting_counts_from_what_went_last),
+        cmocka_unit_test(a_schedule_with_a_policy_is_never_forgotten),
+        cmocka_unit_test(forgetting_counts_from_the_later_of_last_run_and_policy_deletion),
         cmocka_unit_test(a_policy_ends_the_wait_for_forgetting),
         cmocka_unit_test(rules_are_raised_and_never_lowered),
         cmocka_unit_test(the_first_rules_can_apply_everything),

@@ -109,7 +109,7 @@ static void a_probe_is_refused_as_an_acquire_is(void **state)
     fixture_close(&f);
 }
 
-static void a_probe_of_a_key_that_has_its_grant(void **state)
+static void a_probe_detects_a_repeat_and_a_key_conflict(void **state)
 {
     (void)state;
     struct fixture f;
@@ -179,7 +179,7 @@ int main(void)
         cmocka_unit_test(a_probe_counts_what_is_free),
         cmocka_unit_test(a_probe_says_how_long_it_cools_down),
         cmocka_unit_test(a_probe_is_refused_as_an_acquire_is),
-        cmocka_unit_test(a_probe_of_a_key_that_has_its_grant),
+        cmocka_unit_test(a_probe_detects_a_repeat_and_a_key_conflict),
         cmocka_unit_test(a_probe_leaves_the_last_answer_alone),
         cmocka_unit_test(occurrences_are_compared_by_what_they_mean),
     };

@@ -95,7 +95,7 @@ static void a_prefix_longer_than_any_id_counts_nothing(void **state)
     fixture_close(&f);
 }
 
-static void its_refusal_is_not_answered_without_an_entry(void **state)
+static void a_quota_refusal_needs_a_log_entry(void **state)
 {
     (void)state;
     struct fixture f;
@@ -107,7 +107,7 @@ static void its_refusal_is_not_answered_without_an_entry(void **state)
     fixture_close(&f);
 }
 
-static void it_needs_rules_4(void **state)
+static void a_quota_needs_feature_version_4(void **state)
 {
     (void)state;
     const struct command command = limited("a", "*", 1);
@@ -121,8 +121,8 @@ int main(void)
         cmocka_unit_test(the_count_is_exact),
         cmocka_unit_test(a_quota_far_below_the_count_is_reached),
         cmocka_unit_test(a_prefix_longer_than_any_id_counts_nothing),
-        cmocka_unit_test(its_refusal_is_not_answered_without_an_entry),
-        cmocka_unit_test(it_needs_rules_4),
+        cmocka_unit_test(a_quota_refusal_needs_a_log_entry),
+        cmocka_unit_test(a_quota_needs_feature_version_4),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -192,7 +192,7 @@ static void late_success_of_a_forgotten_occurrence_opens_nothing(void **state)
 
 /* The late success still marks its occurrence as done, except at feature version 1, or if the occurrence was granted
  * again, or if the run was abandoned. */
-static void a_success_whose_run_is_kept_no_longer(void **state)
+static void a_late_success_of_an_evicted_run_closes_its_occurrence(void **state)
 {
     (void)state;
     for (int rules = 1; rules <= 2; rules++) {
@@ -259,7 +259,7 @@ int main(void)
         cmocka_unit_test(failure_after_expiry_changes_nothing),
         cmocka_unit_test(late_success_without_occurrence_is_recorded_too),
         cmocka_unit_test(late_success_of_a_forgotten_occurrence_opens_nothing),
-        cmocka_unit_test(a_success_whose_run_is_kept_no_longer),
+        cmocka_unit_test(a_late_success_of_an_evicted_run_closes_its_occurrence),
         cmocka_unit_test(unknown_tokens_are_lost),
         cmocka_unit_test(a_release_needs_no_room),
     };

@@ -101,7 +101,7 @@ static void expect_refused(struct fixture *f, uint64_t token, uint64_t ttl_ms, e
     assert_int_equal(outcome->margin_ms, LIMIT_DEFAULT_MARGIN_MS);
 }
 
-static void the_minimum_is_what_the_job_still_needs(void **state)
+static void the_minimum_ttl_is_the_remaining_estimate_plus_the_margin(void **state)
 {
     (void)state;
     struct fixture f;
@@ -124,7 +124,7 @@ static void the_minimum_is_what_the_job_still_needs(void **state)
     fixture_close(&f);
 }
 
-static void the_maximum_is_that_of_the_grant(void **state)
+static void the_maximum_ttl_is_that_of_the_grant(void **state)
 {
     (void)state;
     struct fixture f;
@@ -203,8 +203,8 @@ int main(void)
         cmocka_unit_test(a_renewal_counts_from_now),
         cmocka_unit_test(no_renewal_moves_a_deadline_earlier),
         cmocka_unit_test(logs_of_older_rules_replay_with_shortened_locks),
-        cmocka_unit_test(the_minimum_is_what_the_job_still_needs),
-        cmocka_unit_test(the_maximum_is_that_of_the_grant),
+        cmocka_unit_test(the_minimum_ttl_is_the_remaining_estimate_plus_the_margin),
+        cmocka_unit_test(the_maximum_ttl_is_that_of_the_grant),
         cmocka_unit_test(at_the_deadline_expiry_wins_though_nobody_took_the_lock),
         cmocka_unit_test(a_lost_lock_tells_who_has_it_now),
         cmocka_unit_test(tokens_that_nobody_has_are_lost),

@@ -64,7 +64,7 @@ static void one_state_revived_twice_gives_no_token_twice(void **state)
 
 /* A backup is restored, and that cluster is recovered twice. A later restore of the same backup must start above all
  * their tokens. */
-static void an_old_state_goes_on_above_all_that_it_became_before(void **state)
+static void an_old_backup_restarts_above_the_tokens_of_earlier_restores(void **state)
 {
     (void)state;
     struct fixture f;
@@ -83,7 +83,7 @@ static void an_old_state_goes_on_above_all_that_it_became_before(void **state)
 }
 
 /* When the tokens run out, the table must stop granting instead of reusing one. */
-static void no_token_is_above_the_last_one(void **state)
+static void a_restore_issues_no_token_above_the_maximum(void **state)
 {
     (void)state;
     struct fixture f;
@@ -124,7 +124,7 @@ static void nothing_is_granted_for_the_longest_ttl(void **state)
     fixture_close(&f);
 }
 
-static void the_later_end_counts(void **state)
+static void a_restore_keeps_the_later_end_of_two_freezes(void **state)
 {
     (void)state;
     struct fixture f;
@@ -144,7 +144,7 @@ static void the_later_end_counts(void **state)
     fixture_close(&f);
 }
 
-static void among_as_many_freezes_as_there_may_be_the_first_to_end_goes(void **state)
+static void at_the_limit_of_freezes_a_restore_evicts_the_first_to_end(void **state)
 {
     (void)state;
     struct fixture f;
@@ -178,7 +178,7 @@ static void a_full_state_has_room_for_the_freeze(void **state)
 
 /* A script that freezes everything for ten minutes, say for a database restart, must not end the restore's week-long
  * freeze by accident. */
-static void a_shorter_freeze_does_not_end_it(void **state)
+static void a_shorter_freeze_does_not_end_the_freeze_of_a_restore(void **state)
 {
     (void)state;
     struct fixture f;
@@ -239,15 +239,15 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(tokens_only_grow),
         cmocka_unit_test(one_state_revived_twice_gives_no_token_twice),
-        cmocka_unit_test(an_old_state_goes_on_above_all_that_it_became_before),
-        cmocka_unit_test(no_token_is_above_the_last_one),
+        cmocka_unit_test(an_old_backup_restarts_above_the_tokens_of_earlier_restores),
+        cmocka_unit_test(a_restore_issues_no_token_above_the_maximum),
         cmocka_unit_test(a_full_state_has_room_for_the_freeze),
-        cmocka_unit_test(a_shorter_freeze_does_not_end_it),
+        cmocka_unit_test(a_shorter_freeze_does_not_end_the_freeze_of_a_restore),
         cmocka_unit_test(the_last_firing_of_a_range_decides_whether_its_result_is_unknown),
         cmocka_unit_test(many_restores_turn_no_unknown_result_into_a_miss),
         cmocka_unit_test(nothing_is_granted_for_the_longest_ttl),
-        cmocka_unit_test(the_later_end_counts),
-        cmocka_unit_test(among_as_many_freezes_as_there_may_be_the_first_to_end_goes),
+        cmocka_unit_test(a_restore_keeps_the_later_end_of_two_freezes),
+        cmocka_unit_test(at_the_limit_of_freezes_a_restore_evicts_the_first_to_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -237,7 +237,7 @@ static void success_of_a_revoked_run_is_a_success(void **state)
     }
 }
 
-static void who_revoked_first_stays_unless_force_follows(void **state)
+static void the_first_actor_stays_unless_a_forced_revocation_follows(void **state)
 {
     (void)state;
     struct fixture f;
@@ -290,7 +290,7 @@ static void all_live_grants_are_revoked_in_the_order_of_their_tokens(void **stat
     }
 }
 
-static void some_revoked_and_some_not_is_no_repeat(void **state)
+static void a_revocation_is_no_repeat_if_any_grant_is_newly_revoked(void **state)
 {
     (void)state;
     struct fixture f;
@@ -321,7 +321,7 @@ static void expect_news(const struct fixture *f, size_t i, struct news news)
 }
 
 /* All revocations have the same actor and reason, so only the is_newly_* flags show what each one changed. */
-static void each_revocation_says_what_it_did_itself(void **state)
+static void each_revocation_flags_only_what_it_changed(void **state)
 {
     (void)state;
     struct fixture f;
@@ -404,7 +404,7 @@ static void a_token_that_ended_otherwise_is_lost(void **state)
     fixture_close(&f);
 }
 
-static void who_and_why_are_within_their_bounds(void **state)
+static void actor_and_reason_are_bounded(void **state)
 {
     (void)state;
     static char text[LIMIT_REASON_BYTES + 2];
@@ -449,14 +449,14 @@ int main(void)
         cmocka_unit_test(success_after_the_slot_was_freed_is_late),
         cmocka_unit_test(success_of_a_revoked_run_closes_nothing_that_was_granted_again),
         cmocka_unit_test(success_of_a_revoked_run_is_a_success),
-        cmocka_unit_test(who_revoked_first_stays_unless_force_follows),
+        cmocka_unit_test(the_first_actor_stays_unless_a_forced_revocation_follows),
         cmocka_unit_test(all_live_grants_are_revoked_in_the_order_of_their_tokens),
-        cmocka_unit_test(some_revoked_and_some_not_is_no_repeat),
-        cmocka_unit_test(each_revocation_says_what_it_did_itself),
+        cmocka_unit_test(a_revocation_is_no_repeat_if_any_grant_is_newly_revoked),
+        cmocka_unit_test(each_revocation_flags_only_what_it_changed),
         cmocka_unit_test(where_nothing_is_held_nothing_is_revoked),
         cmocka_unit_test(a_token_that_was_revoked_is_answered_again),
         cmocka_unit_test(a_token_that_ended_otherwise_is_lost),
-        cmocka_unit_test(who_and_why_are_within_their_bounds),
+        cmocka_unit_test(actor_and_reason_are_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -111,7 +111,7 @@ static void groups_and_freezes_may_use_the_reserve_to_its_last_byte(void **state
     fixture_close(&f);
 }
 
-static void without_growth_nothing_new_is_made_and_the_rest_goes_on(void **state)
+static void no_growth_refuses_new_groups_and_new_or_larger_freezes(void **state)
 {
     (void)state;
     struct fixture f;
@@ -154,7 +154,7 @@ static enum outcome_code put_group(struct fixture *f, unsigned number, uint32_t 
     return f->outcome.code;
 }
 
-static void there_are_ten_thousand_groups(void **state)
+static void groups_are_limited_to_ten_thousand(void **state)
 {
     (void)state;
     struct fixture f;
@@ -173,7 +173,7 @@ static void there_are_ten_thousand_groups(void **state)
     fixture_close(&f);
 }
 
-static void there_are_a_thousand_freezes(void **state)
+static void freezes_are_limited_to_a_thousand(void **state)
 {
     (void)state;
     struct fixture f;
@@ -285,9 +285,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_part_has_its_counted_bytes),
         cmocka_unit_test(groups_and_freezes_may_use_the_reserve_to_its_last_byte),
-        cmocka_unit_test(without_growth_nothing_new_is_made_and_the_rest_goes_on),
-        cmocka_unit_test(there_are_ten_thousand_groups),
-        cmocka_unit_test(there_are_a_thousand_freezes),
+        cmocka_unit_test(no_growth_refuses_new_groups_and_new_or_larger_freezes),
+        cmocka_unit_test(groups_are_limited_to_ten_thousand),
+        cmocka_unit_test(freezes_are_limited_to_a_thousand),
         cmocka_unit_test(a_group_can_have_ten_thousand_grants),
         cmocka_unit_test(a_groups_form_has_its_bounds),
     };

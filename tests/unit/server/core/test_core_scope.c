@@ -88,7 +88,7 @@ static void nothing_in_scope_is_granted(void **state)
 }
 
 /* Freezes each prefix of an id of the maximum length in turn. */
-static void every_beginning_of_the_longest_id_covers_it(void **state)
+static void every_prefix_of_the_longest_id_covers_it(void **state)
 {
     (void)state;
     char id[LIMIT_NAME_BYTES + 1] = {0};
@@ -110,7 +110,7 @@ static void every_beginning_of_the_longest_id_covers_it(void **state)
     }
 }
 
-static void who_has_a_lock_goes_on(void **state)
+static void a_freeze_does_not_affect_current_holders(void **state)
 {
     (void)state;
     struct fixture f;
@@ -136,7 +136,7 @@ static void expect_named(struct fixture *f, const char *scope)
     expect_text(f->outcome.freeze.scope, scope);
 }
 
-static void the_one_that_ends_last_is_named(void **state)
+static void a_refusal_names_the_freeze_that_ends_last(void **state)
 {
     (void)state;
     struct fixture f;
@@ -277,7 +277,7 @@ static void each_field_has_its_bounds(void **state)
     fixture_close(&f);
 }
 
-static void a_freeze_of_a_millisecond(void **state)
+static void a_freeze_can_last_one_millisecond(void **state)
 {
     (void)state;
     struct fixture f;
@@ -294,14 +294,14 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_freeze_is_shown_as_it_was_set),
         cmocka_unit_test(nothing_in_scope_is_granted),
-        cmocka_unit_test(every_beginning_of_the_longest_id_covers_it),
-        cmocka_unit_test(who_has_a_lock_goes_on),
-        cmocka_unit_test(the_one_that_ends_last_is_named),
+        cmocka_unit_test(every_prefix_of_the_longest_id_covers_it),
+        cmocka_unit_test(a_freeze_does_not_affect_current_holders),
+        cmocka_unit_test(a_refusal_names_the_freeze_that_ends_last),
         cmocka_unit_test(a_freeze_ends_at_its_deadline),
         cmocka_unit_test(the_longest_freeze_lasts_a_year),
         cmocka_unit_test(a_frozen_schedule_is_forgotten),
         cmocka_unit_test(each_field_has_its_bounds),
-        cmocka_unit_test(a_freeze_of_a_millisecond),
+        cmocka_unit_test(a_freeze_can_last_one_millisecond),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

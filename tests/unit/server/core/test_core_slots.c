@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static void as_many_holders_as_slots_have_one(void **state)
+static void each_slot_is_granted_to_one_holder(void **state)
 {
     (void)state;
     struct fixture f;
@@ -251,7 +251,7 @@ static void every_live_run_is_kept_and_the_last_of_the_others(void **state)
 
 /* Among runs that end in the same millisecond, the token decides which is evicted. The run that has just ended always
  * stays, because its release may be repeated. */
-static void a_run_that_ends_is_kept_whatever_ended_with_it(void **state)
+static void the_run_that_just_ended_is_never_evicted(void **state)
 {
     (void)state;
     struct fixture f;
@@ -269,7 +269,7 @@ static void a_run_that_ends_is_kept_whatever_ended_with_it(void **state)
     fixture_close(&f);
 }
 
-static void a_run_that_lasted_outlives_those_that_ended_before_it(void **state)
+static void runs_are_evicted_in_the_order_of_their_ends(void **state)
 {
     (void)state;
     struct fixture f;
@@ -347,7 +347,7 @@ static void occurrences_are_forgotten_when_nobody_runs_them_any_more(void **stat
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(as_many_holders_as_slots_have_one),
+        cmocka_unit_test(each_slot_is_granted_to_one_holder),
         cmocka_unit_test(a_holder_has_one_slot_at_most),
         cmocka_unit_test(an_occurrence_runs_once_at_a_time_whatever_the_slots),
         cmocka_unit_test(lowered_slots_stop_only_new_grants),
@@ -356,8 +356,8 @@ int main(void)
         cmocka_unit_test(grants_of_several_schedules_end_in_one_entry),
         cmocka_unit_test(all_slots_can_be_taken_and_freed),
         cmocka_unit_test(every_live_run_is_kept_and_the_last_of_the_others),
-        cmocka_unit_test(a_run_that_ends_is_kept_whatever_ended_with_it),
-        cmocka_unit_test(a_run_that_lasted_outlives_those_that_ended_before_it),
+        cmocka_unit_test(the_run_that_just_ended_is_never_evicted),
+        cmocka_unit_test(runs_are_evicted_in_the_order_of_their_ends),
         cmocka_unit_test(live_occurrences_go_beyond_the_limit),
         cmocka_unit_test(occurrences_are_forgotten_when_nobody_runs_them_any_more),
     };

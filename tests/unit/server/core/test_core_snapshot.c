@@ -123,7 +123,7 @@ static void change_all(struct fixture *f, const struct ids *ids, int round)
     }
 }
 
-static void an_image_does_not_see_what_comes_after(void **state)
+static void a_snapshot_does_not_see_later_changes(void **state)
 {
     (void)state;
     struct fixture f;
@@ -205,7 +205,7 @@ static size_t graves(const struct table_graveyard *graveyard)
     return n;
 }
 
-static void what_was_replaced_does_not_pile_up_over_snapshots_with_few_large_entries(void **state)
+static void old_copies_do_not_pile_up_over_snapshots_with_few_large_entries(void **state)
 {
     (void)state;
     struct fixture f;
@@ -226,7 +226,7 @@ static void what_was_replaced_does_not_pile_up_over_snapshots_with_few_large_ent
 
 /* The second snapshot is released before the first one's old copies are freed. Later entries must free those of
  * both. */
-static void what_two_snapshots_left_is_freed(void **state)
+static void old_copies_of_two_snapshots_are_freed(void **state)
 {
     (void)state;
     struct fixture f;
@@ -293,11 +293,11 @@ static void another_thread_reads_while_the_table_changes(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(an_image_does_not_see_what_comes_after),
+        cmocka_unit_test(a_snapshot_does_not_see_later_changes),
         cmocka_unit_test(an_empty_table_has_a_snapshot),
         cmocka_unit_test(slots_that_were_freed_are_used_again),
-        cmocka_unit_test(what_was_replaced_does_not_pile_up_over_snapshots_with_few_large_entries),
-        cmocka_unit_test(what_two_snapshots_left_is_freed),
+        cmocka_unit_test(old_copies_do_not_pile_up_over_snapshots_with_few_large_entries),
+        cmocka_unit_test(old_copies_of_two_snapshots_are_freed),
         cmocka_unit_test(another_thread_reads_while_the_table_changes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -89,7 +89,7 @@ static void change_all(struct fixture *f, int round)
     f->now_ms += 700;
 }
 
-static void an_image_does_not_see_what_comes_after(void **state)
+static void a_snapshot_does_not_see_later_changes(void **state)
 {
     (void)state;
     struct fixture f;
@@ -149,7 +149,7 @@ static size_t graves(const struct table_graveyard *graveyard)
 
 /* A snapshot retains at most one old copy of each item, however often the item changes. The entries after its release
  * free the copies. */
-static void what_was_replaced_does_not_pile_up(void **state)
+static void old_copies_do_not_pile_up(void **state)
 {
     (void)state;
     struct fixture f;
@@ -208,9 +208,9 @@ static void another_thread_reads_while_the_table_changes(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(an_image_does_not_see_what_comes_after),
+        cmocka_unit_test(a_snapshot_does_not_see_later_changes),
         cmocka_unit_test(groups_and_freezes_come_in_order),
-        cmocka_unit_test(what_was_replaced_does_not_pile_up),
+        cmocka_unit_test(old_copies_do_not_pile_up),
         cmocka_unit_test(another_thread_reads_while_the_table_changes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,7 +12,7 @@
 
 /* ---- failing, new and ok ---- */
 
-static void only_a_success_ends_a_row_of_problems(void **state)
+static void only_a_success_ends_a_series_of_problems(void **state)
 {
     (void)state;
     struct fixture f;
@@ -96,7 +96,7 @@ static void a_stopped_firing_keeps_its_time_when_its_window_ends(void **state)
     }
 }
 
-static void since_stays_when_misses_become_a_range(void **state)
+static void a_problem_keeps_its_start_time_when_misses_become_a_range(void **state)
 {
     (void)state;
     struct fixture f;
@@ -862,10 +862,10 @@ static void only_the_freeze_of_a_restore_shows_as_one(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_a_success_ends_a_row_of_problems),
+        cmocka_unit_test(only_a_success_ends_a_series_of_problems),
         cmocka_unit_test(a_failed_attempt_is_no_problem_while_another_may_follow),
         cmocka_unit_test(a_stopped_firing_keeps_its_time_when_its_window_ends),
-        cmocka_unit_test(since_stays_when_misses_become_a_range),
+        cmocka_unit_test(a_problem_keeps_its_start_time_when_misses_become_a_range),
         cmocka_unit_test(an_open_firing_fails_when_it_can_start_nowhere),
         cmocka_unit_test(agents_that_cannot_start_a_job_warn_before_its_firing),
         cmocka_unit_test(a_returned_grant_is_no_failed_start),

@@ -161,7 +161,7 @@ static void a_schedule_cools_down_after_each_grant_whatever_became_of_it(void **
     }
 }
 
-static void a_cool_down_is_the_policys_of_now(void **state)
+static void a_cool_down_follows_the_current_policy(void **state)
 {
     (void)state;
     struct fixture f;
@@ -178,7 +178,7 @@ static void a_cool_down_is_the_policys_of_now(void **state)
     fixture_close(&f);
 }
 
-static void who_never_ran_needs_no_cool_down(void **state)
+static void a_schedule_that_never_ran_has_no_cool_down(void **state)
 {
     (void)state;
     struct fixture f;
@@ -304,8 +304,8 @@ int main(void)
         cmocka_unit_test(an_occurrence_may_be_tried_as_often_as_the_policy_says),
         cmocka_unit_test(late_success_of_an_attempt_closes_nothing_once_there_is_another),
         cmocka_unit_test(a_schedule_cools_down_after_each_grant_whatever_became_of_it),
-        cmocka_unit_test(a_cool_down_is_the_policys_of_now),
-        cmocka_unit_test(who_never_ran_needs_no_cool_down),
+        cmocka_unit_test(a_cool_down_follows_the_current_policy),
+        cmocka_unit_test(a_schedule_that_never_ran_has_no_cool_down),
         cmocka_unit_test(slots_cool_down_together),
         cmocka_unit_test(the_last_success_is_remembered),
         cmocka_unit_test(a_success_is_remembered_before_there_is_a_policy),

@@ -66,7 +66,7 @@ static void time_never_goes_back(void **state)
     fixture_close(&f);
 }
 
-static void no_wall_clock_decides(void **state)
+static void the_wall_clock_does_not_affect_expiry(void **state)
 {
     (void)state;
     static const int64_t walls[] = {INT64_MIN, -1, 0, INT64_MAX};
@@ -100,7 +100,7 @@ static void no_wall_clock_decides(void **state)
     }
 }
 
-static void the_end_of_time_does_not_wrap(void **state)
+static void deadlines_do_not_overflow_at_the_maximum_time(void **state)
 {
     (void)state;
     struct fixture f;
@@ -159,7 +159,7 @@ static void of_equal_deadlines_the_older_grant_goes_first(void **state)
 }
 
 /* Two locks expire in each of 20 milliseconds. The second round checks the same for forgetting their schedules. */
-static void what_is_over_is_counted_in_portions(void **state)
+static void due_deadlines_are_split_into_portions(void **state)
 {
     (void)state;
     struct fixture f;
@@ -186,7 +186,7 @@ static void what_is_over_is_counted_in_portions(void **state)
     fixture_close(&f);
 }
 
-static void all_that_is_over_ends_in_one_entry(void **state)
+static void one_entry_expires_everything_that_is_due(void **state)
 {
     (void)state;
     struct fixture f;
@@ -253,7 +253,7 @@ static void the_end_of_the_next_lock_is_told_apart_from_forgetting(void **state)
 
 /* The index of schedules to forget stores only the low bits of each time. The test puts times on both sides of the
  * point where those bits wrap around. */
-static void schedules_are_forgotten_in_order_wherever_the_clock_stands(void **state)
+static void schedules_are_forgotten_in_order_across_a_wraparound(void **state)
 {
     (void)state;
     static const uint64_t times_ms[] = {1, (1ull << 40) - LIMIT_FORGET_MS - 500, (1ull << 39) - LIMIT_FORGET_MS - 500,
@@ -323,7 +323,7 @@ static void a_held_schedule_is_never_forgotten(void **state)
     fixture_close(&f);
 }
 
-static void a_leap_over_all_deadlines_ends_first_and_forgets_later(void **state)
+static void a_time_jump_expires_locks_first_and_forgets_them_later(void **state)
 {
     (void)state;
     struct fixture f;
@@ -376,18 +376,18 @@ int main(void)
         cmocka_unit_test(a_lock_ends_at_its_deadline_and_not_a_millisecond_before),
         cmocka_unit_test(a_tick_ends_a_lock),
         cmocka_unit_test(time_never_goes_back),
-        cmocka_unit_test(no_wall_clock_decides),
-        cmocka_unit_test(the_end_of_time_does_not_wrap),
+        cmocka_unit_test(the_wall_clock_does_not_affect_expiry),
+        cmocka_unit_test(deadlines_do_not_overflow_at_the_maximum_time),
         cmocka_unit_test(locks_end_in_the_order_of_their_deadlines),
         cmocka_unit_test(of_equal_deadlines_the_older_grant_goes_first),
-        cmocka_unit_test(what_is_over_is_counted_in_portions),
-        cmocka_unit_test(all_that_is_over_ends_in_one_entry),
+        cmocka_unit_test(due_deadlines_are_split_into_portions),
+        cmocka_unit_test(one_entry_expires_everything_that_is_due),
         cmocka_unit_test(a_schedule_is_forgotten_forty_days_after_its_last_run),
         cmocka_unit_test(the_end_of_the_next_lock_is_told_apart_from_forgetting),
-        cmocka_unit_test(schedules_are_forgotten_in_order_wherever_the_clock_stands),
+        cmocka_unit_test(schedules_are_forgotten_in_order_across_a_wraparound),
         cmocka_unit_test(the_floor_is_forgotten_with_the_schedule),
         cmocka_unit_test(a_held_schedule_is_never_forgotten),
-        cmocka_unit_test(a_leap_over_all_deadlines_ends_first_and_forgets_later),
+        cmocka_unit_test(a_time_jump_expires_locks_first_and_forgets_them_later),
         cmocka_unit_test(a_leader_raises_the_member_ids_and_nothing_lowers_them),
         cmocka_unit_test(the_counts_are_those_of_the_last_entry),
     };
