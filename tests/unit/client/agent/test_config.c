@@ -1,4 +1,5 @@
-/* Configurations that are wrong, one a file, whose first line is what has to be said of it: "# LINE: reason", or "# right". */
+/* Loads one sample configuration per file. Each file's first line gives the expected result: the error as "# LINE:
+ * reason", or "# right" for a valid file. */
 #include <dirent.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -27,7 +28,7 @@ static void read_wanted(const char *path, char *wanted, size_t size)
     memmove(wanted, wanted + 2, strlen(wanted) - 1);
 }
 
-/* Returns whether it was right. */
+/* Checks one sample file against its first line. Returns whether the configuration was valid. */
 static bool check_file(const char *name)
 {
     char path[512];
@@ -237,7 +238,7 @@ static void test_what_defaults_and_parents_pass_on(void **state)
 
 int main(void)
 {
-    /* What would take the place of what a file doesn't say. */
+    /* These variables would override the defaults of settings that a file omits. */
     static const char *const variables[] = {"BATON_HOLDER", "BATON_ENDPOINT", "BATON_TOKEN_FILE", "BATON_CA_FILE",
                                             "BATON_PREFIX"};
     for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {

@@ -140,7 +140,7 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
     assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, hosts: each, ", list, CONFIG_YAML), 0);
 }
 
-/* `part` is NULL for no warning. */
+/* `part` is a substring of the expected warning, or NULL if no warning is expected. */
 static void assert_warning(const char *keys, const char *line, const char *part)
 {
     char text[256];
@@ -193,7 +193,7 @@ static void test_a_date_guard_gets_a_warning_if_it_fails_the_line(void **state)
     config_close(config);
 }
 
-/* `part` is NULL for no warning. */
+/* `part` is a substring of the expected warning, or NULL if no warning is expected. */
 static void assert_crontab_warning(const char *text, const char *part)
 {
     struct config *config = load(text);
@@ -352,7 +352,7 @@ static void test_time_is_local_unless_cron_tz_says_otherwise(void **state)
     config_close(config);
 }
 
-/* Other values would make two releases run one job twice. */
+/* The expected values must never change: hosts with different releases would otherwise run the same job twice. */
 static void test_lines_follow_cron_when_the_clocks_change(void **state)
 {
     (void)state;
@@ -390,7 +390,7 @@ static void test_no_part_of_a_value_names_a_job(void **state)
 {
     (void)state;
     static const char *const cases[][3] = {
-        /* the command, its name, and that of 0.5.0 if it differs */
+        /* Each row: the command, the job name derived from it, and the name that 0.5.0 derived if that differs. */
         {"PW='secret' dump", "dump", "secret"},
         {"cd /srv && PW=\"secret\" /bin/dump", "dump", "secret"},
         {"A='one two' B=\"three; four\" dump", "dump", "one"},

@@ -1,4 +1,5 @@
-/* `include`: which files are read, what their jobs inherit, and what an error costs at the start and in a reload. */
+/* The `include` key: which files are read, what their jobs inherit, and which jobs an error affects at startup and on
+ * reload. */
 #include <ftw.h>
 #include <jansson.h>
 #include <setjmp.h>
@@ -129,7 +130,7 @@ static void test_a_file_with_the_other_ending_gets_a_warning(void **state)
         {"d/a.yml", "a:y", "/d/a.yaml is not loaded"},
         {"[d/*.yaml, ./d/*.yml]", "a:x a:y", NULL},
         {"d/*.y*ml", "a:x a:y", NULL},
-        {"'*.yml'", "", NULL}, /* the main file */
+        {"'*.yml'", "", NULL}, /* matches only the main file */
         {"link/*.yaml", "b:y", NULL},
     };
     put("d/a.yaml", JOBS(JOB("x")));
@@ -173,7 +174,7 @@ static void test_moving_a_job_changes_no_identity(void **state)
     assert_string_equal(load(), "m:x");
     struct config *before = config_retain(config);
     put("d/a.yaml", JOBS(JOB("x")));
-    put("main.yaml", INCLUDE); /* it may be truncated */
+    put("main.yaml", INCLUDE); /* without `jobs`, the file may have been truncated */
     assert_string_equal(load(), "rejected");
     put("main.yaml", INCLUDE "jobs: []\n");
     assert_string_equal(load(), "a:x");
@@ -235,7 +236,7 @@ static void test_files_that_are_out_of_reach_keep_their_jobs(void **state)
     assert_string_equal(load(), "a:x");
     options.changing = NULL;
     json_decref(changing);
-    assert_int_equal(symlink("d", "d"), 0); /* not even root can read a loop */
+    assert_int_equal(symlink("d", "d"), 0); /* a symlink loop is unreadable even for root */
     assert_string_equal(load(), "*:! a:x a:!");
 }
 

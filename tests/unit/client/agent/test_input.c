@@ -1,4 +1,5 @@
-/* The agent's file as people type and save it: each mistake gets its line and cause, in every encoding and line end. */
+/* Typical mistakes in the agent's configuration file are reported with line and cause, in every encoding and line
+ * ending. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -50,7 +51,7 @@ static void file_begin(const char *text, enum form form)
     }
 }
 
-/* The error or the only warning begins with `wanted`, after the path; "": there is neither. */
+/* Asserts that the error, or the only warning, begins with `wanted` after the path. "" expects neither. */
 static void assert_file_gets(const char *wanted)
 {
     char why[CONFIG_WHY_BYTES];

@@ -1,4 +1,4 @@
-/* When a job starts, is made up for, or is skipped: time is made here. */
+/* When the agent starts a firing, catches up on it, or skips it. The tests use a simulated clock. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -59,7 +59,7 @@ static void scene_end(struct scene *scene)
     job_state_close(&scene->job_state);
 }
 
-/* Time passes. `set_s`: somebody sets the wall clock by so much, too. */
+/* Advances both clocks by `seconds`, and also steps the wall clock by `set_s`. */
 static void pass(struct scene *scene, int64_t seconds, int64_t set_s)
 {
     scene->now.wall_ms += (seconds + set_s) * 1000;
@@ -80,7 +80,8 @@ struct action {
     char occurrence[FIRING_NAME_BYTES];
 };
 
-/* What the agent would do next about a firing that it has not asked for yet, up to the end of the spread. */
+/* Writes the agent's next action for a firing that it has not requested yet to `action`, looking ahead by
+ * FIRING_SPREAD_MS. Returns false if there is none. */
 static bool step(struct scene *scene, struct action *action)
 {
     struct job_state_miss miss;
@@ -126,7 +127,7 @@ static void expect_at(struct scene *scene, const char *wanted, int64_t firing_s)
     assert_string_equal(action.occurrence, is_found ? instant : "");
 }
 
-/* Until the first pending firing is asked for. */
+/* Returns the time until the agent requests the lock for the first pending firing. */
 static uint64_t delay_left_ms(const struct scene *scene)
 {
     return scene->job_state.pendings->firing.ask_ms - scene->now.boot_ms;
@@ -209,7 +210,8 @@ static void test_what_was_slept_through_is_skipped_or_made_up_for(void **state)
     expect(&scene, "start", 27);
     assert_int_equal(ttl_ms(&scene), 2 * 3600000);
     run_ends(&scene, RUN_SUCCEEDED);
-    pass(&scene, 3 * DAY_S + 2 * HOUR_S, 0); /* 07:00, three days later: only the last, and its window is over */
+    /* Now it is 07:00, three days later. Only the last firing is considered, and its window is over. */
+    pass(&scene, 3 * DAY_S + 2 * HOUR_S, 0);
     expect(&scene, "skip missed", 51);
     expect(&scene, "skip window_over", 99);
     expect(&scene, "", 0);
@@ -247,10 +249,10 @@ static void test_a_clock_that_is_set_forward_loses_nothing(void **state)
     struct scene scene;
     scene_make(&scene);
     scene_begin(&scene);
-    pass(&scene, 2 * HOUR_S, 2 * HOUR_S); /* 04:00, and nobody was asleep */
+    pass(&scene, 2 * HOUR_S, 2 * HOUR_S); /* 04:00, reached by a clock step, not by a suspend */
     expect(&scene, "start", 3);
     run_ends(&scene, RUN_SUCCEEDED);
-    pass(&scene, 0, DAY_S); /* that was no correction */
+    pass(&scene, 0, DAY_S); /* a step of a day is too large for a clock correction */
     expect(&scene, "skip missed", 27);
     scene_end(&scene);
 }
@@ -273,7 +275,8 @@ static void test_a_clock_that_is_set_back_repeats_nothing(void **state)
     scene_end(&scene);
 }
 
-/* Forward by an hour and back: what the step passed over comes at its time, what was started doesn't come again. */
+/* The clock is set an hour forward and then back. The firings that the step jumped over still start at their planned
+ * times. */
 static void test_a_clock_that_is_set_forward_and_back_loses_nothing(void **state)
 {
     (void)state;
@@ -299,7 +302,8 @@ static void test_a_clock_that_is_set_forward_and_back_loses_nothing(void **state
     for (size_t i = 0; i < n; i++) {
         print_message("%d ", (int)started[i]);
     }
-    assert_int_equal(n, sizeof wanted / sizeof wanted[0]); /* the service knows that the fourth one has run */
+    /* The firing at 3600 s is requested twice. The service would refuse the second request. */
+    assert_int_equal(n, sizeof wanted / sizeof wanted[0]);
     assert_memory_equal(started, wanted, sizeof wanted);
     scene_end(&scene);
 }
@@ -409,7 +413,7 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     expect(&scene, "", 0);
     uint64_t delay_ms = delay_left_ms(&scene);
     assert_uint_in_range(delay_ms, 2 * FIRING_ON_TIME_MS,
-                         3600000); /* this holder's draw is beyond what is on time anyway */
+                         3600000); /* this holder's jitter exceeds the on-time tolerance */
     scene_end(&scene);
 
     scene_make(&scene);
@@ -502,12 +506,13 @@ static void test_a_new_expression_keeps_what_was_due(void **state)
     scene_begin(&scene);
     expect(&scene, "", 0);
     uint64_t delay_ms = delay_left_ms(&scene);
-    scene.job.timetable.every_s = 11 * DAY_S; /* not at this midnight */
+    scene.job.timetable.every_s = 11 * DAY_S; /* the new timetable doesn't fire at this midnight */
     job_state_plan(&scene.job_state, &scene.now);
     pass_ms(&scene, delay_ms);
     expect(&scene, "start", 0);
     pending_apply_job(scene.firing, &scene.job);
-    assert_int_equal(firing_left_ms(&scene.firing->firing, scene.now.wall_ms), 3600000 - delay_ms); /* its own window */
+    /* The firing keeps the window of the old timetable. */
+    assert_int_equal(firing_left_ms(&scene.firing->firing, scene.now.wall_ms), 3600000 - delay_ms);
     scene_end(&scene);
 }
 
@@ -573,7 +578,8 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
         pass(&scene, 3 * HOUR_S + cases[i / 2].late_s, 0);
         scene.job_state.since_s = cases[i / 2].may_be_renamed ? scene.now.wall_ms / 1000 : 0;
         job_state_begin(&scene.job_state, &scene.now);
-        assert_false(i % 2 == 0 && job_state_advance(&scene.job_state, &scene.now, &miss)); /* in either order */
+        /* Even iterations advance before the declaration, odd ones after it. The result must be the same. */
+        assert_false(i % 2 == 0 && job_state_advance(&scene.job_state, &scene.now, &miss));
         scene.job_state.known_since_s = cases[i / 2].known_since_s;
         declare(&scene, 0);
         expect(&scene, cases[i / 2].wanted, 3);
@@ -605,7 +611,7 @@ static void test_new_zone_rules_neither_repeat_nor_lose_a_local_time(void **stat
     static const struct {
         int minute;
         int ahead_h;
-        int today_h; /* after the update; 0: it has run */
+        int today_h; /* UTC hour of today's firing after the update; 0: it has already run */
     } cases[] = {{150, -1, 4}, {150, 1, 2}, {210, -1, 0}, {210, 1, 0}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct scene scene;
@@ -655,7 +661,8 @@ static void test_a_crontab_cuts_the_default_ttl_to_the_next_firing(void **state)
 
 enum { HOSTS = 5, ROUNDS = 1000 };
 
-/* The share in percent of host 0, whose clock is 50 ms ahead. Without `remembers`, each firing is the job's first. */
+/* Returns the percentage of firings won by host 0, whose clock is 50 ms ahead. If `remembers` is false, the hosts
+ * forget their recent runs before each firing. */
 static int fast_share(int64_t every_s, uint64_t jitter_ms, bool remembers)
 {
     static const char *const holders[HOSTS] = {"node-0", "node-1", "node-2", "node-3", "node-4"};
@@ -700,7 +707,8 @@ static void test_a_fast_clock_does_not_win_most_runs(void **state)
     assert_uint_in_range(fast_share(DAY_S, 0, false), 20, 34);
 }
 
-/* A host may run many jobs alone, and share only this one. */
+/* The handicap delays the requests of a host that ran the job recently. An agent without rivals drops it, but a host
+ * may run many jobs alone and share only this one. */
 static void test_a_job_that_another_host_ran_keeps_its_handicap(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Files at the documented limits load, and their cost follows their size. */
+/* Configuration files at the documented limits load, and time and memory grow linearly with their size. */
 #include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>

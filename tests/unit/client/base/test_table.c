@@ -13,7 +13,7 @@
 static const struct table_column columns[] = {
     {"NAME", TABLE_LEFT, true}, {"N", TABLE_RIGHT, false}, {"NOTE", TABLE_LEFT, true}, {"LAST", TABLE_LEFT, true}};
 
-/* Prints rows of four cells as `output` says; compares. */
+/* Prints `n` cells as rows of four with the settings in `output`, and compares the text with `wanted`. */
 static void expect(struct output output, const char *const *cells, int n, const char *wanted)
 {
     char *text = NULL;
@@ -56,7 +56,7 @@ static void a_narrow_terminal_gets_less(void **state)
     expect((struct output){.is_terminal = true, .width = 32}, wide, 4,
            "NAME        N  NOTE         LAST\n"
            "a-long-na…  1  漢字漢字漢…  x\n");
-    /* There is a least width: beyond it the terminal wraps. */
+    /* Columns have a minimum width. Below it, the terminal has to wrap the lines. */
     expect((struct output){.is_terminal = true, .width = 5}, wide, 4,
            "NAME      N  NOTE      LAST\n"
            "a-long-…  1  漢字漢…   x\n");

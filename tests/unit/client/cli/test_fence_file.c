@@ -1,4 +1,5 @@
-/* A file that remembers the highest token. What happens between processes is tests/e2e/test_client_fence.py's. */
+/* The fence file, which stores the highest fencing token seen. tests/e2e/test_client_fence.py tests concurrent
+ * processes. */
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -80,7 +81,7 @@ static void a_damaged_file_decides_nothing(void **state)
         assert_non_null(strstr(why, "is damaged"));
         assert_non_null(strstr(why, "write the highest token into it"));
     }
-    content_set("50\n"); /* as that sentence says */
+    content_set("50\n"); /* the repair that the error message advises */
     assert_int_equal(check(49), FENCE_REFUSED);
     assert_int_equal(check(50), FENCE_ACCEPTED);
 }

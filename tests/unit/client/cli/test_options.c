@@ -1,4 +1,4 @@
-/* Options as GNU writes them, variables behind them, and what is wrong with a command line. */
+/* Command-line parsing: GNU-style options, environment variables as their fallback, and usage errors. */
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -23,7 +23,7 @@ struct values {
     struct arguments arguments;
 };
 
-/* Parses words that are divided by blanks, "_" being an empty one; the code. */
+/* Splits `line` at spaces ("_" stands for an empty argument), parses it, and returns the parser's result code. */
 static int parse(struct values *values, const char *line, bool command_follows)
 {
     static char copy[512];
@@ -51,7 +51,7 @@ static int parse(struct values *values, const char *line, bool command_follows)
     return options_parse(&usage, argc, argv, &values->arguments);
 }
 
-/* Without their output: the end-to-end tests look at that. */
+/* Like parse, but discards stdout and stderr. The end-to-end tests check that output. */
 static int parse_silently(struct values *values, const char *line)
 {
     int kept[] = {dup(1), dup(2)};
@@ -145,7 +145,8 @@ static void options_win_over_variables(void **state)
     assert_int_equal(values.ms, 1000);
     assert_int_equal(values.common.log_level, BATON_DEBUG);
     (void)setenv("BATON_TEST_FOR", "soon", 1);
-    assert_int_equal(parse(&values, "test a -f 1s", false), OPTIONS_GO_ON); /* a broken one can be overruled */
+    /* An option overrides an invalid variable. */
+    assert_int_equal(parse(&values, "test a -f 1s", false), OPTIONS_GO_ON);
     assert_int_equal(parse_silently(&values, "test a"), EXIT_USAGE);
     (void)unsetenv("BATON_TEST_FOR");
     (void)unsetenv("BATON_TEST_FLAG");

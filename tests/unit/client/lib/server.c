@@ -23,7 +23,7 @@ struct server {
     char *requests[SERVER_REQUESTS];
 };
 
-/* The head and as much of a body as Content-Length says. */
+/* Reads the request's headers, and as many body bytes as Content-Length announces. */
 static char *read_request(int connection)
 {
     char *text = calloc(1, 65536);

@@ -1,4 +1,5 @@
-/* server: says to libbaton what no real service would. One connection at a time, one request on each. */
+/* server: a scripted HTTP server that can send libbaton responses that no real node would. It serves one connection at
+ * a time, with one request on each. */
 #ifndef TESTS_CLIENT_LIB_SERVER_H
 #define TESTS_CLIENT_LIB_SERVER_H
 
@@ -19,13 +20,13 @@ void *server_context(const struct server *server);
 const char *server_url(const struct server *server);     /* "http://127.0.0.1:PORT" */
 const char *server_address(const struct server *server); /* "127.0.0.1:PORT" */
 
-/* How many requests there were, and each as it came: NULL when there was none. */
+/* The number of requests received, and the raw text of request `n` (NULL if there is no such request). */
 size_t server_count(struct server *server);
 const char *server_request(struct server *server, size_t n);
 
-/* Writes; false when the other side is gone. */
+/* Writes raw text. Returns false if the client has disconnected. */
 bool server_say(int connection, const char *text);
-/* With a length, so that it is whole. `more`: further header lines, each with its end, or "". */
+/* Writes a complete response with a Content-Length. `more`: extra header lines, each ending in CRLF, or "". */
 void server_reply(int connection, int status, const char *more, const char *body);
 
 /* The value of a header line of a request, in a buffer of the caller; "" when it isn't there. */

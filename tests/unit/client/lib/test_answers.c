@@ -1,4 +1,4 @@
-/* Answers that no service of ours gives: none is taken for a lock, none costs more than its bound. */
+/* Malformed and unexpected responses: libbaton never takes one for a grant, and its time and memory stay bounded. */
 #include <netdb.h>
 #include <poll.h>
 #include <setjmp.h>
@@ -21,7 +21,7 @@
 
 #define LOCK "{\"schedule_id\":\"s\",\"holder\":\"a\",\"token\":7,\"ttl_ms\":60000,\"remaining_ms\":60000}"
 
-/* What the server says, and the lines that the library logged. */
+/* The server's scripted response, and the lines that the library logged. */
 struct scene {
     int status;
     const char *more;
@@ -216,7 +216,7 @@ static void answer_slowly(struct server *server, int connection, size_t n)
     bool goes_on = server_say(connection, "HTTP/1.1 201 Created\r\nContent-Length: 100000\r\n\r\n");
     while (goes_on) {
         struct timespec pause = {.tv_nsec = 5000000};
-        (void)nanosleep(&pause, NULL); /* it is the slowness that is tested */
+        (void)nanosleep(&pause, NULL); /* the test needs a slow response */
         goes_on = server_say(connection, " ");
     }
 }
@@ -239,17 +239,17 @@ static void test_bounds_hold(void **state)
         assert_int_equal(scene_acquire(&scene), BATON_UNAVAILABLE);
         assert_string_equal(scene.result.endpoint_error, answers[i] == answer_garbage ? "not_baton" : "");
         assert_null(scene.lock);
-        assert_true(deadline_now_ns() - begin_ns < 15000000000u); /* not for ever */
+        assert_true(deadline_now_ns() - begin_ns < 15000000000u); /* the call gives up in bounded time */
         scene_close(&scene);
     }
 }
 
-/* ---- names ---- */
+/* ---- name resolution ---- */
 
-static int resolver[2]; /* a name server that says nothing until this is closed */
+static int resolver[2]; /* a pipe: getaddrinfo blocks until it is closed */
 static atomic_int resolving;
 
-/* In the place of libc's, for libcurl's thread. */
+/* Replaces libc's getaddrinfo, so that libcurl's resolver thread hangs. */
 int getaddrinfo(const char *node, const char *service, const struct addrinfo *hints, struct addrinfo **found)
 {
     char byte = 0;
@@ -272,7 +272,8 @@ static void test_a_silent_name_server_is_not_waited_for(void **state)
     assert_int_equal(pipe(resolver), 0);
     assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
     assert_int_equal(baton_show(client, "s", NULL, NULL, &result), BATON_UNAVAILABLE);
-    assert_true(atomic_load(&resolving) > 0); /* it still doesn't answer, and that was no reason to stay */
+    /* The call has returned although the lookup is still blocked. */
+    assert_true(atomic_load(&resolving) > 0);
     baton_close(client);
     (void)close(resolver[1]);
     for (int i = 0; i < 1000 && atomic_load(&resolving) > 0; i++) {
@@ -298,7 +299,7 @@ static void test_lists_are_checked(void **state)
         assert_int_equal(baton_list(scene.client, NULL, NULL, NULL, &scene.result), BATON_UNAVAILABLE);
         scene_close(&scene);
     }
-    /* the same page for ever */
+    /* The server returns the same page and cursor for ever. */
     struct scene scene = {.status = 200, .body = "{\"locks\":[],\"next\":\"s\"}"};
     scene_open(&scene, answer_scene, 300);
     assert_int_equal(baton_list(scene.client, "s", NULL, NULL, &scene.result), BATON_UNAVAILABLE);

@@ -1,4 +1,4 @@
-/* What is asked again, where, and with which key. */
+/* Retries in libbaton: which requests are repeated, to which endpoint, and with which idempotency key. */
 #include <fcntl.h>
 #include <poll.h>
 #include <setjmp.h>
@@ -25,7 +25,8 @@
 #define LOCK          "{\"schedule_id\":\"s\",\"holder\":\"a\",\"token\":7,\"ttl_ms\":60000,\"remaining_ms\":60000}"
 #define PROBLEM(code) "{\"code\":\"" code "\",\"detail\":\"because\"}"
 
-/* One answer after the other; the last one again and again. status 0: hangs up without a word. */
+/* A scripted response. The server sends them in order and repeats the last. Status 0 closes the connection without a
+ * response. */
 struct reply {
     int status;
     const char *more;
@@ -107,7 +108,7 @@ static void test_retry_after_is_waited_out(void **state)
     assert_true(deadline_now_ns() - begin_ns >= 1000000000u);
     baton_close(client);
     server_close(server);
-    /* longer than there is time: no use to wait */
+    /* Retry-After exceeds the client's timeout, so the client doesn't wait. */
     struct reply never[] = {{503, "Retry-After: 999\r\n", PROBLEM("overloaded")}, {0}};
     server = server_open(answer_in_turn, never);
     client = open_at(server_url(server), NULL, NULL);
@@ -166,7 +167,7 @@ static bool is_third_time(const void *context)
     return ++*(int *)context == 3;
 }
 
-/* The requests of three rounds of a report, under a lock of 60 s. */
+/* Runs three rounds of a report under a 60 s lock, with the server responding 429. Returns the number of requests. */
 static size_t count_reports(const char *retry_after)
 {
     struct reply replies[] = {{201, "", LOCK}, {429, retry_after, ""}, {0}};
@@ -199,7 +200,8 @@ static void test_what_may_not_be_repeated_is_sent_once(void **state)
     struct baton_result result;
     assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
     assert_string_equal(result.code, "outcome_unknown");
-    assert_int_equal(server_count(server), 2); /* after the 503, which changed nothing, but not after the 504 */
+    /* The call is retried after the 503, which changed nothing, but not after the 504. */
+    assert_int_equal(server_count(server), 2);
     assert_true(call.first_sent_ns != 0 && call.first_sent_ns == call.last_sent_ns);
     baton_close(client);
     server_close(server);
@@ -274,12 +276,12 @@ static void test_a_grant_that_ended_unseen(void **state)
                               {0}};
     struct server *server = server_open(answer_in_turn, replies);
     struct baton *client = open_at(server_url(server), NULL, NULL);
-    (void)acquire(client); /* no job ran: another grant is asked for */
+    (void)acquire(client); /* no job ran under the ended grant, so the client acquires again */
     assert_same_key(server, 0, 1, true);
     assert_same_key(server, 1, 2, false);
     baton_close(client);
     server_close(server);
-    /* an operator ended it, so there is to be none */
+    /* An operator revoked the grant, so the client must not acquire again. */
     replies[1].body = "{\"code\":\"grant_ended\",\"run\":{\"outcome\":\"revoked\"}}";
     server = server_open(answer_in_turn, replies);
     client = open_at(server_url(server), NULL, NULL);
@@ -301,7 +303,8 @@ static void test_a_lost_renewal_may_have_shortened_the_lock(void **state)
     struct baton *client = open_at(server_url(server), NULL, NULL);
     struct baton_lock *lock = acquire(client);
     uint64_t before_ns = baton_lock_deadline_ns(lock);
-    assert_int_equal(baton_renew(lock, 90000, NULL), BATON_UNAVAILABLE); /* longer: it ends no later than it did */
+    /* A failed renewal with a longer TTL leaves the deadline unchanged. */
+    assert_int_equal(baton_renew(lock, 90000, NULL), BATON_UNAVAILABLE);
     assert_int_equal(baton_lock_deadline_ns(lock), before_ns);
     assert_int_equal(baton_renew(lock, 30000, NULL), BATON_UNAVAILABLE);
     assert_true(baton_lock_left_ms(lock) < 30000);
@@ -349,7 +352,7 @@ static void test_after_a_wait_the_lock_is_renewed_first(void **state)
     assert_non_null(strstr(server_request(server, 2), "DELETE /locks/s?token=7&outcome=abandoned "));
     baton_close(client);
     server_close(server);
-    /* With a key of his own the caller may be given this very lock again: no release may be under way then. */
+    /* With its own idempotency key, the caller may get this same grant again, so the library must not release it. */
     server = server_open(answer_in_turn, lost);
     client = open_at(server_url(server), NULL, NULL);
     request.idempotency_key = "mine";
@@ -412,7 +415,7 @@ static void test_the_secret_is_read_at_each_request(void **state)
     char value[64];
     assert_string_equal(header_of(server_request(server, 0), "Authorization", value, sizeof value), "Bearer one");
     assert_string_equal(header_of(server_request(server, 1), "Authorization", value, sizeof value), "Bearer two");
-    assert_int_equal(pwrite(file, "a\nb\n", 4, 0), 4); /* no second header by way of a secret */
+    assert_int_equal(pwrite(file, "a\nb\n", 4, 0), 4); /* a newline in the secret must not inject a header */
     struct baton_result result;
     struct baton_call call = {.method = "GET", .path = "/", .timeout_ms = 100};
     assert_int_equal(baton_call(client, &call, NULL, &result), BATON_INVALID);
@@ -449,7 +452,7 @@ static void test_streams_that_end_at_once_are_not_begun_for_ever(void **state)
     assert_int_equal(baton_keep(lock, NULL, NULL), BATON_OK);
     uint64_t begin_ns = deadline_now_ns();
     while (deadline_now_ns() - begin_ns <
-           1500000000u) { /* the pace is what is tested; a slow machine has a slower one */
+           1500000000u) { /* counts requests in a fixed time; a slow machine only sends fewer */
         (void)poll(NULL, 0, 50);
     }
     assert_uint_in_range(server_count(server), 2, 16);
@@ -498,7 +501,7 @@ static void test_a_renewal_in_an_outage_does_not_delay_the_expiry(void **state)
     assert_int_equal(ready, 1);
 }
 
-/* Connections of this process that a command would inherit. */
+/* Counts this process's sockets that a child would inherit across exec. */
 static int count_inherited(void)
 {
     int count = 0;

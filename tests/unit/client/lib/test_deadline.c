@@ -1,4 +1,4 @@
-/* Until when a lock may be relied on. */
+/* The local deadline of a lock: the time until which the holder may rely on it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,15 +14,16 @@
 static void test_the_earlier_of_both_counts(void **state)
 {
     (void)state;
-    /* answered at once: both are the same, less 0.1 % for drift and 2 ms for rounding */
+    /* No retry, so the TTL and the remaining time give the same deadline. 0.1 % is deducted for drift and 2 ms for
+     * rounding. */
     struct deadline_terms terms = {
         .first_sent_ns = 5000 * MS, .last_sent_ns = 5000 * MS, .ttl_ms = 60000, .remaining_ms = 60000};
     assert_int_equal(deadline_of(&terms), (5000 + 59940 - 2) * MS);
-    /* a repeat that found the grant of the first attempt: what remains counts from the repeat */
+    /* A retry found the grant of the first request: the remaining time counts from when the retry was sent. */
     terms.last_sent_ns = 9000 * MS;
     terms.remaining_ms = 50000;
     assert_int_equal(deadline_of(&terms), (9000 + 49950 - 2) * MS);
-    /* what remains can't be longer than the TTL, whatever the service says */
+    /* The remaining time is capped by the TTL, whatever the service says. */
     terms.remaining_ms = 1000000;
     assert_int_equal(deadline_of(&terms), (5000 + 59940 - 2) * MS);
 }
@@ -36,7 +37,7 @@ static void test_the_grace_comes_off(void **state)
                                    .remaining_ms = 10000,
                                    .grace_ms = 3000};
     assert_int_equal(deadline_of(&terms), (1000 + 9990 - 2 - 3000) * MS);
-    terms.grace_ms = 20000; /* more than there is: over from the beginning */
+    terms.grace_ms = 20000; /* exceeds the TTL, so the deadline has passed from the start */
     assert_int_equal(deadline_of(&terms), 0);
     terms.grace_ms = UINT64_MAX;
     assert_int_equal(deadline_of(&terms), 0);

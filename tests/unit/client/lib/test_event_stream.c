@@ -1,4 +1,4 @@
-/* Server-sent events, however the network cuts them. */
+/* The parser of server-sent events gives the same events however the input is split. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@
 
 struct seen {
     char text[4096];
-    int most; /* as many events are taken */
+    int most; /* the callback stops after this many events */
 };
 
 static bool take(void *context, const char *kind, const char *id, const char *data)

@@ -1,4 +1,5 @@
-/* A field is taken where there is one, and the sentence of an older node where there is none. */
+/* The client reads a structured field if the response has one, and otherwise parses the message text of an older
+ * node. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +9,7 @@
 
 #include "lib/legacy_text.h"
 
-/* Takes both references. */
+/* Takes ownership of both arguments. */
 static void assert_details(json_t *health, json_t *expected)
 {
     json_t *details = legacy_health_details(health);

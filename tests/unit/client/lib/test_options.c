@@ -1,4 +1,4 @@
-/* What is refused before anything is sent, and what endpoints look like. */
+/* Options and requests that libbaton rejects before sending anything, and the syntax of endpoints. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -160,7 +160,7 @@ static void test_text_from_outside_is_cleaned(void **state)
                  "\xc2\x9b"
                  "31m");
     assert_string_equal(text, " 31m");
-    result_clean(text, 5, "abc\xe2\x80\x94"); /* a dash that doesn't fit isn't cut */
+    result_clean(text, 5, "abc\xe2\x80\x94"); /* a multibyte character that doesn't fit is dropped whole */
     assert_string_equal(text, "abc");
     result_clean(text, 7, "abc\xe2\x80\x94");
     assert_string_equal(text, "abc\xe2\x80\x94");

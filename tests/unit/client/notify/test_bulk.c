@@ -22,7 +22,7 @@ static json_t *page_add(json_t *page, const char *id, const char *state, const c
     return job;
 }
 
-/* Failing ids. Each is `prefix` and a number, which is spelled with `digits`. */
+/* Adds `count` failing ids: `prefix`, a four-digit number written in the alphabet `digits`, and `suffix`. */
 static void page_add_many(json_t *page, const char *prefix, const char digits[10], const char *suffix, int count)
 {
     for (int i = 0; i < count; i++) {
@@ -33,7 +33,7 @@ static void page_add_many(json_t *page, const char *prefix, const char digits[10
     }
 }
 
-/* Reads and frees the page as both lists. The caller closes the result. */
+/* Builds an observation from the page's jobs and problems, and frees the page. The caller closes the result. */
 static struct observation observe(json_t *page, size_t problems_wanted)
 {
     struct observation observation = {0};

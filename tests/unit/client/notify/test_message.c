@@ -11,7 +11,7 @@
 
 #define FORMAT(...) ((struct message_format){.body = __VA_ARGS__})
 
-/* Closes the observation. */
+/* Returns the first message that a new notifier would send for the observation, and closes the observation. */
 static struct message first_message(struct observation *observation, struct message_format format)
 {
     const struct rules rules = {.after = 1, .has_receiver = {true}};
@@ -153,7 +153,7 @@ static void test_each_format_has_its_body_and_limit(void **state)
     message_close(&shortest);
 }
 
-/* Closes the message. */
+/* Parses the message's JSON body, and closes the message. */
 static json_t *members_of(struct message message)
 {
     json_t *members = json_loads(message.body, 0, NULL);
@@ -171,7 +171,7 @@ static void expect_union(struct message whole, struct message first, struct mess
     json_decref(wanted);
 }
 
-/* Flows that were written for 0.5.0 read `text`, `changes` and `omitted`. */
+/* Teams workflows that were written for 0.5.0 read the JSON members `text`, `changes` and `omitted`. */
 static void test_a_workflow_gets_the_card_and_slacks_members(void **state)
 {
     (void)state;

@@ -446,7 +446,7 @@ static void test_hosts_and_agents(void **state)
     EXPECT(600, "passed:h");
 }
 
-/* A member of 0.5.0. Consumes `health`. */
+/* Adds a cluster member that runs release 0.5.0. Takes ownership of `health`. */
 static void old_member(struct world *world, bool is_reachable, json_t *health)
 {
     json_t *member = json_pack("{s:O, s:b}", "name", json_object_get(health, "node"), "reachable", is_reachable);
@@ -560,7 +560,8 @@ static void test_every_truncation_of_a_record_is_rejected(void **state)
     JOB("a", .state = "failing", .problem_s = 1);
     JOB("ab", .state = "stuck");
     observe(world, 10);
-    world->record.removed_ms = world->record.unused_ms; /* no optional part, without which it is a record of 0.6.0 */
+    /* Leaves out the record's optional part, which gives the format of 0.6.0. */
+    world->record.removed_ms = world->record.unused_ms;
     char *text = record_encode(&world->record);
     for (size_t len = strlen(text); len-- > 0;) {
         struct record record = {0};

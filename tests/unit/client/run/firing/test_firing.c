@@ -29,7 +29,7 @@ struct step {
     bool is_silent;
 };
 
-/* As both callers do: the response, and then the next step. */
+/* Passes the response to firing_decide and then asks for the next step, as the production callers do. */
 static struct step step_after(struct firing *firing, const struct firing_response *response,
                               const struct firing_host *host)
 {
@@ -41,7 +41,7 @@ static struct step step_after(struct firing *firing, const struct firing_respons
     return (struct step){firing->state, decision.ms, is_silent};
 }
 
-/* `ms` after the planned instant. */
+/* Passes `response` to the firing at `ms` after the planned instant. */
 static struct step decide(struct firing *firing, uint64_t ms, struct firing_response response)
 {
     return step_after(firing, &response, &(struct firing_host){.now = {PLANNED_MS + (int64_t)ms, BOOT_MS + ms}});
@@ -52,7 +52,7 @@ static struct step on(struct firing *firing, uint64_t ms, enum firing_event even
     return decide(firing, ms, (struct firing_response){.event = event, .decline = &(struct decline){0}});
 }
 
-/* ---- tables ---- */
+/* ---- table-driven tests ---- */
 
 struct refusal {
     const char *code; /* NULL: an outage */
@@ -62,7 +62,7 @@ struct refusal {
     const char *problem;
 };
 
-/* For how long the host goes on while each request is refused at the end of its wait, to the second. */
+/* Returns for how many seconds the host keeps asking if every request is refused at the end of its wait. */
 static uint64_t persistence_s(struct firing_rules rules, const struct refusal *refusal)
 {
     struct firing firing = firing_with(rules, WINDOW_MS);
@@ -107,7 +107,8 @@ static void test_each_refusal_has_its_wait(void **state)
     } rows[] = {
         {{"lock_held", 409, SAME, 2, NULL}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, SAME, 0, NULL}, {0, 4, 10, 10, 10, 10}},
-        {{"lock_held", 409, BATON_SAME_OCCURRENCE, 0, NULL}, {0, 4, 600, 600, 600, 600}}, /* 0.3.0 */
+        /* As a node of 0.3.0 responds. */
+        {{"lock_held", 409, BATON_SAME_OCCURRENCE, 0, NULL}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, SAME | BATON_ENOUGH_STANDBYS, 2, NULL}, {0, 0, 0, 0, 0, 0}},
         {{"cooling_down", 409, BATON_RETRY_DELAY, 0, NULL}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, 0, 0, other}, {0, 4, 0, 60, 65, 600}},
@@ -136,7 +137,7 @@ static void test_constraints_are_awaited_without_a_window(void **state)
 {
     (void)state;
     static const struct firing_rules rules[] = {
-        {.has_timetable = true, .stands_by = true}, /* a host with the old file */
+        {.has_timetable = true, .stands_by = true}, /* a host with an outdated configuration */
         {.has_constraints = true, .has_timetable = true},
         {.has_constraints = true, .has_timetable = true, .stands_by = true, .is_agent = true},
         {.has_constraints = true, .has_timetable = true, .wait_ms = 4000},
@@ -187,8 +188,9 @@ static void test_a_member_queues_at_once_and_retries_without_yielding(void **sta
     assert_int_equal(on(&firing, 0, FIRING_CHECK_PASSED).state, FIRING_ASKING);
     struct step next = block(&firing, 0, "group_full", "parallel");
     assert_true(next.state == FIRING_QUEUED && next.ms == WINDOW_MS);
-    assert_int_equal(block(&firing, 0, "lock_held", "").state, FIRING_WAITING); /* by its turn of the last round */
-    assert_int_equal(block(&firing, 0, "frozen", "").state, FIRING_WAITING);    /* a pause in mid-round */
+    /* The host's own turn of the previous round still holds the lock. */
+    assert_int_equal(block(&firing, 0, "lock_held", "").state, FIRING_WAITING);
+    assert_int_equal(block(&firing, 0, "frozen", "").state, FIRING_WAITING); /* a pause in mid-round */
     assert_uint_in_range(block(&firing, 0, "frozen", "halt").ms, 375, 500);
     assert_uint_in_range(block(&firing, 90000, "frozen", "halt").ms, 3750, 5000);
     assert_int_equal(on(&firing, 95000, FIRING_NOTHING).state, FIRING_ASKING); /* no check while it waits */
@@ -285,7 +287,7 @@ static void test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing(void
     assert_true(next.state == FIRING_QUEUED && next.ms > 4000);
 }
 
-/* ---- what is in the way on the host ---- */
+/* ---- obstacles on the host ---- */
 
 static struct firing standby(void)
 {
@@ -332,7 +334,7 @@ static void test_the_result_of_a_withdrawn_step_is_ignored(void **state)
     }
 }
 
-/* Or the newer firing that has prompted it could take the lock after all. */
+/* If the firing gave its grant back, the newer firing that prompted the new request could take the lock first. */
 static void test_a_firing_that_is_told_to_ask_again_keeps_its_grant(void **state)
 {
     (void)state;
@@ -386,8 +388,8 @@ struct host {
     bool is_broken;
     bool is_over;
     bool has_tried;
-    int64_t ahead_ms; /* its clock */
-    uint64_t due_ms;  /* of its next step */
+    int64_t ahead_ms; /* how far the host's clock is ahead */
+    uint64_t due_ms;  /* time of the host's next step */
     uint64_t queued;  /* its place among the waiters; 0: none */
     struct firing_response response;
     struct baton_result result;

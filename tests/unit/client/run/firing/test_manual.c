@@ -1,4 +1,4 @@
-/* The manual's table of waits says what run/firing/wait_table.c says. A failure prints the row to paste. */
+/* Checks the manual's table of waits against run/firing/wait_table.c. A failure prints the row to paste. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -81,7 +81,7 @@ static void test_the_manual_has_each_row_of_the_table(void **state)
     while (strcmp(line, header) != 0) {
         assert_non_null(fgets(line, sizeof line, manual));
     }
-    assert_non_null(fgets(line, sizeof line, manual)); /* the rule below the header */
+    assert_non_null(fgets(line, sizeof line, manual)); /* skips the separator line of the table */
     for (enum wait_obstacle obstacle = WAIT_FOR_NOTHING + 1; obstacle < WAIT_OBSTACLES; obstacle++) {
         char row[ROW_BYTES];
         render_row(obstacle, row);

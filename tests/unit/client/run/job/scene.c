@@ -108,7 +108,7 @@ void scene_wait_empty(struct scene *scene)
     (void)close(scene->witness);
 }
 
-/* As in /proc/PID/stat; 'X' if the process is gone. */
+/* Returns the process's state letter from /proc/PID/stat, or 'X' if the process is gone. */
 static int state_of(pid_t pid)
 {
     char path[64];
@@ -124,7 +124,7 @@ static int state_of(pid_t pid)
     return end == NULL ? 'X' : end[2];
 }
 
-/* With all its threads. ThreadSanitizer adds one, which can keep the files of a zombie open. */
+/* Waits for all threads of the process. ThreadSanitizer adds a thread, which can keep a zombie's files open. */
 void scene_wait_dead(pid_t pid)
 {
     uint64_t until = scene_now_ms() + PATIENCE_MS;

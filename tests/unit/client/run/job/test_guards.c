@@ -1,4 +1,4 @@
-/* The guards and the caller are killed and frozen, one and two at a time: the job ends all the same. */
+/* The job still ends when its guards or their caller are killed or stopped with SIGSTOP, singly or in pairs. */
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -15,7 +15,7 @@
 #include "run/job/tree.h"
 #include "scene.h"
 
-/* A command that ignores what can be ignored, with a grandchild in a session of its own. */
+/* A command that ignores TERM, HUP and INT, and has a grandchild in a session of its own. */
 #define STUBBORN                                                                                                       \
     "trap '' TERM HUP INT; (setsid sh -c 'echo $$ >&9; while :; do sleep 0.01; done' &); while :; do sleep 0.01; done"
 
@@ -43,7 +43,8 @@ static void one_killed_guard_ends_it_at_once(void **state)
     }
 }
 
-/* As on a machine that resumes from a pause: the exit is older than the stop, but no guard has seen it yet. */
+/* The command exits before the job is stopped, but no guard has seen the exit yet, as on a machine that resumes from
+ * suspend. */
 static void an_exit_before_the_stop_counts(void **state)
 {
     (void)state;
@@ -97,7 +98,8 @@ static bool has_cgroup(pid_t pid)
     return strstr(text, "/baton-") != NULL;
 }
 
-/* No process is above the rest any more. The command itself dies with its guard; the rest only where we have a cgroup. */
+/* With both guards killed, nothing supervises the job. The command dies with its guard, but its descendants die only if
+ * the job has a cgroup. */
 static void both_killed_is_told(void **state)
 {
     (void)state;
@@ -139,8 +141,8 @@ static void frozen_guards_do_not_hold_it_up(void **state)
     }
 }
 
-/* In a process of its own, which ends with the test: starts the job. When it gets SIGUSR1, it brings the deadline near, and
- * freezes. */
+/* Forks a caller, which starts the job and ends with the test. On SIGUSR1, the caller shortens the deadline and stops
+ * itself. */
 static pid_t fork_caller(struct scene *scene)
 {
     int said[2];

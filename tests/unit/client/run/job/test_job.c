@@ -1,4 +1,4 @@
-/* One command: how it ends, what it inherits, and that nothing of it is left. */
+/* Running one command as a job: how it ends, what it inherits, and that none of its processes survives. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -62,12 +62,13 @@ static void what_cannot_be_run_says_so(void **state)
     }
 }
 
-/* The environment is the given one. Of descriptors it gets the standard ones and 9, the witness, which is open on purpose; the
- * shell opens the directory itself, which may be one more. */
+/* The command gets only the given environment, the standard descriptors, and descriptor 9 (the witness). The shell may
+ * open one more descriptor to list the directory. */
 static void it_inherits_what_it_should(void **state)
 {
     (void)state;
-    assert_int_equal(close_range(3, ~0U, CLOSE_RANGE_CLOEXEC), 0); /* what the test's own caller left open */
+    /* Hides the descriptors that this test inherited. */
+    assert_int_equal(close_range(3, ~0U, CLOSE_RANGE_CLOEXEC), 0);
     assert_int_equal(run("test \"$ONLY\" = this && test -z \"$HOME\"").exit_code, 0);
     assert_int_equal(
         run("cd /proc/self/fd && set -- * && case \"$*\" in '0 1 2 9' | '0 1 2 3 9') ;; *) exit 1 ;; esac").exit_code,
@@ -162,7 +163,7 @@ static void it_may_tidy_up_when_its_time_is_over(void **state)
     (void)state;
     struct scene scene = {
         .options = {.max_runtime_ms = NOISE_MS, .kill_after_ms = FOREVER_MS / 2, .stop_signal = SIGUSR2}};
-    /* the shell runs its trap only when the command it waits for has ended: that one gets the signal, too */
+    /* The shell runs its trap only after `sleep` has ended, so `sleep` must get the signal too. */
     scene_start(&scene, "trap 'echo 7 >&9; exit 3' USR2; sleep 1000");
     struct job_result result = scene_finish(&scene);
     assert_int_equal(result.end, JOB_MAX_RUNTIME);
@@ -199,7 +200,8 @@ static void a_signal_reaches_the_command_alone(void **state)
     scene_wait_empty(&scene);
 }
 
-/* What it leaves behind is part of the job: it has a moment to end, then it is stopped. */
+/* Background processes that outlive the command belong to the job. They get a short grace period and are then
+ * stopped. */
 static void daemons_end_with_it(void **state)
 {
     (void)state;

@@ -28,7 +28,7 @@ static void a_detached_relay_keeps_the_first_line_whole(void **state)
     struct pollfd answer = {.fd = dup(relay.channel), .events = POLLIN};
     assert_int_equal(write(command, "c", 1), 1);
     relay_close(&relay);
-    assert_int_equal(poll(&answer, 1, -1), 1); /* it has seen the close */
+    assert_int_equal(poll(&answer, 1, -1), 1); /* waits until the relay has seen the close */
     assert_int_equal(write(command, "url\n", 4), 4);
     (void)close(command);
     assert_int_equal(waitpid(pid, NULL, 0), pid);

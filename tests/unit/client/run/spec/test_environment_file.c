@@ -17,7 +17,7 @@ static void test_each_text_sets_one_variable(void **state)
 {
     (void)state;
     static const char *const rows[][3] = {
-        /* the text, its variable, the start of its warning */
+        /* Each row: the file's text, the variable that it sets, and the start of the expected warning. */
         {"# B=1\n ; C=1\nno assignment\n\n A = x  'y' $Z # z \t\n", "A=x  'y' $Z # z", ""},
         {"A=1\nA=", "A=", ""},
         {"A=a\\\n b\\n\\\\\\ ", "A=a bn\\ ", ""},
@@ -53,7 +53,7 @@ static void test_likely_mistakes_get_a_warning_for_check_only(void **state)
 {
     (void)state;
     static const char *const rows[][3] = {
-        /* the text, the value of A, the start of its only warning */
+        /* Each row: the file's text, the value of A, and the start of the only warning. */
         {"A=30 # days", "30 # days", "line 1 has a comment"},
         {"A=\"x\" # old", "x# old", "line 1 has a comment"},
         {"\nexport A= # none", "# none", "line 2 has a comment"},

@@ -50,7 +50,7 @@ static struct spec spec_with(const struct key *key, const char *text)
     return spec;
 }
 
-/* `arguments` begins with the subcommand. The result borrows from them. */
+/* Parses a command line that begins with the subcommand. `spec` points into `arguments`. */
 static bool parse(const struct words *arguments, struct spec *spec)
 {
     struct spec_options options = {0};

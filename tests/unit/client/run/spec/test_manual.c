@@ -1,5 +1,5 @@
-/* The manual's table of job keys says what run/spec/keys.c says. It may add links and backticks.
- * A failure prints the row to paste. */
+/* Checks the manual's table of job keys against run/spec/keys.c, ignoring links and backticks. A failure prints the row
+ * to paste. */
 #include <ctype.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -67,7 +67,7 @@ static void render_row(const struct key *key, char row[ROW_BYTES])
     assert_int_equal(fclose(out), 0);
 }
 
-/* In lower case, without backticks, and with only the text of links. */
+/* Returns the row in lower case, without backticks and link targets. */
 static const char *plain(const char *row, char text[ROW_BYTES])
 {
     char *end = text;
@@ -92,7 +92,7 @@ static void test_the_manual_has_each_row_of_the_table(void **state)
     while (strcmp(line, header) != 0) {
         assert_non_null(fgets(line, sizeof line, manual));
     }
-    assert_non_null(fgets(line, sizeof line, manual)); /* the rule below the header */
+    assert_non_null(fgets(line, sizeof line, manual)); /* skips the separator line of the table */
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
         char row[ROW_BYTES];
         render_row(key, row);

@@ -1,4 +1,4 @@
-/* What others wrote must not reach a terminal as it is. */
+/* Text for terminals: escaping of untrusted input, display width, and wrapping. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -24,18 +24,18 @@ static void controls_are_written_out(void **state)
         {"a\nb\tc\rd\177", "a\\nb\\tc\\x0dd\\x7f"},
         {"\xc2\x9b"
          "31m",
-         "\\x9b31m"}, /* the same escape in one character */
+         "\\x9b31m"}, /* CSI, the one-character form of ESC [ */
         {"a\xe2\x80\xae"
          "b",
-         "a\\u202eb"}, /* from right to left */
+         "a\\u202eb"}, /* right-to-left override */
         {"a\xe2\x80\xa8"
          "b",
-         "a\\u2028b"},                                /* another end of a line */
+         "a\\u2028b"},                                /* line separator */
         {"\xf3\xa0\x81\x81", "\\U000e0041"},          /* an invisible letter */
-        {"\xff\xc0\x80", "\\xff\\xc0\\x80"},          /* no UTF-8 */
+        {"\xff\xc0\x80", "\\xff\\xc0\\x80"},          /* invalid UTF-8 */
         {"\xed\xa0\x80", "\\xed\\xa0\\x80"},          /* half a surrogate */
-        {"\xe0\x80\x9b", "\\xe0\\x80\\x9b"},          /* too long a form */
-        {"\xf4\x90\x80\x80", "\\xf4\\x90\\x80\\x80"}, /* beyond the last character */
+        {"\xe0\x80\x9b", "\\xe0\\x80\\x9b"},          /* overlong encoding */
+        {"\xf4\x90\x80\x80", "\\xf4\\x90\\x80\\x80"}, /* beyond U+10FFFF */
         {"cut \xe6\xbc", "cut \\xe6\\xbc"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -47,7 +47,8 @@ static void controls_are_written_out(void **state)
     }
 }
 
-/* Whatever comes, in a buffer that ends where the text ends: no control comes out, and nothing behind it is read. */
+/* Random bytes never yield a control character. The buffer has the exact size, so that a sanitizer catches a read past
+ * its end. */
 static void noise_becomes_plain(void **state)
 {
     (void)state;
@@ -75,7 +76,7 @@ static void widths_are_those_of_a_terminal(void **state)
     assert_int_equal(text_width("nightly"), 7);
     assert_int_equal(text_width("für"), 3);
     assert_int_equal(text_width("漢字"), 4);
-    assert_int_equal(text_width("e\xcc\x81"), 1); /* an accent that sits on the e */
+    assert_int_equal(text_width("e\xcc\x81"), 1); /* a combining accent */
     size_t used;
     assert_int_equal(text_fit("漢字", 3, &used), 3);
     assert_int_equal(used, 2);

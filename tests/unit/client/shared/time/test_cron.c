@@ -1,5 +1,5 @@
-/* The timetables against a naive model, which looks at every minute of some years, and remembers every minute that the wall
- * clock has shown. */
+/* Compares timetables with a naive model, which steps through every minute of several years and remembers the local
+ * times that it has seen. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -24,9 +24,9 @@ struct moment {                /* small, because there are five million */
     uint8_t month;
     uint8_t weekday;
 };
-static struct moment *calendar; /* of each minute that a wall clock can show from shortly before BEGIN_S on */
+static struct moment *calendar; /* indexed by local minute, from shortly before BEGIN_S */
 static uint8_t *seen;
-static uint8_t *shown; /* of each minute that a wall clock can show: whether the line has it */
+static uint8_t *shown; /* indexed by local minute: whether the cron line matches it */
 
 static int64_t calendar_index(int64_t local_minute)
 {
@@ -75,7 +75,7 @@ static int tear_down(void **state)
     return 0;
 }
 
-/* The line as sets, written by hand here: the parser is tested by it. */
+/* A cron line with its fields as hand-written bit sets, so that the model doesn't depend on the parser. */
 struct line {
     const char *text;
     uint64_t minutes;
@@ -134,7 +134,8 @@ static bool follows_clock(const struct line *line)
     return minute[0] == '*' || strchr(minute, ' ')[1] == '*';
 }
 
-/* Whether the line fires at the minute i: marks what is shown, and takes the minutes that were jumped over. */
+/* Returns whether the line fires at minute `i`. Records the local times seen, and counts those that a clock change
+ * skipped. */
 static bool model_fires(bool is_by_clock, int i)
 {
     int64_t now = calendar_index(local_minutes[i]);
@@ -219,7 +220,8 @@ static void test_three_years_with_changes_at_midnight(void **state)
     compare_all("America/Santiago", 3);
 }
 
-/* What people read in the documentation, by hand: Berlin, 2026-03-29 02:00 becomes 03:00, 2026-10-25 03:00 becomes 02:00. */
+/* The documented behaviour at clock changes. In Berlin, 02:00 becomes 03:00 on 2026-03-29, and 03:00 becomes 02:00 on
+ * 2026-10-25. */
 static void test_clock_changes_by_hand(void **state)
 {
     (void)state;
@@ -258,7 +260,7 @@ static void test_the_marker_is_added_only_where_it_changes_a_firing(void **state
         const char *zone;
         int64_t after_s;
         int64_t until_s;
-        const char *marked; /* NULL: it is left alone */
+        const char *marked; /* the expression with the DST marker; NULL: unchanged */
     } cases[] = {
         {"*/5 0-6 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, "DST=cron */5 0-6 * * *"},
         {" TZ=Europe/Berlin 0 */2 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX,

@@ -1,4 +1,5 @@
-/* Weekday offsets and periods with a start, held against a day-by-day search that uses only the C library's calendar and zones. */
+/* Compares weekday offsets and periods with a start against a day-by-day search that uses only the C library's calendar
+ * and zones. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -19,7 +20,7 @@ enum { FIRST_DAY = NOW_DAY - REACH_DAYS, LAST_DAY = NOW_DAY + REACH_DAYS, FIRING
 #define AFTER_S ((int64_t)(FIRST_DAY + 2) * DAY_S)
 #define UNTIL_S ((int64_t)(LAST_DAY - 2) * DAY_S)
 
-/* With changes at midnight, of half an hour, four times a year, and of a whole day. */
+/* These zones include clock changes at midnight, by half an hour, four times a year, and by a whole day. */
 static const char *const zone_names[] = {
     "UTC",         "Europe/Berlin", "America/New_York", "America/Santiago", "Australia/Lord_Howe", "Africa/Casablanca",
     "Pacific/Apia"};
@@ -35,7 +36,7 @@ static int draw(int least, int most)
     return least + (int)((random_state >> 33) % (uint64_t)(most - least + 1));
 }
 
-/* From 23:00 to 03:00, when clocks change. */
+/* Draws a time of day between 23:00 and 03:00, when clocks change. */
 static int draw_time_s(void)
 {
     return draw(92, 108) * QUARTER_S % DAY_S;
@@ -57,7 +58,7 @@ static int64_t offset_at(time_t at_s)
     return local.tm_gmtoff;
 }
 
-/* When the clock first shows that time or a later one. */
+/* Returns the first instant at which the local clock shows `local_s` or a later time. */
 static int64_t instant_of(int64_t local_s)
 {
     int64_t at_s = local_s - DAY_S;
@@ -182,7 +183,7 @@ static void test_offsets_fire_as_the_search_says(void **state)
 
 /* ---- periods ---- */
 
-/* From 1970 on, and often the day of a clock change. */
+/* Draws a day from 1970 on, often the day of a clock change. */
 static int64_t draw_start_day(void)
 {
     int64_t day = draw(0, LAST_DAY);

@@ -1,5 +1,5 @@
-/* Seeded properties of the cron grammar. Expressions are generated together with what they mean, and cron_next is held
- * against a model that asks the C library's calendar. */
+/* Seeded property tests of the cron grammar. Each expression is generated together with its meaning, and cron_next is
+ * compared with a model that uses the C library's calendar. */
 #include <ctype.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -166,7 +166,7 @@ static bool model_has_day(const struct model *model, int day)
     return model->values[MONTH][tm->tm_mon + 1] && (either ? by_date || by_weekday : by_date && by_weekday);
 }
 
-/* Seconds since BEGIN_S; DAYS * DAY_S: none before that. */
+/* Returns the next firing in seconds since BEGIN_S, or DAYS * DAY_S if the modelled days have none. */
 static int model_next(const struct model *model, int after_s)
 {
     int at_s = after_s + 1;
@@ -245,7 +245,8 @@ static void test_damaged_expressions_are_refused_with_a_reason_or_fire_consisten
         int64_t again_s;
         random_state = (uint64_t)seed;
         generate(&model);
-        model.text[draw(0, (int)strlen(model.text) - 1)] = alphabet[draw(0, sizeof alphabet - 1)]; /* or its end */
+        /* Replaces one character. Drawing the alphabet's NUL truncates the expression. */
+        model.text[draw(0, (int)strlen(model.text) - 1)] = alphabet[draw(0, sizeof alphabet - 1)];
         if (!cron_parse(model.text, &cron, why, sizeof why)) {
             assert_true(strlen(why) > 20);
             refused++;
@@ -287,7 +288,7 @@ static void test_spellings_of_other_schedulers(void **state)
     }
 }
 
-/* With the seconds first, "daily at noon" would be "hourly at minute 12". */
+/* Some schedulers put a year last. Read with seconds first, their "daily at noon" would mean "hourly at minute 12". */
 static void test_six_fields_that_end_with_a_year_are_refused(void **state)
 {
     (void)state;

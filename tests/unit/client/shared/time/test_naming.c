@@ -1,4 +1,4 @@
-/* Looking back in a timetable, and which firing a start belongs to. */
+/* Searching a timetable backward, and choosing the firing to which a job's start belongs. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* Our reading of zone files against the C library's. */
+/* Compares our parser of zone files (TZif) with the C library's. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -142,7 +142,8 @@ static void test_the_host_zone_follows_tz_only_if_asked(void **state)
     assert_non_null(strstr(why, "TZ=/dev/null"));
 }
 
-/* As after `cp ZONE /etc/localtime` or a bind mount, which both follow the link. */
+/* `cp ZONE /etc/localtime` and a bind mount both follow the symlink, and so replace the UTC file with another zone's
+ * rules. */
 static void test_a_link_to_utc_with_other_rules_is_not_utc(void **state)
 {
     (void)state;

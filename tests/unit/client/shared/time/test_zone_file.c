@@ -81,7 +81,7 @@ static void test_utc_needs_no_file(void **state)
     assert_int_equal(rmdir(folder), 0);
 }
 
-/* zic's default, which Alpine and others ship: no transition that the footer's rule implies. */
+/* Slim files are zic's default, and Alpine ships them. They omit the transitions that the footer's rule implies. */
 static void test_slim_files_equal_the_system_ones(void **state)
 {
     (void)state;
@@ -111,7 +111,7 @@ static void test_slim_files_equal_the_system_ones(void **state)
 static void test_a_file_without_transitions_follows_its_footer(void **state)
 {
     (void)state;
-    /* A header with one type and one character, that type, and that character. */
+    /* A minimal TZif block: the header, one local time type, and one byte of abbreviations. */
     const uint8_t block[44 + 6 + 1] = {'T', 'Z', 'i', 'f', '2', [39] = 1, [43] = 1};
     char path[] = "/tmp/baton-zone-XXXXXX";
     int file = mkstemp(path);
