@@ -51,7 +51,8 @@ uint16_t port_reserve(void)
 {
     for (uint16_t port = FIRST_PORT;; port++) {
         CHECK(port < FIRST_EPHEMERAL_PORT);
-        int lock = port_lock(port); /* first, because the probe could make the owner's bind fail */
+        /* Locks before probing, because a probe could make the bind of the port's owner fail. */
+        int lock = port_lock(port);
         if (lock < 0) {
             continue;
         }

@@ -1,4 +1,4 @@
-/* sample: a lock, a run and a schedule with every member, and their golden texts. */
+/* sample: a lock, a run and a schedule with every field set, and their expected JSON. */
 #ifndef BATON_TESTS_API_SAMPLE_H
 #define BATON_TESTS_API_SAMPLE_H
 
@@ -41,9 +41,9 @@ struct freeze_view full_freeze(void);
     "\"expires_at\":\"2026-01-02T04:04:05.678Z\""
 #define FULL_FREEZE FULL_FREEZE_OPEN "}"
 
-/* The answer is this one, to the byte. */
+/* Asserts the response's status, content type and exact body. */
 void assert_answer(const struct api_answer *answer, unsigned status, const char *type, const char *body);
-/* … the one that this outcome is rendered as. */
+/* Renders the outcome, and asserts the response's status and exact body. */
 void assert_outcome(const struct api_request *request, const struct outcome *outcome, unsigned status,
                     const char *body);
 

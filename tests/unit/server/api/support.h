@@ -1,4 +1,4 @@
-/* support: one request through api_parse, and what a test asks of the result. */
+/* support: helpers that run one request through api_parse and check the result. */
 #ifndef BATON_TESTS_API_SUPPORT_H
 #define BATON_TESTS_API_SUPPORT_H
 
@@ -21,14 +21,16 @@ struct parsed {
 };
 
 void parsed_input(struct parsed *parsed, const struct api_input *input);
-/* "POST /locks/a" with `body` (NULL: none) and pairs "name=value&name"; nothing is decoded. */
+/* Parses a request. `line` is like "POST /locks/a", `query` like "name=value&name" (not percent-decoded), and `body`
+ * may be NULL. */
 void parsed_request(struct parsed *parsed, const char *line, const char *query, const char *body);
 void parsed_close(struct parsed *parsed);
 
-/* The answer is a whole problem of this code; `field` (NULL: not looked at) is what it names. */
+/* Asserts that the response is a complete problem document with this code, and that it names `field` unless that is
+ * NULL. */
 void assert_problem(const struct api_answer *answer, unsigned status, const char *code, const char *field);
 
-/* One request, expected to be refused or taken. */
+/* Parse one request, and assert that it is rejected or accepted. */
 void assert_refused(const char *line, const char *query, const char *body, unsigned status, const char *code,
                     const char *field);
 void assert_taken(const char *line, const char *query, const char *body);
@@ -43,19 +45,20 @@ void assert_taken(const char *line, const char *query, const char *body);
 #define PUT_FREEZE  "PUT /freezes/a"
 #define ADD_MEMBER  "POST /cluster/members"
 
-/* A body for `line` with `field` set to `json`, and whatever else the request needs; with the field NULL just that. */
+/* Writes a body for `line` with its required fields, and with `field` set to `json` unless `field` is NULL. */
 void body_with(char *body, size_t size, const char *line, const char *field, const char *json);
-/* … which is refused with invalid_field, naming the field, or taken. */
+/* Assert that such a body is rejected with invalid_field for that field, or that it is accepted. */
 void assert_value_refused(const char *line, const char *field, const char *json);
 void assert_value_taken(const char *line, const char *field, const char *json);
 
-/* A row of the table as a request: "GET /locks/a", and the least body that it takes (NULL: none). */
+/* line_of writes a request line for a route, such as "GET /locks/a". body_of returns its minimal body, or NULL if it
+ * has none. */
 void line_of(char *line, size_t size, const struct api_route_row *row);
-/* Another protocol's, which has other requests: test_fleetlock.c. */
+/* Whether the route belongs to the FleetLock protocol, which test_fleetlock.c covers. */
 bool row_is_fleetlock(const struct api_route_row *row);
 const char *body_of(char *body, size_t size, const struct api_route_row *row);
 
-/* xorshift64: any sequence does, as long as it is the same each time. */
+/* xorshift64: a reproducible pseudo-random sequence. */
 uint64_t random_next(uint64_t *seed);
 
 void assert_slice(struct slice slice, const char *text); /* NULL: absent */

@@ -1,4 +1,4 @@
-/* What a node that joins asks, and what it makes of whatever answers. */
+/* The request that a joining node sends to the cluster, and how it parses valid and invalid responses. */
 #include <string.h>
 
 #include "support.h"

@@ -1,4 +1,4 @@
-/* Events to the byte, whatever they hold, and what a reader asks for. */
+/* The exact text of events, and the parsing of requests for the event stream. */
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,7 +12,7 @@ static void assert_event(const struct event *event, const char *expected)
     struct buffer text;
     buffer_init(&text);
     buffer_append(&text, ": before\n", 9);
-    api_render_event(2868837418, event, &text); /* appends */
+    api_render_event(2868837418, event, &text); /* must keep the existing text */
     assert_memory_equal(text.base, ": before\n", 9);
     assert_slice((struct slice){.base = text.base + 9, .len = text.len - 9}, expected);
     buffer_close(&text);
@@ -24,7 +24,7 @@ static struct event event_of(enum event_kind kind)
 }
 
 #define EVENT(kind) "id: 2868837418-1042-3\nevent: " kind "\ndata: {" AT
-/* FULL_…, without what opens it */
+/* The members of the FULL_… samples, without the opening brace. */
 #define HOLDER_MEMBERS                                                                                                 \
     "\"schedule_id\":\"db.backup\",\"holder\":\"n1\",\"token\":9007199254740991,\"ttl_ms\":60000,"                     \
     "\"remaining_ms\":59999,\"acquired_at\":\"2026-01-02T03:04:05.678Z\",\"expires_at\":\"2026-01-02T03:05:05.677Z\"," \
@@ -123,7 +123,8 @@ static void what_is_not_in_the_log_has_no_id(void **state)
     buffer_close(&text);
 }
 
-/* An event whose text is `reason`: three lines and an empty one, and its data is what it was. */
+/* Renders an event that contains `reason`. Asserts that it takes three lines and a blank one, and that its data
+ * preserves the text. */
 static void assert_carried(struct slice reason, const char *shown)
 {
     struct event event = event_of(EVENT_FREEZE);
@@ -155,7 +156,7 @@ static void any_text_stays_on_its_line(void **state)
     static const char *const texts[] = {
         "\"quoted\" \\ and }\n\ndata: {\"x\":1}\n\nid: 1-1-1\n",
         "\r\n\r\nevent: granted\r\n",
-        "\xe2\x80\xa8\xe2\x80\xa9\xc2\x85\v\f", /* U+2028, U+2029, U+0085: ends of a line to some, but not here */
+        "\xe2\x80\xa8\xe2\x80\xa9\xc2\x85\v\f", /* U+2028, U+2029, U+0085: line breaks in Unicode, but not in SSE */
         "t\xc3\xa4glich \xf0\x9f\x98\x80 \xe2\x82\xac",
         "\x01\x1f\x7f",
         ": not a comment",
@@ -171,7 +172,7 @@ static void any_text_stays_on_its_line(void **state)
     assert_carried(slice_of(longest), longest);
 }
 
-/* The largest numbers there can be. */
+/* The event id has the largest possible index and number. */
 static void the_largest_id_can_be_asked_for(void **state)
 {
     (void)state;
@@ -195,7 +196,7 @@ static void the_largest_id_can_be_asked_for(void **state)
     buffer_close(&text);
 }
 
-/* ---- what a reader asks for ---- */
+/* ---- requests for the event stream ---- */
 
 static void parse_events(struct parsed *parsed, const char *last_event_id)
 {
@@ -305,7 +306,7 @@ static void an_id_is_three_numbers(void **state)
         assert_true(events->last_id.generation == 0 && events->last_id.index == 0 && events->last_id.number == 0);
         parsed_close(&parsed);
     }
-    /* every truncation of one, and bytes of any kind in it, on the heap's edge */
+    /* Truncated and corrupted ids, placed at the end of a heap block so that a sanitizer catches overreads. */
     static const char id[] = "2868837418-1042-17";
     uint64_t seed = 0x2545f4914f6cdd1du;
     for (int round = 0; round < 20000; round++) {
@@ -321,7 +322,7 @@ static void an_id_is_three_numbers(void **state)
     }
 }
 
-/* Elsewhere nobody reads the header. */
+/* Only GET /events reads the Last-Event-ID header. */
 static void other_routes_have_no_last_id(void **state)
 {
     (void)state;

@@ -64,7 +64,7 @@ static void a_renewal_is_a_token_and_perhaps_a_ttl(void **state)
     assert_refused(RENEW, NULL, "{\"token\":1,\"holder\":\"h\"}", 400, "unknown_field", "holder");
 }
 
-/* Every number, with its bounds. */
+/* Every numeric field, with its bounds. */
 static const struct {
     const char *line;
     const char *field;
@@ -139,7 +139,8 @@ static void numbers_are_within_their_bounds(void **state)
         assert_number(n, numbers[n].min, true);
         assert_number(n, numbers[n].max, true);
         assert_number(n, numbers[n].max + 1, false);
-        assert_number(n, numbers[n].max + (1ull << 32), false); /* slots are fewer bits than what is sent */
+        /* Must not wrap around into range: `slots` is stored in a narrower integer. */
+        assert_number(n, numbers[n].max + (1ull << 32), false);
         if (numbers[n].min == 0) {
             assert_value_taken(numbers[n].line, numbers[n].field, "-0");
         } else {
@@ -148,7 +149,6 @@ static void numbers_are_within_their_bounds(void **state)
     }
 }
 
-/* The detail says the range. */
 static void a_number_out_of_its_range_is_told_the_range(void **state)
 {
     (void)state;
@@ -178,7 +178,7 @@ static void malformed_numbers_are_malformed_json(void **state)
     }
 }
 
-/* A string of `len` bytes. */
+/* Writes a JSON string of `len` letters. */
 static char *string_of(char *json, size_t len)
 {
     memset(json, 'x', len + 2);
@@ -212,7 +212,7 @@ static void names_are_printable_and_within_their_lengths(void **state)
     assert_visible_field(PUT_FREEZE, "actor", LIMIT_NAME_BYTES);
 }
 
-/* A policy's group is named as it is in a path; null is none. */
+/* A policy's `group` follows the same rules as a group name in a path. null means no group. */
 static void a_group_is_a_name_or_null(void **state)
 {
     (void)state;
@@ -238,7 +238,8 @@ static void assert_text_field(const char *line, const char *field)
     assert_value_taken(line, field, string_of(json, 1));
     assert_value_taken(line, field, string_of(json, LIMIT_REASON_BYTES));
     assert_value_refused(line, field, string_of(json, LIMIT_REASON_BYTES + 1));
-    memcpy(string_of(json, LIMIT_REASON_BYTES) + LIMIT_REASON_BYTES - 1, "\xc3\xa4", 2); /* what counts is bytes */
+    /* The limit counts bytes, not characters. */
+    memcpy(string_of(json, LIMIT_REASON_BYTES) + LIMIT_REASON_BYTES - 1, "\xc3\xa4", 2);
     assert_value_taken(line, field, json);
     memcpy(string_of(json, LIMIT_REASON_BYTES + 1) + LIMIT_REASON_BYTES, "\xc3\xa4", 2);
     assert_value_refused(line, field, json);
@@ -266,7 +267,7 @@ static void texts_are_utf_8_of_a_kib(void **state)
     assert_text_field(PUT_FREEZE, "reason");
     assert_value_refused(PUT_FREEZE, "reason", "\"\"");
     assert_value_refused(PUT_FREEZE, "reason", "null");
-    assert_value_refused(REVOKE, "reason", "\"\""); /* required, so there is no none */
+    assert_value_refused(REVOKE, "reason", "\"\""); /* a required field can't be empty */
     assert_value_refused(REVOKE, "reason", "null");
     assert_value_taken(PUT, "description", "\"\"");
     assert_value_taken(PUT, "description", "null");

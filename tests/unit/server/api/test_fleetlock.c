@@ -1,4 +1,5 @@
-/* The FleetLock protocol: its header, its bodies, its errors, and what becomes of ids that aren't names of ours. */
+/* The FleetLock protocol: its header, bodies and errors, and how machine ids that aren't valid holder names are
+ * mapped. */
 #include <stdio.h>
 #include <string.h>
 
@@ -69,7 +70,7 @@ static void ids_become_holders_and_stay_apart(void **state)
     }
 }
 
-/* As long as they may be, and one more. */
+/* Tries each name at its maximum length, and one byte longer. */
 static void names_have_bounds(void **state)
 {
     (void)state;

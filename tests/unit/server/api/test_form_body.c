@@ -1,4 +1,5 @@
-/* A form gives the command of its JSON twin, a wrong one is refused with the right form, and the response is a line of text. */
+/* Form-encoded bodies: a form gives the same command as the equivalent JSON, an error shows the correct form, and the
+ * response is a line of text. */
 #include <string.h>
 
 #include "sample.h"
@@ -9,7 +10,7 @@
 #define PLUS_ADVICE  "In a form, + stands for a space: write a plus sign as %2B."
 
 struct sent {
-    const char *path; /* NULL: that of an acquire */
+    const char *path; /* NULL: the path of an acquire */
     const char *content_type;
     const char *accept;
     const char *body;

@@ -1,5 +1,4 @@
-/* Groups and freezes: what their names may be, what a request for them is read as, a policy that names a group, and what is
- * refused because of them. */
+/* Groups and freezes in the API: valid names, request parsing, a policy's `group`, and the refusals that they cause. */
 #include <stdio.h>
 #include <string.h>
 
@@ -86,7 +85,7 @@ static void a_scope_is_all_or_an_id_or_its_beginning(void **state)
     static const char *const wrong[] = {"**",  "a**",   "*a",      "a*b",       ".*", "-*",  ".a", "a%20*", "a%00*",
                                         "%00", "a*%00", "a%2A%2A", "\xc3\xa4*", "a%", "a*%", "?",  "a?",    "a%2F*"};
     assert_names("/freezes/", "scope", right, sizeof right / sizeof right[0], wrong, sizeof wrong / sizeof wrong[0]);
-    /* the star counts */
+    /* The * counts towards the length limit. */
     char line[512] = "GET /freezes/";
     size_t at = strlen(line);
     memset(line + at, 'a', LIMIT_NAME_BYTES);
@@ -115,7 +114,7 @@ static void a_policy_may_name_a_group_and_say_how_often(void **state)
     }
 }
 
-/* Null is none where something may be left out, and there only. */
+/* Exactly the optional fields accept null. */
 static void null_is_for_what_may_be_none(void **state)
 {
     (void)state;
@@ -128,7 +127,8 @@ static void null_is_for_what_may_be_none(void **state)
         line_of(line, sizeof line, &rows[i]);
         for (size_t f = 0; api_field(rows[i].route, f, &field); f++) {
             assert_int_equal(field.nullable, !field.required);
-            bool is_needed = rows[i].route == API_HEARTBEAT && strcmp(field.name, "jobs") == 0; /* without a revision */
+            /* A heartbeat without a revision needs `jobs`. */
+            bool is_needed = rows[i].route == API_HEARTBEAT && strcmp(field.name, "jobs") == 0;
             if (field.nullable && !is_needed) {
                 assert_value_taken(line, field.name, "null");
                 nullable++;
@@ -140,9 +140,9 @@ static void null_is_for_what_may_be_none(void **state)
     assert_int_equal(nullable, 81);
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
-/* One sentence for each kind of thing, whoever asks for it. */
+/* Each kind of resource has one not_found message, whichever route asks for it. */
 static void what_is_missing_is_not_found(void **state)
 {
     (void)state;
@@ -181,7 +181,7 @@ static void what_is_missing_is_not_found(void **state)
     }
 }
 
-/* The longest name is in the sentence, whole. */
+/* Even a name of maximum length is not truncated in the message. */
 static void what_is_missing_is_named_in_full(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Bodies that aren't JSON, and bytes that aren't anything: each is a 400 and nothing crashes. */
+/* Malformed JSON and random bytes get a 400, and nothing crashes. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -90,7 +90,8 @@ static void every_truncation_is_malformed(void **state)
     }
 }
 
-/* Refused in the same words however deep it is: what the parser itself takes is far more than what is allowed. */
+/* Asserts the error for excessive nesting. It must be the same at any depth, although the JSON parser's own limit is
+ * far higher than the API's. */
 static void assert_too_deep(struct parsed *parsed, const char *field)
 {
     static const char bound[] = "at most 32";
@@ -120,7 +121,7 @@ static void deep_nesting_is_refused(void **state)
     assert_too_deep(&parsed, "a");
 }
 
-/* Inside of a value, it is the field that is named. */
+/* For a duplicate key inside a nested value, the error names the top-level field. */
 static void a_key_given_twice_names_the_field_around_it(void **state)
 {
     (void)state;
@@ -150,7 +151,7 @@ static void a_huge_number_is_named_wherever_it_is(void **state)
     assert_refused(ACQUIRE, NULL, "{\"metadata\":{\"a\":-1e400},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
 }
 
-/* JSON can say it, but no text may hold it. */
+/* JSON can encode NUL as \u0000, but the API allows it in no string. */
 static void a_zero_character_is_named_wherever_it_is(void **state)
 {
     (void)state;
@@ -188,7 +189,7 @@ static void random_bytes_never_crash(void **state)
     }
 }
 
-/* Replaces a few bytes by any or by others of the same text. */
+/* Overwrites up to five bytes with random bytes or with other bytes of the same text. */
 static void damage(uint8_t *bytes, size_t len, uint64_t *seed)
 {
     for (size_t n = random_next(seed) % 5 + 1; n > 0; n--) {
@@ -197,7 +198,7 @@ static void damage(uint8_t *bytes, size_t len, uint64_t *seed)
     }
 }
 
-/* A valid request with a few bytes replaced gets much deeper than noise. */
+/* A slightly corrupted valid request reaches more of the parser than random bytes do. */
 static void random_damage_never_crashes(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* What the requests about hosts, drains and notifiers are read as, and what their refusals say. */
+/* Parsing of requests about hosts, drains and notifiers, and the text of their refusals. */
 #include <stdio.h>
 #include <string.h>
 

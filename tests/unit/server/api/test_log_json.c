@@ -46,7 +46,7 @@ static void the_log_can_render_with_it(void **state)
     buffer_init(&line);
     const struct log_record record = {.level = LOG_LEVEL_ERROR, .message = slice_of("x")};
     buffer_append(&line, "before ", 7);
-    api_render_log_json(&record, &line); /* appends */
+    api_render_log_json(&record, &line); /* must keep the existing text */
     assert_memory_equal(line.base, "before {", 8);
     assert_null(memchr(line.base, '\n', line.len));
     buffer_close(&line);

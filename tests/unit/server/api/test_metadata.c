@@ -20,7 +20,7 @@ static void metadata_is_an_object_of_at_most_one_kib(void **state)
     assert_value_taken(ACQUIRE, "metadata", json);
     (void)snprintf(json, sizeof json, "{\"a\":\"%.*s\"}", most + 1, filler);
     assert_value_refused(ACQUIRE, "metadata", json);
-    /* what counts is the compact form */
+    /* The limit applies to the compact form, without whitespace. */
     (void)snprintf(json, sizeof json, "{%*s}", (int)sizeof json - 3, "");
     assert_value_taken(ACQUIRE, "metadata", json);
 }

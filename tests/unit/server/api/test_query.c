@@ -1,4 +1,4 @@
-/* Query parameters: what each takes, which route takes it, and how what is wrong is named. */
+/* Query parameters: their valid values, the routes that accept them, and how errors name them. */
 #include <stdio.h>
 #include <string.h>
 
@@ -31,7 +31,7 @@ static void release_takes_its_token_and_outcome_from_the_query(void **state)
     assert_taken(RELEASE, "token=1&outcome=abandoned", NULL);
 }
 
-/* Each of the values is refused; `before` stands before the parameter. */
+/* Asserts that each value is rejected for the parameter `name`. `before` is the start of the query. */
 static void assert_values_refused(const char *line, const char *before, const char *name, const char *const *values,
                                   size_t n)
 {
@@ -246,7 +246,8 @@ static void a_page_begins_behind_an_id_or_a_token(void **state)
         "=a!x",       "=a!-1", "=a!01", "=a!1!", "=!a", "=a!!1", "=a!1 ", "=a!9007199254740992",
         "=\xc3\xa4!1"};
     assert_values_refused(LOCKS, "", "after", wrong, sizeof wrong / sizeof wrong[0]);
-    assert_refused(SCHEDULES, "after=a!1", NULL, 400, "invalid_field", "after"); /* schedules have no tokens */
+    /* Only a cursor of locks has a !TOKEN part. */
+    assert_refused(SCHEDULES, "after=a!1", NULL, 400, "invalid_field", "after");
     assert_refused(SCHEDULES, "after=", NULL, 400, "invalid_field", "after");
 }
 
@@ -276,7 +277,7 @@ static void groups_and_freezes_go_on_behind_a_name(void **state)
     assert_values_refused(GROUPS, "", "after", no_name, 2);
 }
 
-/* Every parameter that there is, on every route: taken, or unknown by name. */
+/* Tries every parameter on every route. Each is either accepted, or rejected by name as unknown. */
 static void each_route_takes_its_parameters_only(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Every refusal that this room can give, to the byte: the contract in golden texts. */
+/* The exact text of every refusal that the api module renders. */
 #include <stdio.h>
 #include <string.h>
 
@@ -67,7 +67,7 @@ static void a_lost_lock_names_the_run_and_who_has_it(void **state)
                    "\"holder\":null}");
 }
 
-/* Who revokes has no job to stop. */
+/* The usual advice for lock_lost is to stop the job, but the sender of a revocation runs no job. */
 static void a_revocation_of_nothing_says_what_to_look_at(void **state)
 {
     (void)state;
@@ -101,7 +101,8 @@ static void ttl_refusals_say_the_bound(void **state)
                    "maximum_ms.\",\"maximum_ms\":604800000}");
 }
 
-/* A body's estimate that the policy has no room for: no ttl_ms can be right, so the detail asks for something else. */
+/* The request's estimate makes the minimum TTL exceed the policy's maximum. No ttl_ms is valid then, so the detail
+ * advises another change. */
 static void a_ttl_that_cannot_be_met_says_what_to_change(void **state)
 {
     (void)state;
@@ -204,7 +205,7 @@ static void retry_after_is_rounded_up(void **state)
     }
 }
 
-/* Whatever core refuses with has a row, a status and a whole problem. */
+/* Every outcome code of the core maps to an HTTP status and a complete problem document. */
 static void every_outcome_code_can_be_rendered(void **state)
 {
     (void)state;
@@ -225,7 +226,7 @@ static void every_outcome_code_can_be_rendered(void **state)
     }
 }
 
-/* A row and a reason for each code: what is logged for an acquire that was refused. */
+/* Every refusal code has a reason, which is logged when an acquire is refused. */
 static void every_refusal_has_its_reason(void **state)
 {
     (void)state;
@@ -263,7 +264,7 @@ static void every_refusal_has_its_reason(void **state)
         {OUTCOME_NONE_REMAINING, "no host remains"},
     };
 #define X(name, text) +1
-    assert_int_equal(sizeof cases / sizeof cases[0], 0 OUTCOME_TABLE(X) - 1); /* all but done */
+    assert_int_equal(sizeof cases / sizeof cases[0], 0 OUTCOME_TABLE(X) - 1); /* all but OUTCOME_DONE */
 #undef X
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct outcome outcome = {.code = cases[i].code};
@@ -287,7 +288,8 @@ static void every_code_of_the_table_can_be_answered(void **state)
         api_answer_init(&answer);
         api_render_problem((enum api_code)code, "some.field", "Do something else.", &answer);
         assert_problem(&answer, row->status, row->code, "some.field");
-        api_render_problem((enum api_code)code, NULL, "100%s sure.", &answer); /* an answer can be replaced */
+        /* Rendering again replaces the response. */
+        api_render_problem((enum api_code)code, NULL, "100%s sure.", &answer);
         assert_problem(&answer, row->status, row->code, NULL);
         api_answer_close(&answer);
     }
@@ -308,7 +310,7 @@ static void an_unknown_outcome_carries_the_key(void **state)
     api_answer_close(&answer);
 }
 
-/* Without a token it would be aimed at whoever has the lock when it arrives again. */
+/* Repeating a revocation without a fencing token is unsafe: it would hit the client that holds the lock by then. */
 static void an_unknown_outcome_says_whether_a_repeat_is_safe(void **state)
 {
     (void)state;

@@ -23,7 +23,8 @@ static void assert_refusal_says(const struct outcome *outcome, const char *words
     api_answer_close(&answer);
 }
 
-/* The agents of 0.3.0 to 0.6.0 log it without a lead of their own. `baton run` of 0.5.0 and 0.6.0 cuts the lead off. */
+/* The agents of 0.3.0 to 0.6.0 log this detail without adding a prefix of their own. `baton run` of 0.5.0 and 0.6.0
+ * strips the prefix "schedule ID skipped". */
 static void a_held_lock_says_skipped(void **state)
 {
     (void)state;
@@ -39,7 +40,7 @@ static void a_missing_ttl_names_its_field(void **state)
     assert_refusal_says(&(struct outcome){.code = OUTCOME_INVALID_FIELD, .field = "ttl_ms"}, " ttl_ms");
 }
 
-/* libbaton of every release puts the number in the place of the field's name. */
+/* Every release of libbaton replaces the field's name in the message with the field's value. */
 static void a_wrong_ttl_names_its_bound(void **state)
 {
     (void)state;
@@ -61,7 +62,7 @@ static void a_request_that_is_too_new_names_the_version(void **state)
     api_answer_close(&answer);
 }
 
-/* Since 0.6.0, "parallel must be" without "percentage" is taken for a node of 0.5.0. */
+/* Since 0.6.0, a client that sees "parallel must be" without "percentage" assumes that the node runs 0.5.0. */
 static void a_wrong_parallel_offers_a_percentage(void **state)
 {
     (void)state;
@@ -73,7 +74,7 @@ static void a_wrong_parallel_offers_a_percentage(void **state)
     parsed_close(&parsed);
 }
 
-/* `baton trigger --remaining` of 0.6.0 then explains how to run the firing. */
+/* `baton trigger --remaining` of 0.6.0 looks for this wording, and then explains how to run the firing. */
 static void a_round_says_that_a_host_is_paused(void **state)
 {
     (void)state;

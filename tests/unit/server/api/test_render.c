@@ -1,4 +1,4 @@
-/* Every answer that this room can give but refusals, to the byte: the contract in golden texts. */
+/* The exact text of every response that the api module renders, apart from refusals. */
 #include <string.h>
 
 #include "sample.h"
@@ -61,7 +61,7 @@ static void a_status_shows_holders_and_the_last_run(void **state)
     api_answer_close(&answer);
 }
 
-/* The member is there only while it is true. */
+/* The JSON member `revoking` is present only when it is true. */
 static void a_lock_that_is_being_revoked_says_so(void **state)
 {
     (void)state;
@@ -140,7 +140,8 @@ static void assert_in_schedule(const struct policy_view *policy, const struct sc
     api_answer_close(&answer);
 }
 
-/* Late from that instant on, risky when a run of a hundred takes longer than it should; without an estimate nothing is. */
+/* A schedule is overdue from overdue_ms on, and risky if its p99 duration exceeds the estimate. Without an estimate it
+ * is never risky. */
 static void overdue_and_risky_have_their_edges(void **state)
 {
     (void)state;
@@ -197,7 +198,7 @@ static void put_and_delete_show_the_group_or_the_freeze(void **state)
     }
 }
 
-/* Each renewal has its own answer, in order, and the batch is 200 whatever these are. */
+/* Each renewal gets its own result, in order. The batch's status is 200 even if renewals fail. */
 static void a_batch_is_200_with_a_result_for_each(void **state)
 {
     (void)state;
@@ -265,7 +266,7 @@ static void locks_are_listed_with_the_next_page(void **state)
     api_answer_close(&answer);
 }
 
-/* What a page gives as next is what the next request may send, also for the longest id. */
+/* A page's `next` cursor is accepted in the following request, even for the longest id. */
 static void the_next_page_can_be_asked_for(void **state)
 {
     (void)state;

@@ -1,4 +1,5 @@
-/* A batch of renewals: what it may hold, how the place of what is wrong is named, and that no body makes it slow or large. */
+/* Batch renewals: valid bodies, how an error locates the wrong element, and that parsing takes bounded time and
+ * memory. */
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,7 +56,7 @@ static void the_locks_are_an_array_of_objects(void **state)
     }
 }
 
-/* A lock, as `locks[2]`, whose member is this JSON; the others are right. */
+/* Builds a `locks` array with two valid elements, and a third that has the JSON members `member`. */
 static const char *third(char *locks, size_t size, const char *member)
 {
     (void)snprintf(locks, size, "[{\"schedule_id\":\"a\",\"token\":1},{\"schedule_id\":\"a\",\"token\":2},{%s}]",
@@ -105,7 +106,7 @@ static void each_fields_place_is_named(void **state)
         char locks[512];
         assert_locks_refused(third(locks, sizeof locks, cases[i].lock), cases[i].code, cases[i].field);
     }
-    /* and around them */
+    /* Duplicate keys outside the locks' own fields. */
     assert_refused(RENEW_BATCH, NULL, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"locks\":[]}", 400,
                    "invalid_field", "locks");
     assert_refused(RENEW_BATCH, NULL, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"x\":{\"y\":1,\"y\":1}}", 400,
@@ -146,7 +147,8 @@ static void no_grant_is_renewed_twice(void **state)
     assert_taken(RENEW_BATCH, NULL, body);
 }
 
-/* `n` renewals with ids of `id_len` bytes; whoever calls frees it. Of the last one the token is `last_token`. */
+/* Builds a batch of `n` renewals with ids of `id_len` bytes. The last has the token `last_token`. The caller frees
+ * it. */
 static char *long_batch(size_t n, size_t id_len, unsigned last_token)
 {
     size_t size = 16 + n * (id_len + 96);
@@ -223,7 +225,7 @@ static void the_body_may_be_longer_than_others(void **state)
     }
 }
 
-/* What the parser asks for. */
+/* Returns how many bytes the JSON parser allocates for the body. */
 static size_t tree_bytes(struct slice body)
 {
     struct arena tree;
@@ -237,7 +239,7 @@ static size_t tree_bytes(struct slice body)
     return bytes;
 }
 
-/* `unit` repeated between `begin` and the bound of the body. */
+/* Asserts the rejection of a body that starts with `begin` and repeats `unit` up to the size limit. */
 static void assert_filled_refused(const char *begin, const char *unit, const char *code, const char *field)
 {
     char *body = malloc(LIMIT_BATCH_BODY_BYTES);
@@ -259,7 +261,7 @@ static void assert_filled_refused(const char *begin, const char *unit, const cha
     free(body);
 }
 
-/* Each of the 512 KiB could become a hundred bytes of the parser's, were it not counted before. */
+/* Values are counted before parsing. Otherwise each byte of a 512 KiB body could cost the parser a hundred bytes. */
 static void what_no_request_needs_is_refused_before_it_is_parsed(void **state)
 {
     (void)state;
@@ -270,14 +272,14 @@ static void what_no_request_needs_is_refused_before_it_is_parsed(void **state)
     }
     assert_filled_refused("[", "[],", "invalid_field", "body");
     assert_filled_refused("{\"x\":{", "\"a\":1,", "invalid_field", "x");
-    /* and the longest batch, as a measure */
+    /* For comparison, the largest valid batch. */
     char *body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
     assert_taken(RENEW_BATCH, NULL, body);
     assert_uint_in_range(tree_bytes(slice_of(body)), 1, 4u * LIMIT_BATCH_BODY_BYTES);
     free(body);
 }
 
-/* `n` values, the outermost object, the array and the last unknown field included. */
+/* Sends a body with `n` JSON values, counting the outer object and the array, and expects this error. */
 static void assert_values(size_t n, const char *code, const char *field)
 {
     char *body = malloc(2 * n + 64);
@@ -298,7 +300,7 @@ static void so_many_values_are_parsed_and_not_one_more(void **state)
     assert_values(LIMIT_JSON_VALUES + 2, "invalid_field", "x");
 }
 
-/* In a text no bracket and no comma counts. */
+/* Brackets and commas inside strings don't count towards the limit on JSON values. */
 static void texts_are_not_counted(void **state)
 {
     (void)state;
@@ -313,7 +315,7 @@ static void texts_are_not_counted(void **state)
     free(body);
 }
 
-/* Not one of a valid batch with a few bytes replaced does more than be refused. */
+/* A valid batch with a few bytes corrupted is at worst rejected. */
 static void random_damage_never_crashes(void **state)
 {
     (void)state;
@@ -353,7 +355,8 @@ static void assert_same_batch(const struct renew_batch_command *a, const struct 
     }
 }
 
-/* Returns whether the fast path takes the body. If so, jansson must agree; a byte order mark in front leads there. */
+/* Returns whether the fast path accepts the body. If so, jansson must give the same result. A leading byte order mark
+ * forces the use of jansson. */
 static bool scan_and_compare(struct slice body)
 {
     struct arena arena;

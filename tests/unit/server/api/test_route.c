@@ -1,4 +1,4 @@
-/* Method, path, query and headers: which request they make, and what is refused before the body is looked at. */
+/* Routing by method, path, query and headers, and the errors that are found before the body is parsed. */
 #include <stdio.h>
 #include <string.h>
 
@@ -86,7 +86,7 @@ static void unknown_paths_are_not_found(void **state)
     }
 }
 
-/* What a path is counted as, whatever the method. */
+/* A path maps to its row in the route table whatever the method. */
 static void a_path_is_known_by_its_row(void **state)
 {
     (void)state;
@@ -100,7 +100,7 @@ static void a_path_is_known_by_its_row(void **state)
     assert_string_equal(api_route_path(slice_of("/locks/%zz")), "/locks/{schedule_id}");
 }
 
-/* The methods of a path, as the table has them, and as users of the API know them. */
+/* The Allow header must match both the route table and the methods that are listed here by hand. */
 static void allow_names_exactly_the_methods_that_work(void **state)
 {
     (void)state;
@@ -185,7 +185,7 @@ static void allow_names_exactly_the_methods_that_work(void **state)
     assert_int_equal(working, n - others + gets + 3); /* HEAD works where GET does, OPTIONS on three health routes */
 }
 
-/* RFC 9110: HEAD is answered like GET; that the body stays away is up to who sends it. */
+/* RFC 9110: HEAD is handled like GET. The HTTP layer omits the body. */
 static void head_asks_for_what_get_does(void **state)
 {
     (void)state;
@@ -316,7 +316,7 @@ static void an_idempotency_key_is_checked(void **state)
     parsed_close(&parsed);
 }
 
-/* The key is an acquire's; elsewhere nobody reads the header. */
+/* Only an acquire reads the Idempotency-Key header. */
 static void other_routes_have_no_key(void **state)
 {
     (void)state;

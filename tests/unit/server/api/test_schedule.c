@@ -1,4 +1,4 @@
-/* What a policy, its deletion and a revocation are read as. */
+/* Parsing of the requests that set or delete a policy, or revoke a lock. */
 #include <stdio.h>
 #include <string.h>
 
@@ -32,7 +32,7 @@ static void a_policy_with_every_field_is_taken(void **state)
     parsed_close(&parsed);
 }
 
-/* A policy that says nothing is what a schedule without one is granted under. */
+/* An empty policy has the same values that apply to a schedule without a policy. */
 static void what_a_policy_leaves_out_has_its_default(void **state)
 {
     (void)state;
@@ -144,7 +144,7 @@ static void a_revocation_says_who_and_why(void **state)
     assert_refused(REVOKE, NULL, "{\"reason\":\"it burnt\"}", 400, "invalid_field", "actor");
 }
 
-/* Texts that were parsed live as long as the arena, not as the body. */
+/* Parsed strings are copied into the arena, so they outlive the request body. */
 static void texts_are_copied(void **state)
 {
     (void)state;

@@ -1,11 +1,11 @@
-/* Strings as JSON: whatever bytes come, what leaves is valid, and what is UTF-8 leaves as jansson writes it. */
+/* JSON string escaping: any bytes give valid JSON, and valid UTF-8 gives the same output as jansson. */
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "support.h"
 
-/* `text` as the message of a log line, without its quotes. */
+/* Renders `text` as the message of a JSON log line, and returns the escaped string without its quotes. */
 static struct slice written(struct slice text, struct buffer *line)
 {
     static const char before[] = "{\"time\":\"1970-01-01T00:00:00.000Z\",\"level\":\"error\",\"msg\":";
@@ -30,8 +30,8 @@ static void what_is_no_utf_8_is_shown_as_such(void **state)
         {"\x80z", BAD "z"},
         {"\xc3", BAD},
         {"\xc3(", BAD "("},
-        {"\xc0\xaf", BAD BAD},         /* '/' in two bytes */
-        {"\xe0\x80\xaf", BAD BAD BAD}, /* … in three */
+        {"\xc0\xaf", BAD BAD},         /* overlong '/' in two bytes */
+        {"\xe0\x80\xaf", BAD BAD BAD}, /* overlong '/' in three bytes */
         {"\xf0\x80\x80\xaf", BAD BAD BAD BAD},
         {"\xed\xa0\x80", BAD BAD BAD},         /* a surrogate */
         {"\xf4\x90\x80\x80", BAD BAD BAD BAD}, /* past U+10FFFF */
@@ -83,7 +83,7 @@ static void every_byte_is_written_as_jansson_does(void **state)
     buffer_close(&line);
 }
 
-/* Most of a text is passed over in steps of several bytes. */
+/* The escaper scans several bytes at a time, so each byte value is tried at every offset. */
 static void every_byte_is_seen_wherever_it_stands(void **state)
 {
     (void)state;
@@ -92,7 +92,7 @@ static void every_byte_is_seen_wherever_it_stands(void **state)
     for (unsigned c = 0; c < 256; c++) {
         for (size_t at = 0; at < 27; at++) {
             uint8_t *exact = malloc(27);
-            memset(exact, c % 2 == 0 ? '!' : '~', 27); /* next to what needs a look */
+            memset(exact, c % 2 == 0 ? '!' : '~', 27); /* fillers close to the values that need escaping */
             exact[at] = (uint8_t)c;
             assert_as_jansson((struct slice){.base = exact, .len = 27}, &line);
             if (c >= 0x80) {

@@ -1,4 +1,4 @@
-/* Which requests of web pages pass, and that programs aren't bothered. */
+/* CSRF protection: which requests from browsers are allowed, and that other clients are unaffected. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -90,7 +90,7 @@ static void foreign_pages_are_refused(void **state)
     }
 }
 
-/* DNS rebinding: page and request agree, on a name that isn't ours. */
+/* In DNS rebinding, Origin and Host match, but the name is not one of the node's. */
 static void browsers_may_use_no_name_that_is_not_ours(void **state)
 {
     (void)state;
@@ -149,7 +149,7 @@ static void a_host_of_any_length_and_bytes_is_looked_at_safely(void **state)
     assert_non_null(csrf_refuse(&headers, names, 1));
 }
 
-/* Somebody clicks a link to a page of ours, wherever that link stands; names are looked at all the same. */
+/* A link on any site may open one of the node's pages, but the Host header is still checked. */
 static void a_link_of_another_site_may_open_a_page(void **state)
 {
     (void)state;
@@ -163,7 +163,7 @@ static void a_link_of_another_site_may_open_a_page(void **state)
     headers.host = slice_of("evil.example");
     assert_non_null(csrf_refuse(&headers, no_hosts, 0));
     headers.host = slice_of("localhost:7420");
-    headers.origin = slice_of("http://evil.example"); /* what is only opened has none */
+    headers.origin = slice_of("http://evil.example"); /* following a link sends no Origin */
     assert_non_null(csrf_refuse(&headers, no_hosts, 0));
 }
 

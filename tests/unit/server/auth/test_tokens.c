@@ -1,4 +1,4 @@
-/* The file of --tokens, and how many unknown ones an address may send. */
+/* Parsing of the --tokens file, and the per-address rate limit on unknown API tokens. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -46,7 +46,7 @@ static void a_line_is_a_token(void **state)
     assert_int_equal(web->permit.role, PERMIT_LOCK);
     assert_true(slice_equal(web->permit.name, slice_of("web-1")) &&
                 slice_equal(web->permit.holder, slice_of("host-1")));
-    assert_int_equal(web->permit.n_prefixes, 2); /* in order, and the third says nothing more */
+    assert_int_equal(web->permit.n_prefixes, 2); /* sorted, and the redundant third prefix is dropped */
     assert_true(slice_equal(web->permit.prefixes[0], slice_of("app.")));
     assert_true(slice_equal(web->permit.prefixes[1], slice_of("web.")));
     assert_true(ro->permit.role == PERMIT_READ && ro->permit.n_prefixes == 1 && permit_covers_all(&ro->permit));
@@ -240,7 +240,7 @@ static void a_token_with_the_same_line_stays(void **state)
     assert_true(a->is_current && !b->is_current && !c->is_current);
     assert_ptr_equal(tokens_find(tokens, slice_of("a")), a);
     assert_null(tokens_find(tokens, slice_of("b")));
-    assert_int_equal(b->permit.role, PERMIT_READ); /* as long as it is in use */
+    assert_int_equal(b->permit.role, PERMIT_READ); /* a removed token stays valid memory while in use */
     token_let_go(b);
     token_let_go(c);
     tokens_close(tokens);
@@ -281,7 +281,7 @@ static void so_many_addresses_are_remembered(void **state)
         }
     }
     assert_int_not_equal(fail_from(rate_limit, 0, 3000), 0);
-    assert_int_equal(fail_from(rate_limit, LIMIT_TOKEN_ADDRESSES, 3000), 0); /* in the place of the first */
+    assert_int_equal(fail_from(rate_limit, LIMIT_TOKEN_ADDRESSES, 3000), 0); /* evicts the oldest address */
     assert_int_not_equal(fail_from(rate_limit, 1, 3000), 0);
     assert_int_equal(fail_from(rate_limit, 0, 3000), 0);
     free(rate_limit);

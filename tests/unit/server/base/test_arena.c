@@ -1,4 +1,4 @@
-/* Arenas: bounded by what is asked for, and small again once they are cleared. */
+/* Arenas enforce their size limit, and give large blocks back when they are cleared. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -46,7 +46,7 @@ static void what_was_given_stays_where_it_is(void **state)
     arena_close(&arena);
 }
 
-/* A pool keeps the arenas of its requests: one that was large once must not stay so. */
+/* Request arenas are pooled and reused, so an arena that once grew large must shrink again. */
 static void a_cleared_arena_is_small(void **state)
 {
     (void)state;
@@ -55,7 +55,7 @@ static void a_cleared_arena_is_small(void **state)
     for (int i = 0; i < 3; i++) {
         assert_non_null(arena_alloc(&arena, LIMIT));
         arena_clear(&arena);
-        assert_null(arena.blocks); /* the only one was large */
+        assert_null(arena.blocks); /* its only block was large, and is freed */
     }
     const void *small = arena_alloc(&arena, 8);
     const void *large = arena_alloc(&arena, LIMIT / 2);

@@ -1,4 +1,4 @@
-/* Instants as text: our own calendar against the C library's. */
+/* Compares our formatting of timestamps with the C library's calendar. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

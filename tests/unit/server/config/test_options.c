@@ -1,4 +1,5 @@
-/* Flags and environment: what wins, what is refused and how, and what may listen beyond loopback. */
+/* batond's flags and environment variables: precedence, error messages, and the conditions for listening beyond
+ * loopback. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -131,7 +132,8 @@ static void the_environment_counts_where_no_flag_stands(void **state)
     assert_int_equal(parse(&options, "", &error), OPTIONS_WRONG);
     assert_non_null(strstr(error.text, "BATON_HEARTBEAT"));
     options_close(&options);
-    assert_int_equal(parse(&options, "--heartbeat 20", &error), OPTIONS_RUN); /* the flag wins, unread */
+    /* The flag wins, so the invalid variable isn't parsed. */
+    assert_int_equal(parse(&options, "--heartbeat 20", &error), OPTIONS_RUN);
     options_close(&options);
     environment_rows = NULL;
 }
@@ -448,11 +450,11 @@ static void beyond_loopback_protection_is_demanded(void **state)
     (void)snprintf(line, sizeof line, "--raft :7421 --cluster-key-file %s", path);
     resolve(line, "127.0.0.1:7420 :7421 127.0.0.1:7420");
     (void)snprintf(line, sizeof line, "--node n1 --cluster n1=10.0.0.1 --cluster-key-file %s", path);
-    resolve(line, NULL); /* HTTP is open, and there are no tokens */
+    resolve(line, NULL); /* HTTP would be exposed without API tokens */
     char tokens[64];
     tokens_file_make(tokens);
     (void)snprintf(line, sizeof line, "--node n1 --cluster n1=10.0.0.1 --tokens %s", tokens);
-    resolve(line, NULL); /* Raft is open */
+    resolve(line, NULL); /* Raft would be exposed without a cluster key */
     (void)snprintf(line, sizeof line, "--node n1 --cluster n1=10.0.0.1 --cluster-key-file %s --tokens %s", path,
                    tokens);
     resolve(line, ":7420 :7421 10.0.0.1:7420");
@@ -484,7 +486,7 @@ static void a_key_file_must_be_long_enough_and_private(void **state)
         assert_int_equal(options.cluster_key_len, rows[i].verdict == OPTIONS_RUN ? rows[i].bytes : 0);
         options_close(&options);
         for (size_t at = 0; at < sizeof options.cluster_key; at++) {
-            assert_int_equal(options.cluster_key[at], 0); /* nothing of it stays in memory */
+            assert_int_equal(options.cluster_key[at], 0); /* the key is wiped */
         }
         assert_int_equal(unlink(path), 0);
     }

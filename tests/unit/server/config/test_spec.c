@@ -1,4 +1,4 @@
-/* SPEC, HOST:PORT and names of nodes: what is understood, and that everything else is refused. */
+/* Parsing of the member list (SPEC), of HOST:PORT and of node names. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -155,7 +155,7 @@ static void an_update_of_tzdata_is_picked_up(void **state)
     assert_int_equal(cron_cache_count(cache).zone_reads, 2);
     cron_cache_refresh(cache, NOW_S + 86400);
     assert_int_equal(cron_cache_count(cache).zone_reads, 3);
-    assert_int_equal(cron_cache_count(cache).zone_changes, 1); /* it appeared */
+    assert_int_equal(cron_cache_count(cache).zone_changes, 1); /* a missing zone has appeared */
 
     assert_int_equal(unlink(path), 0);
     assert_int_equal(offset_of(cache, "Here", NOW_S + 90000), 3600);

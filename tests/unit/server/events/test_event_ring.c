@@ -1,4 +1,4 @@
-/* The last events, by place and by id: what comes back, what is dropped, and what counts as gone. */
+/* The ring of recent events: lookup by position and by event id, eviction, and which ids are too old to resume from. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -71,7 +71,7 @@ static void every_kind_comes_back_as_it_was(void **state)
         event.wall_ms = (int64_t)i;
         event_ring_record(ring, &event);
     }
-    memset(text, '#', sizeof text - 1); /* it has copies */
+    memset(text, '#', sizeof text - 1); /* the ring must have copied the text */
     struct event got[8];
     assert_int_equal(event_ring_next(ring) - event_ring_first(ring), n);
     for (size_t i = 0; i < n; i++) {
@@ -104,14 +104,14 @@ static void an_id_is_found_by_what_follows_it(void **state)
     (void)state;
     uint64_t place;
     struct event_ring *ring = event_ring_open();
-    assert_false(is_found(ring, 7, 0, &place)); /* nobody knows what was before */
+    assert_false(is_found(ring, 7, 0, &place)); /* an empty ring can't tell what was missed */
     record_granted(ring, 7, 0);
     record_granted(ring, 7, 1);
     record_granted(ring, 9, 0);
-    assert_false(is_found(ring, 6, 0, &place)); /* the same */
+    assert_false(is_found(ring, 6, 0, &place)); /* older than the first recorded event */
     assert_true(is_found(ring, 7, 0, &place) && place == 1);
     assert_true(is_found(ring, 7, 1, &place) && place == 2);
-    assert_true(is_found(ring, 8, 4, &place) && place == 2); /* an entry of which nothing is told */
+    assert_true(is_found(ring, 8, 4, &place) && place == 2); /* a log entry without events */
     assert_true(is_found(ring, 9, 0, &place) && place == 3);
     assert_true(is_found(ring, 11, 0, &place) && place == 3);
     event_ring_close(ring);
@@ -131,7 +131,8 @@ static void past_the_bound_of_events_the_oldest_is_dropped(void **state)
     assert_true(is_found(ring, 1, 0, &place));
     record_granted(ring, LIMIT_EVENTS, 0);
     assert_int_equal(event_ring_first(ring), 1);
-    assert_true(is_found(ring, 1, 0, &place) && place == 1); /* it is gone itself, but all that follows it is kept */
+    /* The event itself was evicted, but all later ones are kept, so a reader can resume from it. */
+    assert_true(is_found(ring, 1, 0, &place) && place == 1);
     record_granted(ring, LIMIT_EVENTS, 1);
     assert_false(is_found(ring, 1, 0, &place));
     assert_true(is_found(ring, 1, 1, &place) && place == 2);
@@ -184,7 +185,7 @@ static void what_a_snapshot_skips_is_gone(void **state)
     record_granted(ring, 4, 0);
     event_ring_clear(ring);
     assert_int_equal(event_ring_first(ring), event_ring_next(ring));
-    assert_int_equal(event_ring_next(ring), 2); /* places go on */
+    assert_int_equal(event_ring_next(ring), 2); /* positions are not reset */
     assert_false(is_found(ring, 4, 0, &place));
     record_granted(ring, 90, 0);
     assert_false(is_found(ring, 4, 0, &place));

@@ -1,4 +1,4 @@
-/* See harness.h. The reader of answers is as simple as it can be: every answer of the server has a Content-Length. */
+/* See harness.h. The response parser is minimal: it relies on every response having a Content-Length. */
 #include "harness.h"
 
 #include <errno.h>
@@ -296,7 +296,7 @@ struct answer {
     struct slice body;
 };
 
-/* Splits what came into whole answers; true when there is an answer `i`. `*n` counts them all. */
+/* Splits the received bytes into complete responses, and counts them in `*n`. Returns whether response `i` exists. */
 static bool client_find(struct client *client, size_t i, struct answer *answer, size_t *n)
 {
     client_receive(client);

@@ -16,7 +16,8 @@
 
 #define PARKED_MAX 1024
 
-/* Answers "/park…" when told, "/large" with LARGE_BYTES, "/headers" with headers as large as can be, anything else at once with a description of what came. */
+/* The default handler parks "/park…" until the test responds. It responds to "/large" with LARGE_BYTES, to "/headers"
+ * with the largest possible headers, and to anything else with a description of the request. */
 #define LARGE_BYTES          ((size_t)8 * 1024 * 1024)
 #define LARGEST_HEADER_BYTES ((size_t)LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES)
 struct harness {
@@ -26,7 +27,8 @@ struct harness {
     struct buffer logged;
     struct http_options options;
     struct http_server *server;
-    void (*take)(struct harness *harness, struct exchange *exchange); /* instead of all that; NULL at first */
+    /* Replaces the default handler unless it is NULL. */
+    void (*take)(struct harness *harness, struct exchange *exchange);
     void *take_arg;
     struct exchange *parked[PARKED_MAX];
     size_t n_parked;
@@ -36,15 +38,16 @@ struct harness {
     bool closed;
 };
 
-bool harness_library_is_old(void); /* libmicrohttpd before 1.0, which reads requests less exactly */
-/* The server uses documented calls only: HTTP_TEST_COMPAT is set, or the library's version is untested. */
+bool harness_library_is_old(void); /* libmicrohttpd before 1.0, which parses less strictly */
+/* Whether the server is in compatibility mode, where it uses only libmicrohttpd's documented calls. That is so if
+ * HTTP_TEST_COMPAT is set, or the library's version is untested. */
 bool harness_is_compat(const struct harness *harness);
 void harness_open(struct harness *harness, const struct http_options *changes);
-void harness_begin_close(struct harness *harness); /* the server; at any time, also when a stream is over */
-void harness_close(struct harness *harness);       /* what is left */
-void harness_allow_descriptors(size_t n);          /* raises the process's limit, as far as it may */
-void harness_turn(struct harness *harness);        /* one turn of the loop, which sleeps a moment at most */
-void harness_settle(struct harness *harness);      /* turns until the loop would sleep, and goes on sleeping */
+void harness_begin_close(struct harness *harness); /* starts closing the server; safe at any time */
+void harness_close(struct harness *harness);       /* closes everything that is still open */
+void harness_allow_descriptors(size_t n);          /* raises the descriptor limit as far as allowed */
+void harness_turn(struct harness *harness);        /* runs one loop iteration, blocking only briefly */
+void harness_settle(struct harness *harness);      /* runs the loop until it stays idle */
 void harness_answer_parked(struct harness *harness, size_t i, const char *text);
 
 /* Runs the loop until `condition` holds; fails the test after a long while. */
@@ -74,7 +77,7 @@ bool client_try_send(struct client *client, const char *bytes, size_t len); /* f
 bool client_ended(struct client *client);
 /* Reads to the end of a connection that the server has closed, without running the server. The kernel may still be delivering. */
 void client_wait_for_end(struct client *client);
-/* Whole answers that came so far; a HEAD's answer must be the last. */
+/* Counts the complete responses received so far. A response to HEAD must be the last one. */
 size_t client_answers(struct client *client);
 /* The status and the body of answer `i`. */
 unsigned client_status(struct client *client, size_t i);

@@ -1,5 +1,5 @@
-/* Requests that wait long leave libmicrohttpd, and nobody can tell: their answers are the same bytes, and their connections go
- * on as they would have. */
+/* The connection of a long-waiting request is detached from libmicrohttpd ("away") to save memory. Clients must see no
+ * difference: the response has the same bytes, and the connection stays usable. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -20,7 +20,8 @@
 static struct harness harness;
 static struct client clients[CROWD];
 
-/* Waits for what begins with /wait, parks what begins with /park, and answers the rest. */
+/* The request handler: paths under /wait become long waits, paths under /park are parked, and others get a response at
+ * once. */
 static void take(struct harness *of, struct exchange *exchange)
 {
     struct slice path = exchange_path(exchange);
@@ -57,13 +58,13 @@ static void restart(const struct http_options *options)
     harness.take = take;
 }
 
-/* Only then are the headers gone. */
+/* A request loses its headers only when it is detached from libmicrohttpd. */
 static bool is_away(const struct exchange *exchange)
 {
     return !slice_is_present(exchange_header(exchange, "Host", NULL));
 }
 
-/* It has left the library; in compatibility mode it has stayed when it was its turn to leave. */
+/* Whether the request has been detached or, in compatibility mode, has been considered for it and stayed. */
 static bool has_settled(const struct exchange *exchange)
 {
     if (harness_is_compat(&harness)) {
@@ -81,9 +82,9 @@ static void open_waiting(struct client *client, const char *request)
     WAIT_FOR(&harness, harness.n_parked == i + 1 && has_settled(harness.parked[i]));
 }
 
-/* ---- the same answers ---- */
+/* ---- identical responses ---- */
 
-/* All that comes until `client` gets no more, without the date. */
+/* Receives the client's response into `text`, without the Date header. */
 static void read_plainly(struct client *client, struct buffer *text)
 {
     WAIT_FOR(&harness, client_answers(client) == 1);
@@ -115,7 +116,7 @@ static void compare(const char *format, bool goes_on)
         if (!goes_on) {
             WAIT_FOR(&harness, client_ended(&clients[i]));
         }
-        if (memcmp(format, "HEAD", 4) == 0) { /* a body that isn't sent */
+        if (memcmp(format, "HEAD", 4) == 0) { /* a response to HEAD has no body */
             WAIT_FOR(&harness, (client_ended(&clients[i]), clients[i].received.len > 0));
             assert_null(memmem(clients[i].received.base, clients[i].received.len, "not yet", 7));
             buffer_append(&clients[i].received, "not yet", 7);
@@ -175,7 +176,7 @@ static void a_connection_waits_again_and_again(void **state)
     for (size_t i = 0; i < 20; i++) {
         client_send(&clients[0], i % 3 == 2 ? GET WAIT : WAIT);
         WAIT_FOR(&harness, harness.n_parked == i + 1 && has_settled(harness.parked[i]));
-        harness_settle(&harness); /* it costs nothing while nothing happens */
+        harness_settle(&harness); /* the loop must go idle */
         assert_int_equal(http_connections(harness.server), 1);
         harness_answer_parked(&harness, i, "ok");
         size_t answers = i + 1 + (i + 1) / 3;
@@ -198,7 +199,7 @@ static void who_is_answered_soon_does_not_leave(void **state)
     client_close(&clients[0]);
 }
 
-/* ---- what the client sends besides ---- */
+/* ---- further input during the wait ---- */
 
 static void what_is_sent_meanwhile_is_answered_behind(void **state)
 {
@@ -214,7 +215,7 @@ static void what_is_sent_meanwhile_is_answered_behind(void **state)
     client_close(&clients[0]);
 }
 
-/* Where it isn't certain that the library has read no more than the request, the request stays with it. */
+/* A request is not detached if libmicrohttpd may have buffered bytes that follow it. */
 static void what_cannot_leave_is_answered_as_well(void **state)
 {
     (void)state;
@@ -229,7 +230,7 @@ static void what_cannot_leave_is_answered_as_well(void **state)
         client_send(&clients[i], requests[i]);
     }
     WAIT_FOR(&harness, harness.n_parked == 4);
-    open_waiting(&clients[4], WAIT); /* behind them, so they have had their chance */
+    open_waiting(&clients[4], WAIT); /* once this one is detached, the earlier ones have been considered too */
     for (size_t i = 0; i < 4; i++) {
         assert_false(is_away(harness.parked[i]));
     }
@@ -243,7 +244,7 @@ static void what_cannot_leave_is_answered_as_well(void **state)
     }
 }
 
-/* ---- answers that don't fit ---- */
+/* ---- responses larger than the socket buffer ---- */
 
 static struct buffer large;
 
@@ -260,7 +261,7 @@ static void an_answer_larger_than_the_socket_arrives_whole(void **state)
     (void)state;
     open_waiting(&clients[0], WAIT);
     answer_largely(0);
-    harness_settle(&harness); /* waits for room without turning */
+    harness_settle(&harness); /* the loop must go idle while the socket is full */
     assert_int_equal(http_pending(harness.server), 1);
     WAIT_FOR(&harness, client_answers(&clients[0]) == 1);
     assert_int_equal(client_body(&clients[0], 0).len, LARGE_BYTES);
@@ -276,7 +277,7 @@ static void who_does_not_take_its_answer_is_cut(void **state)
     open_waiting(&clients[0], WAIT);
     const struct connection *connection = harness.parked[0]->connection;
     answer_largely(0);
-    if (harness_is_compat(&harness)) { /* the library sends it, and its time-out is too long for a test */
+    if (harness_is_compat(&harness)) { /* libmicrohttpd's own timeout applies, which is too long for a test */
         WAIT_FOR(&harness, connection->place == CONNECTION_SENDING);
         assert_int_equal(MHD_set_connection_option(connection->mhd, MHD_CONNECTION_OPTION_TIMEOUT, 1u), MHD_YES);
         server_wake(harness.server);
@@ -348,11 +349,11 @@ static void who_is_away_counts_as_connected(void **state)
     for (size_t i = 0; i < 3; i++) {
         open_waiting(&clients[i], WAIT);
     }
-    client_open(&clients[3], &harness); /* by the kernel */
+    client_open(&clients[3], &harness); /* waits in the kernel's accept queue */
     client_send(&clients[3], GET);
     harness_settle(&harness);
     assert_int_equal(http_connections(harness.server), 3);
-    for (size_t i = 0; i < 3; i++) { /* they come back though the server is full */
+    for (size_t i = 0; i < 3; i++) { /* detached connections are taken back although the server is full */
         harness_answer_parked(&harness, i, "ok");
         WAIT_FOR(&harness, client_answers(&clients[i]) == 1);
         client_send(&clients[i], GET);
@@ -441,7 +442,7 @@ static void crowds_leave_and_come_back_in_portions(void **state)
     WAIT_FOR(&harness, http_connections(harness.server) == 0);
 }
 
-/* ---- the end of the server ---- */
+/* ---- shutdown ---- */
 
 static void a_server_that_quiesces_ends_the_connection_behind_the_answer(void **state)
 {

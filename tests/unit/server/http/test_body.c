@@ -1,4 +1,4 @@
-/* Bodies at their bound, one byte past it, and without an end; lengths that say two things. */
+/* Request bodies at the size limit, one byte over it and endless, and conflicting length headers. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -111,7 +111,7 @@ static void an_absurd_length_is_refused_at_once(void **state)
 {
     (void)state;
     send_head(18446744073709551615ull);
-    WAIT_FOR(&harness, client_ended(&client)); /* it is libmicrohttpd that may refuse this one */
+    WAIT_FOR(&harness, client_ended(&client)); /* libmicrohttpd may reject this length itself */
     assert_int_equal(client_status(&client, 0), 413);
     assert_int_equal(harness.requests, 0);
 }
@@ -123,7 +123,7 @@ static void who_waits_for_100_continue_is_told_413(void **state)
     assert_too_large();
 }
 
-/* The client gets its answer and no reset, though it sends all before it reads. */
+/* A client that sends its whole oversized body before reading gets the error response, not a TCP reset. */
 static void a_client_that_sends_on_reads_its_answer(void **state)
 {
     (void)state;
@@ -162,7 +162,8 @@ static void an_endless_body_is_cut(void **state)
     assert_int_equal(harness.requests, 0);
 }
 
-/* More than the places for reading out: the answers arrive all the same, or at least nothing breaks. */
+/* More uploads are refused than the server can drain at once (DRAINS). Some responses may be lost, but the server must
+ * keep working. */
 static void many_refused_uploads_at_once(void **state)
 {
     (void)state;
@@ -181,7 +182,7 @@ static void many_refused_uploads_at_once(void **state)
     free(clients);
 }
 
-/* The connection is closed; libmicrohttpd may say why, but no request is made of it. */
+/* Asserts that the connection is closed and no request reaches the handler. libmicrohttpd may send an error first. */
 static void assert_refused(const char *head)
 {
     struct client one;
@@ -206,7 +207,7 @@ static void lengths_that_are_wrong_or_say_two_things_are_refused(void **state)
     assert_refused(HEAD "Content-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
     assert_refused(HEAD "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
     assert_refused(HEAD "Transfer-Encoding: gzip\r\n\r\nabc");
-    if (harness_library_is_old()) { /* it takes this for another coding, and reads to the end */
+    if (harness_library_is_old()) { /* old versions see an unknown encoding, and read until EOF */
         assert_refused(HEAD "Transfer-Encoding: chunked \r\n\r\n0\r\n\r\n");
     }
     assert_refused(HEAD "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n");

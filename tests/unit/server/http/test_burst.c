@@ -1,4 +1,4 @@
-/* A burst of requests on connections that libmicrohttpd has is spread over several turns of the loop. */
+/* A burst of requests on connections that libmicrohttpd manages is spread over several loop iterations. */
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -23,8 +23,8 @@ static bool has_begun_all(void)
     return n == BURST + 1;
 }
 
-/* An incomplete request keeps a plain connection with the library, where TLS connections always stay. All are then completed at
- * once, and the loop runs until the first ones are served. */
+/* Each client sends an incomplete request, which keeps its connection in libmicrohttpd, as TLS connections always are.
+ * Then all requests are completed at once, and the loop runs until the first ones are served. */
 static int begin_burst(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Requests and answers as they should be: what the owner sees of a request, and in which order answers come. */
+/* Well-formed HTTP: what the handler sees of a request, and the order of the responses. */
 #include <string.h>
 
 #include "harness.h"
@@ -11,7 +11,7 @@ static void assert_body(struct client *client, size_t i, const char *text)
     }
 }
 
-/* One request, one answer whose body is `text`. */
+/* Sends the request, and asserts that the response's body is `text`. */
 static void assert_exchange(const char *request, const char *text)
 {
     struct harness harness;
@@ -255,7 +255,7 @@ static void many_parked_at_once_are_all_answered(void **state)
         for (size_t i = 0; i < n; i++) {
             WAIT_FOR(&harness, client_answers(&clients[i]) == 1);
         }
-        for (size_t i = 0; i < n; i++) { /* and their connections go on */
+        for (size_t i = 0; i < n; i++) { /* the connections stay usable */
             client_send(&clients[i], "GET / HTTP/1.1\r\nHost: h\r\n\r\n");
         }
         for (size_t i = 0; i < n; i++) {
@@ -282,7 +282,7 @@ static void who_hangs_up_while_parked_is_seen_to_be_gone(void **state)
     WAIT_FOR(&harness, exchange_is_gone(harness.parked[0]));
     client_reset(&clients[1]);
     WAIT_FOR(&harness, exchange_is_gone(harness.parked[1]));
-    client_send(&clients[2], "GET / HTTP/1.1\r\n"); /* bytes that nobody has read stand before the end */
+    client_send(&clients[2], "GET / HTTP/1.1\r\n"); /* unread bytes precede the hang-up */
     client_close(&clients[2]);
     WAIT_FOR(&harness, exchange_is_gone(harness.parked[2]));
     assert_false(exchange_is_gone(harness.parked[3]));

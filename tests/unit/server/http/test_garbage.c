@@ -1,4 +1,4 @@
-/* Bytes that aren't HTTP, or hardly: no request is made of them, and the server goes on. */
+/* Malformed HTTP never reaches the handler, and the server keeps working. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,12 +9,13 @@ static struct harness harness;
 static int setup(void **state)
 {
     (void)state;
-    const struct http_options options = {.request_timeout_ms = 100}; /* some of it is the start of a request line */
+    /* Some inputs look like the start of a request line, and only the timeout ends them. */
+    const struct http_options options = {.request_timeout_ms = 100};
     harness_open(&harness, &options);
     return 0;
 }
 
-/* What takes a while to send on a busy machine isn't cut for that. */
+/* Uses the default timeout, so that a long request isn't cut off on a busy machine. */
 static int setup_patient(void **state)
 {
     (void)state;
@@ -25,7 +26,7 @@ static int setup_patient(void **state)
 static int teardown(void **state)
 {
     (void)state;
-    struct client client; /* it still works */
+    struct client client; /* checks that the server still works */
     client_open(&client, &harness);
     size_t before = harness.requests;
     client_send(&client, "GET / HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -67,7 +68,8 @@ static void request_lines_that_are_wrong(void **state)
     ASSERT_REFUSED("GARBAGE\r\n\r\n", "");
 }
 
-/* libmicrohttpd ends the target at a zero byte: `/locks/a` would be locked by who asked for something else. */
+/* libmicrohttpd truncates the target at a zero byte, so a client could lock `/locks/a` although it asked for another
+ * path. */
 static void a_zero_byte_in_the_request_line_is_refused(void **state)
 {
     (void)state;

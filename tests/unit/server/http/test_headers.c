@@ -1,5 +1,5 @@
-/* Requests whose line and headers take much of a connection's memory: each is answered in full, with the largest headers
- * that an answer can have, or nothing is done for it. */
+/* Requests whose line and headers fill much of a connection's buffer. Each either gets a complete response, even with
+ * the largest response headers, or never reaches the handler. */
 #include <string.h>
 
 #include "harness.h"
@@ -23,13 +23,13 @@ static int teardown(void **state)
 /* A request with `n` times `piece` in the middle. */
 struct shape {
     const char *start;
-    size_t filler; /* letters behind it */
+    size_t filler; /* number of letters after `start` */
     const char *piece;
     const char *end;
-    size_t most; /* pieces, more than are taken */
+    size_t most; /* a number of pieces that is too large to be accepted */
 };
 
-/* What a client may send without waiting for the answer. It lies in the same memory. */
+/* Appends the start of a pipelined request, which shares the connection's buffer. */
 static void append_next(struct buffer *bytes)
 {
     static const char next[] = "GET /next HTTP/1.1\r\nHost: h\r\nX: ";
@@ -37,7 +37,7 @@ static void append_next(struct buffer *bytes)
     memset(buffer_extend(bytes, LIMIT_HTTP_HEADER_BYTES), 'y', LIMIT_HTTP_HEADER_BYTES);
 }
 
-/* Returns whether the owner was asked. */
+/* Sends the request, and returns whether it reached the handler. */
 static bool ask(const struct shape *shape, size_t n, bool is_followed)
 {
     struct client client;
@@ -98,14 +98,14 @@ static void what_is_begun_can_be_answered(void **state)
         for (size_t n = 0; n <= shapes[i].most; n += step) {
             bool is_asked = ask(&shapes[i], n, false);
             bool is_asked_followed = ask(&shapes[i], n, true);
-            assert_int_equal(is_asked, is_asked_followed); /* what comes behind it makes no difference */
+            assert_int_equal(is_asked, is_asked_followed); /* a pipelined request makes no difference */
             assert_true(n > 0 || is_asked);
             assert_true(n < shapes[i].most || !is_asked);
         }
     }
 }
 
-/* As the contract says: 100 headers and parameters with 16 KiB of text. */
+/* The API promises room for 100 headers and parameters with 16 KiB of text. */
 static void what_is_promised_fits(void **state)
 {
     (void)state;
@@ -115,7 +115,7 @@ static void what_is_promised_fits(void **state)
     assert_true(ask(&parameters, 98, false) && ask(&parameters, 98, true));
 }
 
-/* The answer says what is wrong, also when a body follows that nobody has read. */
+/* The 431 response arrives even if an unread body follows the headers. */
 static void what_leaves_no_room_for_the_answer_is_431(void **state)
 {
     (void)state;

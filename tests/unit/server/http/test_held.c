@@ -1,5 +1,5 @@
-/* Requests whose answers are expected soon aren't suspended, and nobody can tell: the loop sleeps, others are served, and a client
- * may go at any time. */
+/* A request whose response is expected soon is "held": its connection is not suspended in libmicrohttpd. The loop must
+ * still sleep, other clients are served, and the client may disconnect at any time. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -10,7 +10,7 @@
 #define GET  "GET / HTTP/1.1\r\nHost: h\r\n\r\n"
 #define SOON "POST /soon?a=b HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nbody"
 
-/* What is held stays so for longer than a test waits: nothing here gets on only because its time is over. */
+/* A hold time longer than any test, so that no test passes merely because the hold has expired. */
 #define ENDLESS_MS 100000000
 
 static struct harness harness;
@@ -117,7 +117,8 @@ static void an_exchange_outlives_a_connection_that_is_reset(void **state)
     start(ENDLESS_MS);
     struct exchange *exchange = ask(&clients[0], SOON);
     client_reset(&clients[0]);
-    const bool is_compat = harness_is_compat(&harness); /* then it is suspended, and keeps its connection */
+    /* In compatibility mode the request is suspended, and keeps its connection. */
+    const bool is_compat = harness_is_compat(&harness);
     WAIT_FOR(&harness, is_compat ? exchange_is_gone(exchange) : exchange->state == EXCHANGE_ORPHANED);
     harness_settle(&harness);
     assert_true(exchange_is_gone(exchange));
@@ -127,7 +128,8 @@ static void an_exchange_outlives_a_connection_that_is_reset(void **state)
     assert_int_equal(slice_is_present(exchange_header(exchange, "Host", NULL)), is_compat);
     assert_int_equal(exchange_query(exchange, &n_query) != NULL, is_compat);
     assert_int_equal(http_pending(harness.server), 1);
-    assert_int_equal(http_connections(harness.server), 1); /* or requests could pile up without a bound */
+    /* Still counted, or requests could pile up without a bound. */
+    assert_int_equal(http_connections(harness.server), 1);
     exchange_answer(exchange, 201, NULL, 0, slice_of("to nobody"));
     WAIT_FOR(&harness, http_pending(harness.server) == 0 && http_connections(harness.server) == 0);
     finish(0);

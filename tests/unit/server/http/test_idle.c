@@ -1,4 +1,5 @@
-/* Most connections of a crowd leave libmicrohttpd between their requests, and their clients can't tell. */
+/* When there are many connections, most idle ones are detached from libmicrohttpd between requests. Clients must see no
+ * difference. */
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -12,7 +13,7 @@
 
 static struct harness harness;
 static struct client clients[CROWD];
-static struct client last; /* comes when there is a crowd already */
+static struct client last; /* connects after all the others */
 
 static size_t count_with_library(void)
 {
@@ -61,7 +62,7 @@ static int setup(void **state)
     return 0;
 }
 
-/* The server ends while they are connected. */
+/* Closes the server while the clients are still connected. */
 static int teardown(void **state)
 {
     (void)state;
@@ -191,7 +192,7 @@ static void take_streaming(struct harness *of, struct exchange *exchange)
     of->take = NULL;
 }
 
-/* It could be carried out, but not answered. */
+/* A request on such a connection could be executed, but its response could not be sent. */
 static void a_connection_that_a_stream_has_ended_takes_no_request(void **state)
 {
     (void)state;

@@ -121,7 +121,8 @@ static void a_waiter_in_a_full_server_closes_after_its_response(void **state)
     assert_true(client_has_header(&clients[0], 0, "Connection: close"));
 }
 
-/* With one grace period per client in the accept queue, the last one would wait longer than the test does. */
+/* Floods a full server with clients that send `text`. If each queued client got its own grace period, the last one
+ * would time the test out. */
 static void flood(const char *text)
 {
     fill_with_waiters();

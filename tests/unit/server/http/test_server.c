@@ -80,7 +80,7 @@ static void it_listens_where_it_is_told(void **state)
                  {"127.0.0.1", true, false}, {"localhost", true, false}, {"::1", false, true}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         if (!has_ipv6() && cases[i].host[0] == ':') {
-            continue; /* cannot be had on this machine */
+            continue; /* the machine has no IPv6 */
         }
         const struct http_options options = {.listen_host = cases[i].host, .listen_port = port_reserve()};
         struct harness harness;
@@ -109,7 +109,7 @@ static void it_sleeps_when_there_is_nothing_to_do(void **state)
     harness_settle(&harness);
     assert_int_equal(uv_timer_stop(&harness.tick), 0);
     harness_answer_parked(&harness, 0, "ok");
-    assert_int_equal(uv_backend_timeout(&harness.loop), 0); /* not a moment is slept before the answer leaves */
+    assert_int_equal(uv_backend_timeout(&harness.loop), 0); /* the loop must not sleep while a response is unsent */
     (void)uv_run(&harness.loop, UV_RUN_NOWAIT);
     while (client_answers(&parked) == 0) {
         (void)uv_run(&harness.loop, UV_RUN_NOWAIT);
@@ -117,7 +117,7 @@ static void it_sleeps_when_there_is_nothing_to_do(void **state)
     harness_settle(&harness);
     client_close(&parked);
     client_close(&idle);
-    for (int i = 0; i < 10; i++) { /* closing is an event, too */
+    for (int i = 0; i < 10; i++) { /* lets the loop handle the disconnects */
         (void)uv_run(&harness.loop, UV_RUN_NOWAIT);
     }
     harness_settle(&harness);
@@ -141,7 +141,7 @@ static void after_quiesce_what_is_under_way_is_answered_and_closed(void **state)
     client_open(&queued, &harness); /* connected by the kernel, not accepted yet */
     client_send(&queued, GET);
     http_quiesce(harness.server);
-    http_quiesce(harness.server); /* once more changes nothing */
+    http_quiesce(harness.server); /* a second call has no effect */
     assert_false(can_connect(AF_INET, port));
     WAIT_FOR(&harness, client_ended(&queued));
     assert_int_equal(client_status(&queued, 0), 200);
@@ -183,7 +183,7 @@ static void it_closes_with_connections_in_every_state(void **state)
     WAIT_FOR(&harness, harness.requests == 4 && harness.too_large == 1);
     harness_answer_parked(&harness, 0, "at the last moment");
     harness_close(&harness);
-    assert_int_equal(client_status(&clients[7], 0), 200); /* it was handed over before the end */
+    assert_int_equal(client_status(&clients[7], 0), 200); /* the response was queued before the close */
     for (size_t i = 0; i < N; i++) {
         client_wait_for_end(&clients[i]);
         client_close(&clients[i]);
@@ -198,7 +198,7 @@ static void it_closes_before_it_ever_ran(void **state)
     harness_close(&harness);
 }
 
-/* Nobody would answer it any more. */
+/* A request that is accepted during shutdown would never get a response. */
 static void what_is_asked_while_it_closes_is_not_taken(void **state)
 {
     (void)state;
@@ -251,7 +251,7 @@ static void past_its_connections_others_wait_for_a_place(void **state)
     harness_close(&harness);
 }
 
-/* A crowd that comes, or sends a lot, at once leaves each turn of the loop to others, too. */
+/* A burst of connections or requests is spread over several loop iterations, so that other work isn't starved. */
 static void crowds_are_shared_out_over_turns(void **state)
 {
     (void)state;
@@ -296,7 +296,7 @@ static void who_connect_first_and_then_ask_at_once_are_shared_out_too(void **sta
         client_open(&clients[i], &harness);
     }
     WAIT_FOR(&harness, http_connections(harness.server) == n);
-    client_reset(&clients[n - 1]); /* one goes without a word, and one stays silent to the end */
+    client_reset(&clients[n - 1]); /* one client resets without a request, and one never sends any */
     for (size_t i = 0; i < n - 2; i++) {
         assert_int_equal(send(clients[i].fd, GET, strlen(GET), 0), strlen(GET));
     }
@@ -360,13 +360,13 @@ static size_t count_logged(const struct harness *harness, const char *text)
     return n;
 }
 
-/* The lowest limit at which no descriptor can be opened any more. */
+/* Returns a descriptor limit at which no further descriptor can be opened. */
 static rlim_t highest_open_fd(void)
 {
     int fd = dup(0);
     assert_true(fd >= 0);
     (void)close(fd);
-    return (rlim_t)fd; /* the lowest free one: a limit of this allows none */
+    return (rlim_t)fd; /* the lowest free descriptor */
 }
 
 static void out_of_descriptors_it_neither_spins_nor_stops(void **state)
@@ -387,9 +387,10 @@ static void out_of_descriptors_it_neither_spins_nor_stops(void **state)
     for (; uv_hrtime() - start < 500000000u; turns++) { /* the connection is still there to be accepted */
         harness_turn(&harness);
     }
-    assert_true(turns < 2500); /* it sleeps: there is one try each 100 ms, not one each turn … */
+    assert_true(turns < 2500); /* accept is retried every 100 ms, without spinning */
     uint64_t seconds = (uv_hrtime() - start) / 1000000000u;
-    assert_true(count_logged(&harness, "connections are not accepted") <= 2 + seconds); /* … and one line a second */
+    /* The failure is logged at most once a second. */
+    assert_true(count_logged(&harness, "connections are not accepted") <= 2 + seconds);
     assert_int_equal(client_answers(&client), 0);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
     WAIT_FOR(&harness, client_answers(&client) == 1);

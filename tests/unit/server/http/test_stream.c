@@ -1,5 +1,5 @@
-/* Answers without an end: what is written arrives at once and whole, who reads too slowly is cut, who goes is seen to go,
- * and the owner is told of the end exactly once. */
+/* Streaming responses: written bytes arrive promptly and complete, slow readers are disconnected, hang-ups are
+ * detected, and the stream's owner is told of the end exactly once. */
 #include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,7 +38,8 @@ static void on_closed(void *arg)
     struct source *source = arg;
     source->closed++;
     assert_int_equal(exchange_unsent(source->exchange), 0);
-    assert_false(exchange_write(source->exchange, slice_of("too late"))); /* it is still valid */
+    /* The exchange is still valid during this callback. */
+    assert_false(exchange_write(source->exchange, slice_of("too late")));
     exchange_end(source->exchange);
     source->exchange = NULL;
 }
@@ -102,12 +103,12 @@ static int teardown(void **state)
 
 struct body {
     struct slice head;
-    struct buffer bytes; /* out of their chunks */
-    bool ended;          /* by the last chunk */
-    size_t behind;       /* where in what was received it ended */
+    struct buffer bytes; /* the body without the chunk framing */
+    bool ended;          /* the final chunk has arrived */
+    size_t behind;       /* offset in the received bytes at which the body ended */
 };
 
-/* Takes what came of a chunked body; whole chunks only. */
+/* Decodes the complete chunks that the client has received so far. */
 static struct body body_of(struct client *client)
 {
     (void)client_ended(client);
@@ -175,7 +176,7 @@ static bool head_has(struct client *client, const char *line)
     return memmem(body.head.base, body.head.len, line, strlen(line)) != NULL;
 }
 
-/* Forgets what was received of the answer that has ended. */
+/* Drops the finished response from the client's receive buffer. */
 static void forget_answer(struct client *client)
 {
     struct body body = body_of(client);
@@ -208,7 +209,7 @@ static void finish(struct client *client, struct source *source)
     WAIT_FOR(&harness, http_connections(harness.server) == 0 && http_pending(harness.server) == 0);
 }
 
-/* Bytes that tell where they stand. */
+/* Appends bytes whose values depend on their offset, so that loss or reordering is detected. */
 static void fill(struct buffer *buffer, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
@@ -217,7 +218,7 @@ static void fill(struct buffer *buffer, size_t len)
     }
 }
 
-/* ---- as it should be ---- */
+/* ---- normal operation ---- */
 
 static void head_and_bytes_leave_at_once(void **state)
 {
@@ -238,11 +239,12 @@ static void head_and_bytes_leave_at_once(void **state)
         (void)snprintf(event, sizeof event, "event %d\n", i);
         assert_true(exchange_write(source->exchange, slice_of(event)));
         assert_int_equal(exchange_unsent(source->exchange), strlen(event));
-        (void)uv_run(&harness.loop, UV_RUN_NOWAIT); /* one turn, and it is with the client */
+        (void)uv_run(&harness.loop, UV_RUN_NOWAIT); /* one iteration is enough to send it */
         assert_int_equal(exchange_unsent(source->exchange), 0);
         WAIT_FOR(&harness, body_is(&clients[0], buffer_slice(&written), false));
     }
-    assert_true(exchange_write(source->exchange, slice_of(""))); /* nothing, which must not look like the end */
+    /* An empty write must not produce the final chunk. */
+    assert_true(exchange_write(source->exchange, slice_of("")));
     harness_settle(&harness);
     exchange_end(source->exchange);
     exchange_end(source->exchange);
@@ -280,7 +282,7 @@ static void take_and_say_all(struct harness *of, struct exchange *exchange)
     assert_true(exchange_write(source->exchange, slice_of("all there ")));
     assert_true(exchange_write(source->exchange, slice_of("is")));
     exchange_end(source->exchange);
-    assert_int_equal(source->closed, 0); /* not from inside the call */
+    assert_int_equal(source->closed, 0); /* the callback is not called synchronously */
 }
 
 static void all_of_it_may_be_said_inside_the_request(void **state)
@@ -329,7 +331,8 @@ static void what_fills_the_buffer_arrives_whole(void **state)
         struct source *source = request_stream(&clients[0], requests[i]);
         WAIT_FOR(&harness, head_is_here(&clients[0]));
         size_t head = clients[0].received.len;
-        assert_true(exchange_write(source->exchange, buffer_slice(&written))); /* to the last byte of the bound */
+        /* Fills the stream's buffer exactly to its limit. */
+        assert_true(exchange_write(source->exchange, buffer_slice(&written)));
         exchange_end(source->exchange);
         if (i == 0) {
             WAIT_FOR(&harness, body_ended(&clients[0]));
@@ -377,13 +380,13 @@ static void head_gets_the_head(void **state)
         assert_true(head_has(&clients[0], "Content-Type: text/event-stream\r\n"));
         assert_memory_equal(clients[0].received.base + clients[0].received.len - 4, "\r\n\r\n", 4);
         assert_int_equal(body_len(&clients[0]), 0);
-        assert_false(body_ended(&clients[0])); /* nor the last chunk of an empty body */
+        assert_false(body_ended(&clients[0])); /* not even the final chunk is sent */
         client_close(&clients[0]);
     }
     assert_int_equal(http_pending(harness.server), 0);
 }
 
-/* ---- clients that go ---- */
+/* ---- clients that disconnect ---- */
 
 static void go_by_half_close(struct client *client)
 {
@@ -427,7 +430,7 @@ static void who_goes_with_bytes_unread_is_seen(void **state)
     fill(&written, HALF / 4);
     for (size_t i = 0; i < N_WAYS; i++) {
         struct source *source = open_stream(&clients[0]);
-        while (exchange_unsent(source->exchange) < HALF) { /* the kernel has taken what it takes */
+        while (exchange_unsent(source->exchange) < HALF) { /* until the kernel's socket buffer is full */
             assert_true(exchange_write(source->exchange, buffer_slice(&written)));
             harness_turn(&harness);
         }
@@ -484,7 +487,7 @@ static void what_a_client_sends_meanwhile_waits_for_the_end(void **state)
     WAIT_FOR(&harness, source->closed == 1 && body_ended(&clients[0]));
     forget_answer(&clients[0]);
     WAIT_FOR(&harness, client_ended(&clients[0]));
-    assert_int_equal(harness.requests, 2); /* what followed was closed as the garbage that it is */
+    assert_int_equal(harness.requests, 2); /* the bytes that followed were rejected as malformed */
     assert_int_equal(client_status(&clients[0], 0), 200);
     client_close(&clients[0]);
 }
@@ -497,7 +500,7 @@ static void a_client_that_floods_the_server_meanwhile_costs_nothing(void **state
     memset(flood, 'x', sizeof flood);
     while (send(clients[0].fd, flood, sizeof flood, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
     }
-    harness_settle(&harness); /* nobody reads it, and nobody is woken by it */
+    harness_settle(&harness); /* the unread input must not wake the loop */
     assert_true(exchange_write(source->exchange, slice_of("still here")));
     WAIT_FOR(&harness, body_is(&clients[0], slice_of("still here"), false));
     finish(&clients[0], source);
@@ -538,7 +541,7 @@ static void a_reader_that_is_too_slow_is_cut_at_the_bound(void **state)
         assert_false(exchange_write(source->exchange, slice_of("")));
         WAIT_FOR(&harness, source->closed == 1);
         WAIT_FOR(&harness, client_ended(&clients[0]));
-        assert_true(clients[0].received.len < taken); /* it sees that something is missing: … */
+        assert_true(clients[0].received.len < taken); /* the client can see that the stream was truncated */
         assert_false(i % 2 == 0 && body_ended(&clients[0]));
         client_close(&clients[0]);
         WAIT_FOR(&harness, http_connections(harness.server) == 0 && http_pending(harness.server) == 0);
@@ -628,7 +631,8 @@ static void no_time_limit_is_on_a_stream(void **state)
     exchange_end(quiet->exchange);
     exchange_end(unread->exchange);
     WAIT_FOR(&harness, quiet->closed == 1 && body_ended(&clients[0]) && unread->closed == 1);
-    /* Afterwards the connection has its time limits again: an idle one stays, half a request doesn't. */
+    /* After the stream, the normal timeouts apply again: an idle connection stays open, and an incomplete request is
+     * closed. */
     wait_a_while();
     wait_a_while();
     assert_false(client_ended(&clients[0]));
@@ -639,7 +643,8 @@ static void no_time_limit_is_on_a_stream(void **state)
     buffer_close(&piece);
 }
 
-/* Its owner holds back while there is no room, so that the bound is never reached. */
+/* The writer stops while the buffer is full, so the size limit is never exceeded and only the timeout can cut the
+ * stream. */
 static void who_takes_nothing_of_a_full_stream_is_cut(void **state)
 {
     (void)state;
@@ -680,7 +685,7 @@ static void the_rest_of_an_ended_stream_has_its_time(void **state)
     buffer_close(&piece);
 }
 
-/* ---- the server's end ---- */
+/* ---- shutdown ---- */
 
 static void quiesce_leaves_streams_open_and_their_connections_close_behind_them(void **state)
 {
@@ -767,7 +772,7 @@ static void the_server_may_be_closed_from_the_last_call(void **state)
     client_close(&clients[0]);
 }
 
-/* ---- crowds ---- */
+/* ---- many clients ---- */
 
 static void many_get_everything_though_half_of_them_go(void **state)
 {
@@ -812,7 +817,7 @@ static void many_get_everything_though_half_of_them_go(void **state)
     buffer_close(&written);
 }
 
-/* Connections come and go, so descriptors come again; each source hears of its own client only. */
+/* Descriptor numbers are reused. Each stream must be told only of its own client's disconnect. */
 static void a_later_stream_with_the_same_descriptor_is_not_confused(void **state)
 {
     (void)state;

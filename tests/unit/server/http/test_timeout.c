@@ -1,5 +1,5 @@
-/* Who is too slow. The server has a short request timeout here; how long is never asserted, only what happens. "A while"
- * is the life of a connection that says nothing: one whole timeout. */
+/* Slow clients, with a short request timeout. The tests assert what happens, never how long it takes. wait_a_while
+ * waits for one whole timeout, by letting a silent connection expire. */
 #include <string.h>
 
 #include "harness.h"
@@ -134,7 +134,7 @@ static void half_a_request_on_a_kept_connection_is_closed(void **state)
     }
 }
 
-/* Half a request that came in one piece with a whole one. */
+/* A complete request and the start of the next one arrive in a single read. */
 static void half_a_request_behind_a_whole_one_is_closed(void **state)
 {
     (void)state;
@@ -154,7 +154,8 @@ static void half_a_request_behind_a_whole_one_is_closed(void **state)
     }
 }
 
-/* What is counted must be exact: one byte too few, and the connection would pass for one with half a request. */
+/* The server must count each request's bytes exactly, or it would take an idle connection for one with an incomplete
+ * request. */
 static void an_idle_connection_stays_after_requests_of_every_shape(void **state)
 {
     (void)state;
@@ -162,7 +163,8 @@ static void an_idle_connection_stays_after_requests_of_every_shape(void **state)
         GET,
         (GET GET),
         "GET /?a=b&c HTTP/1.1\r\nHost:   h  \r\nX-Empty:\r\n\r\n",
-        harness_library_is_old() ? "GET / HTTP/1.1\r\nHost: h\r\nX-Folded: a\r\n  b\r\n\r\n" : GET, /* else refused */
+        harness_library_is_old() ? "GET / HTTP/1.1\r\nHost: h\r\nX-Folded: a\r\n  b\r\n\r\n"
+                                 : GET, /* newer libraries reject folded headers */
         (POST("0", "")),
         (POST("5", "abcde") GET),
         "GET http://h/%20%41 HTTP/1.1\r\nHost: h\r\n\r\n",
@@ -191,7 +193,7 @@ static void drip_feeding_a_kept_connection_is_closed(void **state)
     client_close(&client);
 }
 
-/* A client that was refused and neither reads nor closes keeps nothing. */
+/* A client whose upload was refused, and that neither reads nor closes, must not keep its socket open for ever. */
 static void a_refused_upload_that_stalls_is_let_go(void **state)
 {
     (void)state;
@@ -199,7 +201,7 @@ static void a_refused_upload_that_stalls_is_let_go(void **state)
     client_open(&client, &harness);
     client_send(&client, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 100000\r\n\r\n");
     WAIT_FOR(&harness, client_answers(&client) == 1);
-    while (client_try_send(&client, "b", 1)) { /* until the socket that read it out is gone */
+    while (client_try_send(&client, "b", 1)) { /* until the server stops draining the upload and closes */
         harness_turn(&harness);
     }
     client_close(&client);

@@ -1,4 +1,4 @@
-/* Watching for hang-ups: an owner whose client waits for an answer is told when the client goes, and of nothing else. */
+/* exchange_watch: the callback fires when a client disconnects while it waits for a response, and at no other time. */
 #include <string.h>
 #include <sys/socket.h>
 
@@ -56,7 +56,7 @@ static void watch(struct exchange *exchange, void (*gone)(void *arg))
     struct watcher *watcher = &watchers[n_watchers++];
     *watcher = (struct watcher){.harness = &harness, .exchange = exchange};
     exchange_watch(exchange, gone, watcher);
-    assert_int_equal(watcher->told, 0); /* not from inside the call */
+    assert_int_equal(watcher->told, 0); /* the callback is not called synchronously */
 }
 
 static void take_and_watch(struct harness *of, struct exchange *exchange)
@@ -83,7 +83,7 @@ static size_t count_told(void)
     return told;
 }
 
-/* ---- every way to go ---- */
+/* ---- every way to disconnect ---- */
 
 static void go_by_close(struct client *client)
 {
@@ -114,7 +114,8 @@ static void go_by_reset_behind_bytes(struct client *client)
 
 static void (*const ways[])(struct client *client) = {go_by_close, go_by_reset, go_by_half_close, go_behind_bytes,
                                                       go_by_reset_behind_bytes};
-enum { N_WAYS = sizeof ways / sizeof ways[0], N_SILENT_WAYS = 3 }; /* the first three leave no half of a request */
+/* The first three ways send no partial request. */
+enum { N_WAYS = sizeof ways / sizeof ways[0], N_SILENT_WAYS = 3 };
 
 static void tidy(void (*way)(struct client *client), struct client *client)
 {
@@ -131,7 +132,7 @@ static void who_hangs_up_is_told_of_once(void **state)
         ways[i](&clients[i]);
         WAIT_FOR(&harness, watchers[i].told == 1);
         assert_true(exchange_is_gone(watchers[i].exchange));
-        harness_settle(&harness); /* it is no event any more */
+        harness_settle(&harness); /* the hang-up must not keep waking the loop */
         assert_int_equal(watchers[i].told, 1);
         answer(&watchers[i]);
         WAIT_FOR(&harness, http_pending(harness.server) == 0 && http_connections(harness.server) == 0);
@@ -178,7 +179,7 @@ static void who_sends_its_next_request_early_has_not_gone(void **state)
     (void)state;
     open_watched(&clients[0]);
     client_send(&clients[0], GET "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\n\r\nab");
-    harness_settle(&harness); /* and it wakes nobody */
+    harness_settle(&harness); /* the pipelined input must not keep waking the loop */
     assert_int_equal(count_told(), 0);
     harness.take = NULL;
     answer(&watchers[0]);
@@ -198,7 +199,7 @@ static void after_the_answer_nothing_is_told(void **state)
         WAIT_FOR(&harness, http_connections(harness.server) == 0);
         tidy(ways[i], &clients[i]);
     }
-    /* Gone and answered between two turns. */
+    /* The client disconnects and the response is given before the next loop iteration. */
     open_watched(&clients[0]);
     client_close(&clients[0]);
     answer(&watchers[N_SILENT_WAYS]);
@@ -225,7 +226,7 @@ static void who_is_answered_inside_its_request_is_not_watched(void **state)
     assert_int_equal(count_told(), 0);
 }
 
-/* ---- crowds ---- */
+/* ---- many clients ---- */
 
 static void answer_all(void *arg)
 {
@@ -263,7 +264,7 @@ static void of_a_thousand_the_half_that_hangs_up_is_told_of_turn_by_turn(void **
     for (size_t i = 0; i < CROWD; i++) {
         open_watched(&clients[i]);
     }
-    harness_settle(&harness); /* a thousand cost nothing while nothing happens */
+    harness_settle(&harness); /* idle watched connections must not wake the loop */
     for (size_t i = 0; i < CROWD; i += 2) {
         ways[i / 2 % N_WAYS](&clients[i]);
     }
@@ -288,7 +289,7 @@ static void of_a_thousand_the_half_that_hangs_up_is_told_of_turn_by_turn(void **
     assert_int_equal(count_told(), CROWD / 2);
 }
 
-/* ---- descriptors that come again ---- */
+/* ---- reused descriptors ---- */
 
 static void a_later_connection_with_the_same_descriptor_is_not_confused(void **state)
 {
@@ -296,7 +297,8 @@ static void a_later_connection_with_the_same_descriptor_is_not_confused(void **s
     const char *upload = "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 999999\r\n\r\nab";
     struct client old;
     for (size_t i = 0; i < 30; i++) {
-        /* Watched, answered, refused: MHD closes the descriptor, and what reads the upload out keeps the socket open. */
+        /* After a watched request, the client sends an upload that is refused. libmicrohttpd closes its descriptor, but
+         * the socket stays open while the server drains the upload. */
         open_watched(&old);
         answer(&watchers[2 * i]);
         WAIT_FOR(&harness, client_answers(&old) == 1);

@@ -125,7 +125,7 @@ void exchange_answer_large(struct exchange *exchange, unsigned status, const str
     buffer_close(body);
 }
 
-/* ---- who hangs up, and streams ---- */
+/* ---- hang-ups and streams ---- */
 
 bool exchange_admit_long(struct exchange *exchange)
 {
@@ -317,7 +317,7 @@ void fake_replica_decide_read(struct replica *replica, enum operation_status sta
     read->done(read, status);
 }
 
-/* ---- the table, lent ---- */
+/* ---- table snapshots ---- */
 
 void replica_image_take(struct replica *replica, struct replica_image *image)
 {

@@ -1,6 +1,6 @@
-/* fake_world: what service sees of the rest of the program, under a test's hand: exchanges that were never on a socket, a
- * replica that decides nothing by itself, and a loop whose clock stands still. The functions have the real ones' names
- * (http.h, replica.h, storage.h) and are linked in their place. */
+/* fake_world: test doubles for the service's dependencies: exchanges without sockets, a replica whose outcomes the test
+ * decides, and a loop with a manual clock. The functions have the real ones' names (http.h, replica.h, storage.h) and
+ * are linked in their place. */
 #ifndef BATON_TESTS_NODE_FAKE_WORLD_H
 #define BATON_TESTS_NODE_FAKE_WORLD_H
 
@@ -20,29 +20,29 @@ enum { FAKE_HEADERS = 8, FAKE_QUERY = 4, FAKE_TARGET_BYTES = 512, FAKE_PENDING =
 struct exchange {
     const char *method;
     const char *path;
-    char target[FAKE_TARGET_BYTES]; /* what path and query point into, when they were cut out of it */
+    char target[FAKE_TARGET_BYTES]; /* storage for `path` and the query, if they were split from one target */
     struct http_pair query[FAKE_QUERY];
     size_t n_query;
     const char *body;
     struct http_header headers[FAKE_HEADERS];
     size_t n_headers;
     bool is_gone;
-    bool finds_no_connection; /* exchange_admit_long says no */
+    bool finds_no_connection; /* makes exchange_admit_long fail */
     uint64_t age_ms;
     uint64_t deferred_ms;
     void (*gone)(void *arg); /* set by exchange_watch */
     void *gone_arg;
-    /* what was answered */
+    /* The recorded response. */
     unsigned answers;
     unsigned status;
     struct buffer answer_headers; /* "Name: value\n" each */
-    struct buffer answer_body;    /* with a zero behind it */
-    /* … or the stream that was begun */
+    struct buffer answer_body;    /* NUL-terminated */
+    /* The recorded stream, if the response is one. */
     bool is_stream;
     struct exchange_stream stream;
-    struct buffer streamed; /* all that was written, with a zero behind it */
+    struct buffer streamed; /* everything written, NUL-terminated */
     size_t writes;
-    size_t unsent; /* bytes that the client hasn't taken; it takes none before the test says so */
+    size_t unsent; /* bytes that the client hasn't read; see fake_exchange_take */
     bool is_cut;
     bool is_ended;
 };
@@ -53,14 +53,16 @@ void exchange_close(struct exchange *exchange);
 bool exchange_has_header(const struct exchange *exchange, const char *line);
 bool exchange_body_has(const struct exchange *exchange, const char *text);
 
-/* The client hangs up: whoever watches hears of it. */
+/* Simulates a client disconnect, and calls the callback of exchange_watch if one is set. */
 void fake_exchange_hang_up(struct exchange *exchange);
 bool exchange_streamed(const struct exchange *exchange, const char *text);
 size_t exchange_streamed_times(const struct exchange *exchange, const char *text);
-void fake_exchange_take(struct exchange *exchange, size_t bytes); /* the client takes so many; tells of room */
-void fake_exchange_closed(struct exchange *exchange);             /* the stream's connection is over */
+/* Simulates the client reading `bytes`, and tells the stream that there is room. */
+void fake_exchange_take(struct exchange *exchange, size_t bytes);
+/* Simulates the end of the stream's connection. */
+void fake_exchange_closed(struct exchange *exchange);
 
-/* What was submitted and isn't done yet, in order. Decided by the test. */
+/* The fake replica queues submitted operations and reads in order, until the test decides them. */
 struct replica {
     struct operation *operations[FAKE_PENDING];
     size_t n_operations;
@@ -68,16 +70,16 @@ struct replica {
     size_t n_reads;
     struct lock_table *table;
     struct replica_status status;
-    struct operation *cancelled; /* the last one */
+    struct operation *cancelled; /* the most recently cancelled operation */
     size_t cancels;
     size_t n_sent_reasons;       /* in the last report of health */
     uint64_t waiting;            /* what replica_waiting says */
     uint64_t now_ms;             /* what replica_now_estimate_ms says */
     int64_t wall_ms;             /* what replica_wall_time says */
-    const char *rules_wait_for;  /* what keeps the rules from being raised; NULL: nothing */
-    uint32_t versions_asked_for; /* a bit for each */
-    uint32_t rules_supported;    /* `rules_wait_for` applies only above it */
-    struct replica_image *image; /* wants the table, or has it */
+    const char *rules_wait_for;  /* what blocks a higher feature version; NULL: nothing */
+    uint32_t versions_asked_for; /* one bit for each feature version that was asked for */
+    uint32_t rules_supported;    /* `rules_wait_for` applies only to higher versions */
+    struct replica_image *image; /* the pending or active request for a table snapshot */
     struct lock_table_snapshot *table_snapshot;
 };
 
@@ -92,19 +94,20 @@ struct http_server {
     int64_t certificate_expiry_s;
 };
 
-/* Takes the oldest operation from the queue and calls its done. */
+/* Removes the oldest operation from the queue, and calls its `done` callback. */
 void fake_replica_decide(struct replica *replica, enum operation_status status, const struct outcome *outcome);
 void fake_replica_decide_read(struct replica *replica, enum operation_status status);
-void fake_replica_lend(struct replica *replica, bool closes); /* the table, or nothing */
+/* Completes the request for a table snapshot. With `closes`, it gets none. */
+void fake_replica_lend(struct replica *replica, bool closes);
 
 struct fake_loop {
     struct loop loop;
     uint64_t now_ns;
     int64_t wall_ms;
-    uint8_t random; /* the next byte */
+    uint8_t random; /* the next "random" byte */
     struct timer *timers;
     struct post *posts;
-    struct work *work; /* for the pool: one at a time */
+    struct work *work; /* the one pending job for the thread pool */
     struct buffer log; /* lines, without time */
     struct log sink;
 };
@@ -112,9 +115,9 @@ struct fake_loop {
 void fake_loop_open(struct fake_loop *fake);
 void fake_loop_close(struct fake_loop *fake);             /* every timer must be closed */
 void fake_loop_pass(struct fake_loop *fake, uint64_t ms); /* moves the clock, and fires what is due */
-bool fake_loop_turn(struct fake_loop *fake);              /* runs what is posted; true: something is posted again */
-void fake_loop_settle(struct fake_loop *fake);            /* … until nothing is */
-bool fake_loop_work(struct fake_loop *fake);              /* what the pool was given; false: nothing */
+bool fake_loop_turn(struct fake_loop *fake);              /* runs the posted callbacks; true if more were posted */
+void fake_loop_settle(struct fake_loop *fake);            /* runs posted callbacks until none is left */
+bool fake_loop_work(struct fake_loop *fake);              /* runs the thread pool's job; false if there is none */
 bool fake_loop_logged(const struct fake_loop *fake, const char *text);
 
 #endif

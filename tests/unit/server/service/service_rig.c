@@ -50,7 +50,7 @@ void rig_close(struct rig *rig)
     fake_loop_close(&rig->world);
 }
 
-/* Cuts NAME=VALUE&… behind '?' out of the path, which the exchange keeps a copy of. */
+/* Copies `path` into the exchange, and splits off its query (?NAME=VALUE&…). */
 void rig_cut_query(struct exchange *exchange, const char *path)
 {
     CHECK(strlen(path) < sizeof exchange->target);

@@ -1,4 +1,5 @@
-/* GET /cluster/backup: whole or cut, one at a time, never more in memory than a chunk, and the table always comes back. */
+/* GET /cluster/backup: a backup is complete or visibly cut off, only one runs at a time, at most one chunk is buffered,
+ * and the table snapshot is always released. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,13 +14,13 @@
 #include "codec/backup.h"
 #include "service_rig.h"
 
-/* The SHA-256 of "abc", and of nothing that is sent. */
+/* ABC is the SHA-256 of the token "abc". OTHER matches no token that the tests send. */
 #define ABC   "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
 #define OTHER "0000000000000000000000000000000000000000000000000000000000000000"
 
 enum { SCHEDULES = 3000 };
 
-/* Some chunks' worth. */
+/* Adds enough schedules for a backup of several chunks. */
 static void fill(struct rig *rig)
 {
     char id[32];
@@ -52,7 +53,7 @@ static void begin(struct rig *rig, struct exchange *exchange)
     assert_true(exchange_has_header(exchange, "Content-Type: application/octet-stream"));
 }
 
-/* Client and pool take turns, until neither goes on. */
+/* Alternates between the thread pool's encoding and the client's reading until neither makes progress. */
 static void flow(struct rig *rig, struct exchange *exchange)
 {
     bool goes_on = true;
@@ -78,7 +79,8 @@ struct streamed {
 static enum error streamed_read(void *arg, void *base, size_t len, size_t *got, struct error_text *text)
 {
     struct streamed *streamed = arg;
-    size_t left = streamed->exchange->streamed.len - 1 - streamed->at; /* without the zero behind it */
+    /* Excludes the terminating NUL. */
+    size_t left = streamed->exchange->streamed.len - 1 - streamed->at;
     (void)text;
     *got = len < left ? len : left;
     memcpy(base, streamed->exchange->streamed.base + streamed->at, *got);
@@ -110,7 +112,7 @@ static void what_arrives_is_the_state_at_its_beginning(void **state)
     rig_apply(&rig, 2000, &release);
     flow(&rig, &exchange);
     assert_true(exchange.is_ended && !exchange.is_cut);
-    assert_null(rig.replica.image); /* given back before the client has taken the rest */
+    assert_null(rig.replica.image); /* the snapshot is released once the last chunk is encoded */
     assert_int_equal(read_back(&exchange, copy), ERROR_NONE);
     struct digest128 after = lock_table_digest(copy);
     assert_true(digest128_equal(&before, &after));
@@ -141,7 +143,7 @@ static void a_second_one_is_refused_until_the_first_is_over(void **state)
     rig_close(&rig);
 }
 
-/* At any moment: while the pool encodes, and while the client has much to take. */
+/* The client disconnects at various points: during encoding, and while much output is unsent. */
 static void a_client_that_goes_gives_the_table_back(void **state)
 {
     (void)state;
@@ -172,7 +174,7 @@ static void who_keeps_a_snapshot_waiting_is_cut(void **state)
     rig_open(&rig, 1);
     fill(&rig);
     begin(&rig, &exchange);
-    while (fake_loop_work(&rig.world)) { /* until the client should take something, which it never does */
+    while (fake_loop_work(&rig.world)) { /* until the backup waits for the client, which never reads */
     }
     rig.replica.image->recall(rig.replica.image);
     assert_true(exchange.is_cut && !exchange.is_ended);
@@ -194,7 +196,7 @@ static void a_node_that_stops_cuts_it_or_refuses(void **state)
     begin(&rig, &exchange);
     service_stop(rig.service);
     assert_true(exchange.is_cut);
-    assert_non_null(rig.replica.image); /* the pool is at it */
+    assert_non_null(rig.replica.image); /* the thread pool still uses the snapshot */
     assert_true(fake_loop_work(&rig.world));
     end(&rig, &exchange);
     rig_close(&rig);
@@ -251,7 +253,8 @@ static void without_a_leader_there_is_what_a_node_has(void **state)
     assert_int_equal(exchange.status, 503);
     assert_true(exchange_body_has(&exchange, "no_leader"));
     exchange_close(&exchange);
-    rig_ask(&rig, &exchange, "GET", "/cluster/backup?consistency=stale", ""); /* but for what is here */
+    /* A stale backup needs no leader. */
+    rig_ask(&rig, &exchange, "GET", "/cluster/backup?consistency=stale", "");
     fake_replica_lend(&rig.replica, false);
     flow(&rig, &exchange);
     assert_true(exchange.is_ended);

@@ -1,5 +1,5 @@
-/* Pages of lists for a token that covers a part of them: they are those of the whole list without the rest, whatever the
- * prefix, the place and the limit. */
+/* Paging for an API token that covers only some ids: the pages equal the full list without the uncovered ids, for any
+ * prefix, cursor and limit. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -39,7 +39,7 @@ static void rig_fill(struct rig *rig)
     }
 }
 
-/* The whole list, by its names. */
+/* Pages through the whole list, and checks the names. */
 static void expect_all(struct rig *rig, struct list_query query)
 {
     struct policy_view policies[N_IDS];
@@ -94,7 +94,7 @@ static void a_page_of_locks_may_end_within_a_schedule(void **state)
     query = (struct list_query){.limit = 3, .after_id = slice_of("app.2"), .after_token = locks[2].token};
     assert_int_equal(scoped_list_locks(rig.replica.table, &some, &query, locks, &rest), 3);
     assert_true(slice_equal(locks[0].schedule_id, slice_of("app.2")) && slice_equal(locks[2].holder, slice_of("h1")));
-    assert_int_equal(rest, LIST_REST_OTHERS); /* of another prefix */
+    assert_int_equal(rest, LIST_REST_OTHERS); /* more locks follow under another prefix */
     query = (struct list_query){.limit = 4, .after_id = slice_of("app.2.x"), .holder = slice_of("h1")};
     assert_int_equal(scoped_list_locks(rig.replica.table, &some, &query, locks, &rest), 2);
     assert_int_equal(rest, LIST_REST_NONE);

@@ -1,4 +1,5 @@
-/* GET /events: what a reader gets, from where on, how fast, and when it is told that it missed something. */
+/* GET /events: which events a reader gets, resuming, flow control, and the reset that tells a reader that it missed
+ * events. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,11 +14,11 @@
 #include "events/subscribers.h"
 #include "service_rig.h"
 
-#define GENERATION "258" /* of the rig's cluster id */
+#define GENERATION "258" /* derived from the rig's cluster id */
 
-/* ---- what happens ---- */
+/* ---- producing events ---- */
 
-/* The table has applied everything up to `index`. */
+/* Advances the table to log index `index`. */
 static void applied(struct rig *rig, uint64_t index)
 {
     const struct apply_context context = {.index = index, .now_ms = index};
@@ -50,7 +51,7 @@ static void granted(struct rig *rig, const char *schedule, uint64_t index)
     happens(rig, &event);
 }
 
-/* ---- who listens ---- */
+/* ---- readers ---- */
 
 static void open_stream(struct rig *rig, struct exchange *exchange, const char *path, const char *last_id)
 {
@@ -105,7 +106,7 @@ static void a_reader_gets_a_comment_and_then_what_happens(void **state)
     assert_true(exchange_has_header(&exchange, "Baton-Node: n1\n"));
     assert_true(exchange_has_header(&exchange, "Baton-Leader: 10.0.0.2:7420\n"));
     assert_string_equal((const char *)exchange.streamed.base, ":\n\n");
-    assert_int_equal(service_pending(rig.service), 0); /* a reader is no request under way */
+    assert_int_equal(service_pending(rig.service), 0); /* an open stream doesn't count as a pending request */
     granted(&rig, "a", 7);
     struct event released = event_of(EVENT_RELEASED, "a", 8, 2);
     happens(&rig, &released);
@@ -115,7 +116,7 @@ static void a_reader_gets_a_comment_and_then_what_happens(void **state)
     assert_id(&exchange, "8-2", 1);
     assert_true(strstr((char *)exchange.streamed.base, "event: granted") <
                 strstr((char *)exchange.streamed.base, "event: released"));
-    assert_int_equal(exchange.writes, 2); /* the comment, and what the turn brought */
+    assert_int_equal(exchange.writes, 2); /* the opening comment, and one write for all events */
     hang_up(&exchange);
     rig_close(&rig);
 }
@@ -177,7 +178,7 @@ static void who_asks_for_what_is_gone_is_told_to_begin_anew(void **state)
 {
     (void)state;
     static const char *const gone[] = {
-        GENERATION "-4-0", /* before this process's table, for all that is known */
+        GENERATION "-4-0", /* older than the events that this node has */
         "257-7-0",         /* another cluster, or the same before a restore */
         "nonsense",        GENERATION "-7", "",
     };
@@ -193,13 +194,13 @@ static void who_asks_for_what_is_gone_is_told_to_begin_anew(void **state)
         granted(&rig, "b", index);
         fake_loop_settle(&rig.world);
         assert_times(&exchange, ":\n\nevent: reset\ndata: {\"generation\":" GENERATION ",\"index\":", 1);
-        assert_times(&exchange, "id: ", 1); /* then what comes */
+        assert_times(&exchange, "id: ", 1); /* later events follow the reset */
         hang_up(&exchange);
     }
     rig_close(&rig);
 }
 
-/* It saw the event at a node that is ahead of this one. */
+/* The reader got its last event id from a node that is ahead of this one. */
 static void an_id_that_is_still_to_come_is_waited_for(void **state)
 {
     (void)state;
@@ -218,17 +219,18 @@ static void an_id_that_is_still_to_come_is_waited_for(void **state)
     assert_times(&exchange, "id: ", 1);
     assert_id(&exchange, "9-0", 1);
     hang_up(&exchange);
-    /* Nobody can have told of this one. */
+    /* This id is beyond the cluster's log, so no node can have sent it. */
     open_stream(&rig, &exchange, "/events", GENERATION "-1000-0");
     fake_replica_decide_read(&rig.replica, OPERATION_APPLIED);
     assert_times(&exchange, "event: reset\n", 1);
     hang_up(&exchange);
-    /* Nobody can say: it may ask again, for perhaps nothing is gone. */
+    /* Without a leader the id can't be checked. The reader gets a 503 instead of a reset, because it may have missed
+     * nothing. */
     open_stream(&rig, &exchange, "/events", GENERATION "-1000-0");
     fake_replica_decide_read(&rig.replica, OPERATION_NO_LEADER);
     assert_int_equal(exchange.status, 503);
     exchange_close(&exchange);
-    /* What a start applies again is news to nobody. */
+    /* A node that is still replaying its log refuses readers, because the replayed events are old. */
     rig.replica.status.caught_up = false;
     open_stream(&rig, &exchange, "/events", NULL);
     assert_int_equal(exchange.status, 503);
@@ -272,13 +274,13 @@ static void a_snapshot_that_is_installed_resets_every_reader(void **state)
     rig_close(&rig);
 }
 
-/* Of a turn in which everything happens, what each reader wants. */
+/* Events of all sorts occur in one loop iteration, and each reader gets only those that match its filter. */
 static void filters_are_by_schedule_prefix_and_renewals(void **state)
 {
     (void)state;
     static const struct {
         const char *path;
-        const char *ids; /* indexes, one digit each */
+        const char *ids; /* the log indexes of the expected events, one digit each */
     } rows[] = {
         {"/events", "134567"},           {"/events?renewals=true", "1234567"},
         {"/events?schedule=db.a", "15"}, {"/events?schedule=db.a&renewals=true", "125"},
@@ -326,7 +328,7 @@ static void filters_are_by_schedule_prefix_and_renewals(void **state)
     rig_close(&rig);
 }
 
-/* ---- what the table itself tells of ---- */
+/* ---- events from the real table ---- */
 
 static void table_told(void *arg, const struct event *event)
 {
@@ -346,7 +348,7 @@ static struct command acquire_command(const char *schedule, const char *key)
     };
 }
 
-/* Two locks end in one entry, before its command: three events of one index. */
+/* Two locks expire in one entry, before its command runs. That gives three events with the same index. */
 static void what_the_table_tells_is_numbered_in_each_entry(void **state)
 {
     (void)state;
@@ -388,7 +390,7 @@ static void what_the_table_tells_is_numbered_in_each_entry(void **state)
     rig_close(&rig);
 }
 
-/* ---- what isn't in the log ---- */
+/* ---- events that are not in the Raft log ---- */
 
 static void refuse(struct rig *rig, const char *path)
 {
@@ -422,7 +424,8 @@ static void a_refusal_is_told_to_who_is_live(void **state)
     assert_true(strstr((char *)all.streamed.base, "id: ") < strstr((char *)all.streamed.base, "refused"));
     assert_times(&some, "event: refused\n", 1);
     assert_times(&some, "schedule b skipped", 1);
-    open_stream_at_once(&rig, &behind, "/events", GENERATION "-5-0"); /* it is no event of the log */
+    /* Refusals are not in the log, so a resuming reader gets none. */
+    open_stream_at_once(&rig, &behind, "/events", GENERATION "-5-0");
     fake_loop_settle(&rig.world);
     assert_times(&behind, "refused", 0);
     struct exchange asked;
@@ -459,7 +462,7 @@ static void another_leader_is_told_once(void **state)
     rig.replica.status.leader = "n3";
     service_look_again(rig.service);
     service_look_again(rig.service);
-    rig.replica.status.term = 5; /* the same one, elected again */
+    rig.replica.status.term = 5; /* the same leader, elected again */
     service_look_again(rig.service);
     fake_loop_settle(&rig.world);
     assert_times(&exchange, "event: leader\n", 3);
@@ -489,7 +492,7 @@ static void each_stream_hears_that_it_is_alive(void **state)
     rig_close(&rig);
 }
 
-/* ---- speed ---- */
+/* ---- flow control ---- */
 
 static void what_was_missed_comes_in_portions_as_it_is_taken(void **state)
 {
@@ -508,7 +511,7 @@ static void what_was_missed_comes_in_portions_as_it_is_taken(void **state)
         fake_loop_turn(&rig.world);
         assert_true(exchange.unsent - before < LIMIT_EVENT_PORTION_BYTES + 4096);
         assert_true(exchange.unsent < LIMIT_STREAM_BYTES && !exchange.is_cut);
-        if (exchange.unsent == before) { /* it has as much as it may have, and nothing is posted */
+        if (exchange.unsent == before) { /* the stream's buffer is full, so the service waits */
             assert_true(exchange.unsent > LIMIT_STREAM_BYTES / 2);
             assert_null(rig.world.posts);
             fake_exchange_take(&exchange, LIMIT_STREAM_BYTES / 2);
@@ -543,7 +546,7 @@ static void who_reads_nothing_is_cut(void **state)
     }
     assert_true(stalled.unsent > LIMIT_STREAM_BYTES - 4096);
     assert_false(reading.is_cut);
-    granted(&rig, "a", index); /* nothing is written to it any more */
+    granted(&rig, "a", index); /* nothing is written to the stream that was cut */
     fake_loop_settle(&rig.world);
     assert_int_equal(exchange_streamed_times(&reading, "id: "), index);
     hang_up(&stalled);
@@ -551,7 +554,8 @@ static void who_reads_nothing_is_cut(void **state)
     rig_close(&rig);
 }
 
-/* Thousands of locks end in one entry: that is more than anybody could have taken in this turn. */
+/* Thousands of locks expire in one entry. No reader could take that many events in one loop iteration, so none may be
+ * cut for it. */
 static void a_burst_cuts_nobody_who_reads(void **state)
 {
     (void)state;
@@ -604,7 +608,7 @@ static void who_is_overtaken_while_catching_up_is_closed(void **state)
     rig_close(&rig);
 }
 
-/* ---- bounds and ends ---- */
+/* ---- limits and shutdown ---- */
 
 static void past_the_bound_of_readers_it_is_overloaded(void **state)
 {
@@ -660,16 +664,18 @@ static void a_crowd_of_readers_is_told_over_several_turns(void **state)
     granted(&rig, "a", 5);
     assert_true(fake_loop_turn(&rig.world));
     assert_int_equal(crowd_has(exchanges, "-5-0\n"), LIMIT_EVENT_TURN_READERS);
-    granted(&rig, "a", 6);          /* comes with the next round, … */
-    hang_up(&exchanges[CROWD - 1]); /* … whoever goes in the middle of this one, … */
-    open_stream_at_once(&rig, &late, "/events", GENERATION "-5-0");                            /* … and comes */
-    open_stream_at_once(&rig, &exchanges[CROWD - 1], "/events?schedule=a", GENERATION "-4-0"); /* which is gone */
+    granted(&rig, "a", 6);          /* delivered in the next pass over the readers */
+    hang_up(&exchanges[CROWD - 1]); /* a reader leaves in the middle of this pass */
+    /* Two readers join in the middle of this pass. The second resumes from an id that is too old. */
+    open_stream_at_once(&rig, &late, "/events", GENERATION "-5-0");
+    open_stream_at_once(&rig, &exchanges[CROWD - 1], "/events?schedule=a", GENERATION "-4-0");
     assert_true(fake_loop_turn(&rig.world));
     assert_int_equal(crowd_has(exchanges, "-5-0\n"), 2 * LIMIT_EVENT_TURN_READERS);
     assert_int_equal(crowd_has(exchanges, "-6-0\n"), 0);
     fake_loop_settle(&rig.world);
     assert_int_equal(crowd_has(exchanges, "-5-0\n"), CROWD - 1);
-    assert_int_equal(crowd_has(exchanges, "-6-0\n"), CROWD - 1); /* the new one was told to begin behind it */
+    /* The reader with the old id starts after this event. */
+    assert_int_equal(crowd_has(exchanges, "-6-0\n"), CROWD - 1);
     assert_id(&late, "5-0", 0);
     assert_id(&late, "6-0", 1);
     granted(&rig, "a", 7);
@@ -682,7 +688,8 @@ static void a_crowd_of_readers_is_told_over_several_turns(void **state)
     rig_close(&rig);
 }
 
-/* Telling them all took a while: as long again they are left alone, and get more at once then. */
+/* After a slow pass over the readers, the service waits equally long, and then sends the accumulated events
+ * together. */
 static void a_crowd_of_readers_costs_half_of_the_time(void **state)
 {
     (void)state;
@@ -742,7 +749,7 @@ static void who_cannot_be_served_is_refused(void **state)
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    rig.storage.identity.initialised = false; /* the cluster isn't founded */
+    rig.storage.identity.initialised = false; /* the cluster isn't bootstrapped yet */
     open_stream(&rig, &exchange, "/events", NULL);
     assert_int_equal(exchange.status, 503);
     assert_true(exchange_body_has(&exchange, "\"not_ready\""));
@@ -775,7 +782,7 @@ static void a_stopping_service_ends_its_streams(void **state)
     fake_loop_settle(&rig.world);
     service_stop(rig.service);
     assert_true(exchange.is_ended);
-    granted(&rig, "a", 6); /* the log goes on while the replica closes */
+    granted(&rig, "a", 6); /* entries are still applied while the replica closes */
     fake_loop_settle(&rig.world);
     assert_id(&exchange, "6-0", 0);
     open_stream(&rig, &late, "/events", NULL);

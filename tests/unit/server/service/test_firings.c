@@ -105,7 +105,8 @@ static void an_old_cluster_refuses_what_it_cannot_enforce(void **state)
     rig_close(&rig);
 }
 
-/* The replica refuses at once what its table doesn't allow yet, even if the table only waits for a leader. */
+/* The replica at once refuses a command that needs a higher feature version, even if the upgrade only waits for a
+ * leader. The error must then name the missing majority. */
 static void a_node_without_a_leader_names_the_majority(void **state)
 {
     (void)state;

@@ -1,4 +1,4 @@
-/* Groups, freezes and batches of renewals: what is proposed, what is read, and what the log keeps of it. */
+/* Groups, freezes and batch renewals in the service: the commands submitted, the reads, and the log lines. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* What GET /health says of each thing that can be wrong, and that it stays a 200 as long as this node can serve. */
+/* The reasons that GET /health reports, and that its status stays 200 while the node can serve. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +15,7 @@
 struct wanted {
     unsigned status;
     const char *word;
-    const char *reasons; /* of the body */
+    const char *reasons; /* a substring of the body */
 };
 
 static void assert_health(struct rig *rig, struct wanted wanted)
@@ -55,7 +55,7 @@ static void what_keeps_it_from_serving_is_a_503(void **state)
     assert_health(&rig, (struct wanted){503, "unavailable", "[\"catching_up: This node has applied 7 of at least 9 "});
     status->leader = NULL;
     assert_health(&rig, (struct wanted){503, "unavailable", "[\"no_leader: "});
-    status->waiting = "for a leader"; /* says no more than that */
+    status->waiting = "for a leader"; /* adds nothing to no_leader, so it isn't reported */
     assert_health(&rig, (struct wanted){503, "unavailable", "[\"no_leader: "});
     status->role = REPLICA_FOUNDING;
     status->waiting = "for n2 to respond to the bootstrap request";
@@ -93,7 +93,8 @@ static void what_should_be_looked_at_is_degraded(void **state)
     assert_health(&rig, (struct wanted){200, "degraded", "[\"disk_reserve: "});
     status->space_low = true;
     status->free_bytes = 50000000;
-    assert_health(&rig, (struct wanted){200, "degraded", "[\"disk_reserve: "}); /* which says more */
+    /* disk_reserve says more than low space does, so it still leads the list. */
+    assert_health(&rig, (struct wanted){200, "degraded", "[\"disk_reserve: "});
     status->reserve_ok = true;
     assert_health(&rig, (struct wanted){200, "degraded", "[\"disk_low: The disk has 47 MiB left"});
     status->space_low = false;
@@ -122,13 +123,13 @@ static void what_should_be_looked_at_is_degraded(void **state)
     status->unusable_timetable = (struct slice){0};
     members[1].reachable = false;
     assert_health(&rig, (struct wanted){200, "degraded", "[\"member_unreachable: n2 can't be reached from this node"});
-    status->reserve_ok = false; /* all are named, */
+    status->reserve_ok = false; /* all reasons are listed */
     assert_health(&rig, (struct wanted){200, "degraded", "\"member_unreachable: "});
     assert_health(&rig, (struct wanted){200, "degraded", "\"disk_reserve: "});
-    status->no_growth = true; /* the worst of them first */
+    status->no_growth = true; /* the worst reason comes first */
     assert_health(&rig,
                   (struct wanted){200, "degraded", "[\"leader_disk: The leader n2 has exhausted its disk reserve"});
-    status->ready = false; /* also those that are not why it can't serve */
+    status->ready = false; /* an unavailable node also lists its lesser reasons */
     assert_health(&rig, (struct wanted){503, "unavailable", "\"disk_reserve: "});
     rig_close(&rig);
 }
@@ -143,7 +144,7 @@ static void a_stalled_loop_is_told_of_for_a_minute(void **state)
     service_note_turn(rig.service, UINT64_C(1200000000));
     assert_health(&rig, (struct wanted){200, "degraded", "[\"stalled_loop: This node stalled for 1200 ms, 0 s ago"});
     fake_loop_pass(&rig.world, 30000);
-    service_note_turn(rig.service, UINT64_C(5000000)); /* a short one changes nothing */
+    service_note_turn(rig.service, UINT64_C(5000000)); /* a short iteration changes nothing */
     assert_health(&rig, (struct wanted){200, "degraded", "1200 ms, 30 s ago"});
     service_note_turn(rig.service, UINT64_C(1100000000));
     fake_loop_pass(&rig.world, 60000);

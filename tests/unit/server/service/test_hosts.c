@@ -32,7 +32,7 @@ static int close_rig(void **state)
     return 0;
 }
 
-/* A second after the one before. The wall clock begins at 22:13:20. */
+/* Applies the command one second after the previous one. The wall clock begins at 22:13:20. */
 static void apply(const struct command *command)
 {
     now_ms += 1000;

@@ -1,4 +1,4 @@
-/* GET /metrics: what is there from the start, and what moves each of them. */
+/* GET /metrics: which metrics exist from the start, and what changes each of them. */
 #include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -21,7 +21,7 @@ static const char *const acquire[] = {"POST", "/locks/a", ACQUIRE_BODY};
 static const char *const renew[] = {"POST", "/locks/a/renew", "{\"token\": 77}"};
 static const char *const release[] = {"DELETE", "/locks/a?token=77", ""};
 
-/* The value of a series as it is written, "" when there is none; static until the next call. */
+/* Scrapes, and returns the series' value as text, or "" if it is missing. The result is valid until the next call. */
 static const char *scraped(struct rig *rig, const char *series)
 {
     static char value[64];
@@ -59,7 +59,7 @@ static uint64_t number_of(struct rig *rig, const char *series)
     return strtoull(value, NULL, 10);
 }
 
-/* What every node knows alike is told by the leader. */
+/* Only the leader exports the metrics of replicated state. */
 static void rig_open_leading(struct rig *rig)
 {
     rig_open(rig, LIMIT_REQUESTS);
@@ -91,7 +91,7 @@ static void ask_undecided(struct rig *rig, const char *const request[3], enum op
     exchange_close(&exchange);
 }
 
-/* ---- the whole ---- */
+/* ---- all metric families ---- */
 
 static void every_family_is_there_from_the_start(void **state)
 {
@@ -218,7 +218,7 @@ static void it_is_answered_while_starting_and_stopping(void **state)
     service_detach(rig.service);
     assert_series(&rig, "baton_raft_has_leader", "0");
     assert_series(&rig, "baton_lock_expirations_total", "0");
-    assert_series(&rig, "baton_locks_held", ""); /* nobody knows */
+    assert_series(&rig, "baton_locks_held", ""); /* unknown, so the series is omitted */
     service_attach(rig.service, &rig.replica);
     service_stop(rig.service);
     assert_series(&rig, "baton_raft_has_leader", "1");
@@ -249,7 +249,9 @@ static void acquires_are_counted_by_how_they_ended(void **state)
     ask_with_key(&rig, &outcome);
     ask_with_key(&rig, &outcome);
     assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "1");
-    ask_applied(&rig, acquire, &outcome); /* the node's own repeat found the grant, which nobody has counted yet */
+    /* Without a client's key, `repeated` means that the node's own retry found the grant, which hasn't been counted
+     * yet. */
+    ask_applied(&rig, acquire, &outcome);
     assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "2");
     assert_series(&rig, "baton_lock_acquire_total{result=\"repeated\"}", "2");
     for (size_t i = 0; i < sizeof refusals / sizeof refusals[0]; i++) {
@@ -260,7 +262,8 @@ static void acquires_are_counted_by_how_they_ended(void **state)
         ask_applied(&rig, acquire, &refused);
         assert_series(&rig, series, "1");
     }
-    assert_series(&rig, "baton_lock_acquire_total{result=\"lock_lost\"}", ""); /* no answer to an acquire */
+    /* An acquire never has this result, so the series doesn't exist. */
+    assert_series(&rig, "baton_lock_acquire_total{result=\"lock_lost\"}", "");
     assert_series(&rig, "baton_lock_acquire_total{result=\"not_found\"}", "");
     assert_series(&rig, "baton_lock_acquire_total{result=\"unknown_group\"}", "");
     assert_series(&rig, "baton_lock_acquire_total{result=\"group_in_use\"}", "");
@@ -278,7 +281,7 @@ static void undecided_acquires_are_unavailable_or_unknown(void **state)
     ask_undecided(&rig, acquire, OPERATION_OVERLOADED);
     ask_undecided(&rig, acquire, OPERATION_UNKNOWN);
     ask_undecided(&rig, renew, OPERATION_NO_LEADER);
-    ask_undecided(&rig, acquire, OPERATION_CANCELLED); /* no refusal: its client had gone */
+    ask_undecided(&rig, acquire, OPERATION_CANCELLED); /* not counted: its client had disconnected */
     assert_series(&rig, "baton_lock_acquire_total{result=\"cancelled\"}", "1");
     assert_series(&rig, "baton_lock_acquire_total{result=\"unavailable\"}", "3");
     assert_series(&rig, "baton_lock_acquire_total{result=\"unknown\"}", "1");
@@ -330,7 +333,7 @@ static void each_lock_of_a_batch_is_counted(void **state)
     rig_close(&rig);
 }
 
-/* By token, then all, once more, and all by force: two runs were revoked, whoever revoked them and how often. */
+/* Revokes by token, then all holders, then all again, then all by force. Each of the two runs is counted only once. */
 static void a_revoked_run_is_counted_once(void **state)
 {
     (void)state;
@@ -377,7 +380,7 @@ static void a_grant_that_is_given_back_is_counted_as_both(void **state)
     exchange.is_gone = true;
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &outcome);
     exchange_close(&exchange);
-    assert_series(&rig, "baton_requests_in_flight", "2"); /* the scrape, too */
+    assert_series(&rig, "baton_requests_in_flight", "2"); /* includes the scrape */
     struct outcome released = {.code = OUTCOME_DONE};
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &released);
     assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "1");
@@ -426,7 +429,7 @@ static void the_table_is_counted(void **state)
     rig.replica.status.role = REPLICA_FOLLOWER;
     assert_series(&rig, "baton_groups", "");
     assert_series(&rig, "baton_freeze_created_timestamp_seconds{scope=\"*\"}", "");
-    assert_true(number_of(&rig, "baton_state_bytes") > before); /* of its own copy */
+    assert_true(number_of(&rig, "baton_state_bytes") > before); /* a follower reports the size of its own table */
     rig_close(&rig);
 }
 
@@ -496,7 +499,7 @@ static void each_other_member_has_its_last_contact(void **state)
     struct replica_member_status members[] = {
         {.name = "n1", .is_self = true, .has_contact = true},
         {.name = "n2", .has_contact = true, .last_contact_ms = 1234},
-        {.name = "n3"}, /* since the start */
+        {.name = "n3"}, /* no contact since this node started */
         {.name = "1\"2\\3\n4", .has_contact = true},
     };
     rig_open(&rig, LIMIT_REQUESTS);
@@ -721,7 +724,7 @@ static void a_label_that_would_not_fit_is_left_out(void **state)
     labels_add(&labels, "a", "b");
     labels_add(&labels, "long", value);
     assert_string_equal(labels.text, "a=\"b\"");
-    value[LIMIT_NAME_BYTES] = 0; /* the longest name, all of it escaped */
+    value[LIMIT_NAME_BYTES] = 0; /* a name of maximum length, in which every byte needs escaping */
     labels_add(&labels, "peer", value);
     assert_int_equal(labels.len, 5 + 8 + 2 * LIMIT_NAME_BYTES);
 }

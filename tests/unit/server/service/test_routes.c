@@ -1,4 +1,4 @@
-/* Schedules, lists, runs and revocation: what is proposed, what is read, and what the log keeps of it. */
+/* Schedules, lists, runs and revocation in the service: the commands submitted, the reads, and the log lines. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -257,7 +257,7 @@ static void what_changed_no_policy_is_not_logged(void **state)
 static const char *const revoke_request[] = {"POST", "/locks/a/revoke",
                                              "{\"reason\": \"host died\", \"actor\": \"ops@x\", \"force\": true}"};
 
-/* Revoked now, and freed by force. */
+/* Returns a run that this command has both revoked and freed by force. */
 static struct run_view revoked_run(uint64_t token, const char *actor)
 {
     return (struct run_view){
@@ -310,7 +310,7 @@ static void what_was_revoked_before_is_not_logged_again(void **state)
     exchange_close(&exchange);
     assert_false(fake_loop_logged(&rig.world, "token=5"));
     assert_true(fake_loop_logged(&rig.world, "token=6 holder=six actor=ops@x reason=\"host died\" force=true\n"));
-    runs[0] = revoked_run(7, NULL); /* the state has no room for who and why */
+    runs[0] = revoked_run(7, NULL); /* the table had no room to store the actor and reason */
     outcome = (struct outcome){.code = OUTCOME_DONE, .runs = runs, .n_runs = 1};
     rig_ask_applied(&rig, &exchange, revoke_request, &outcome);
     exchange_close(&exchange);
@@ -348,7 +348,7 @@ static void who_keeps_the_rules_back_is_named(void **state)
     assert_true(exchange_body_has(&exchange, rig.replica.rules_wait_for));
     assert_true(rig.replica.versions_asked_for >= 1U << 1);
     exchange_close(&exchange);
-    rig_ask(&rig, &exchange, "GET", "/locks", ""); /* a read needs no rules */
+    rig_ask(&rig, &exchange, "GET", "/locks", ""); /* a read needs no feature version */
     fake_replica_decide_read(&rig.replica, OPERATION_NOT_READY);
     assert_int_equal(exchange.status, 503);
     assert_false(exchange_body_has(&exchange, "n3"));

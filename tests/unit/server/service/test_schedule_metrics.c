@@ -1,4 +1,5 @@
-/* What GET /metrics says of each schedule: gathered over several turns, whatever happens between them. */
+/* The per-schedule series of GET /metrics. They are collected over several loop iterations, during which the table may
+ * change. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +14,7 @@
 #include "metrics/schedule_metrics.h"
 #include "service_rig.h"
 
-/* Only the leader tells of schedules. */
+/* Only the leader exports per-schedule metrics. */
 static void rig_open_leading(struct rig *rig)
 {
     rig_open(rig, LIMIT_REQUESTS);
@@ -118,7 +119,7 @@ static void a_schedule_with_a_policy_is_told_of(void **state)
         .put_freeze = {.scope = slice_of("a:*"), .actor = slice_of("x"), .reason = slice_of("y"), .ttl_ms = 60000},
     };
     rig_apply(&rig, 3500, &freeze);
-    rig.replica.now_ms = 1000000; /* what the cluster's time should be, though nothing was applied for long */
+    rig.replica.now_ms = 1000000; /* the estimated cluster time, far ahead of the last applied entry */
     scrape(&rig, &exchange);
     assert_line(&exchange,
                 "baton_schedule_last_success_timestamp_seconds{schedule=\"a:b@c~d-e.f_g\"} 1700000003.500000000", true);
@@ -204,7 +205,8 @@ static void a_scrape_of_many_takes_many_turns(void **state)
     rig_close(&rig);
 }
 
-/* They share what is gathered; who comes when they are being answered gets newer figures. */
+/* Concurrent scrapes share one collection pass. A scrape that arrives while their responses are sent gets a new
+ * pass. */
 static void scrapes_at_the_same_time_are_gathered_for_once(void **state)
 {
     (void)state;
@@ -217,11 +219,11 @@ static void scrapes_at_the_same_time_are_gathered_for_once(void **state)
     assert_true(fake_loop_turn(&rig.world));
     rig_ask(&rig, &exchanges[1], "GET", "/metrics", "");
     rig_ask(&rig, &exchanges[2], "GET", "/metrics", "");
-    assert_true(fake_loop_turn(&rig.world)); /* gathered */
+    assert_true(fake_loop_turn(&rig.world)); /* finishes the collection */
     rig_ask(&rig, &late, "GET", "/metrics", "");
     put_policy(&rig, "s00000.new", 0);
     for (size_t i = 0; i < 3; i++) {
-        assert_true(fake_loop_turn(&rig.world)); /* one answer in a turn */
+        assert_true(fake_loop_turn(&rig.world)); /* one response per iteration */
         assert_int_equal(exchanges[i].answers, 1);
         assert_int_equal(i < 2 ? exchanges[i + 1].answers : late.answers, 0);
         assert_int_equal(samples(&exchanges[i], "baton_schedule_frozen"), 2 * SCHEDULE_METRICS_PORTION);
@@ -245,7 +247,7 @@ static void past_the_bound_of_schedules_they_are_counted(void **state)
     exchange_close(&exchange);
     put_policy(&rig, "z1", 0);
     put_policy(&rig, "z2", 0);
-    put_policy(&rig, "a", 0); /* which counts among the first */
+    put_policy(&rig, "a", 0); /* sorts first, so it displaces another schedule */
     scrape(&rig, &exchange);
     assert_int_equal(samples(&exchange, "baton_schedule_overdue"), LIMIT_METRIC_SCHEDULES);
     assert_line(&exchange, "baton_schedule_overdue{schedule=\"a\"} 0", true);
@@ -304,7 +306,7 @@ static void a_node_that_stops_answers_with_what_is_gathered(void **state)
         exchange_close(&exchanges[i]);
     }
     assert_null(rig.world.posts);
-    rig_ask(&rig, &late, "GET", "/metrics", ""); /* at once, and without them */
+    rig_ask(&rig, &late, "GET", "/metrics", ""); /* responds at once, without per-schedule series */
     assert_int_equal(late.status, 200);
     assert_line(&late, "baton_schedules_left_out 750", true);
     exchange_close(&late);

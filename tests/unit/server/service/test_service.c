@@ -1,4 +1,4 @@
-/* From an exchange to its answer, with a replica that does what the test says. */
+/* The service from request to response, with a fake replica whose outcomes the test decides. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -93,7 +93,8 @@ static void what_was_not_decided_is_503_or_504(void **state)
             } else {
                 fake_replica_decide(&f.replica, rows[i].status, NULL);
             }
-            bool unknown_read = is_read && rows[i].status == OPERATION_UNKNOWN; /* nothing could have happened */
+            /* A read changes nothing, so its outcome is never unknown. */
+            bool unknown_read = is_read && rows[i].status == OPERATION_UNKNOWN;
             assert_int_equal(exchange.status, unknown_read ? 503 : rows[i].http);
             assert_true(exchange_body_has(&exchange, unknown_read ? "\"no_leader\"" : rows[i].code));
             assert_true(exchange_body_has(&exchange, ".\"")); /* the detail is a sentence */
@@ -197,8 +198,9 @@ static void a_grant_that_nobody_can_claim_is_released_as_abandoned(void **state)
     struct outcome outcome = outcome_granted();
     rig_open(&f, LIMIT_REQUESTS);
     hang_up(&f, &exchange, &outcome, NULL);
-    assert_int_equal(exchange.status, 504); /* whoever still reads must not start the job */
-    /* … nor claim the grant with the key that it was given to: the first one that was drawn */
+    assert_int_equal(exchange.status, 504); /* a client that is still reading must not start the job */
+    /* The response must not reveal the grant's idempotency key (the first one generated), or the client could claim the
+     * grant. */
     assert_false(exchange_has_header(&exchange, "Idempotency-Key: 000102"));
     assert_false(exchange_body_has(&exchange, "\"000102"));
     assert_true(exchange_has_header(&exchange, "Idempotency-Key: 101112"));
@@ -224,7 +226,7 @@ static void giving_back_is_repeated_until_it_is_decided_or_over(void **state)
         fake_loop_pass(&f.world, 500);
         assert_int_equal(f.replica.n_operations, 1);
     }
-    fake_loop_pass(&f.world, 60000); /* the grant has ended by itself */
+    fake_loop_pass(&f.world, 60000); /* the grant has expired */
     fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
     fake_loop_pass(&f.world, 60000);
     rig_close(&f);
@@ -237,7 +239,7 @@ static void a_grant_that_can_be_claimed_stays(void **state)
     struct exchange exchange;
     rig_open(&f, LIMIT_REQUESTS);
     struct outcome outcome = outcome_granted();
-    hang_up(&f, &exchange, &outcome, "mine"); /* its owner comes back with the key */
+    hang_up(&f, &exchange, &outcome, "mine"); /* the client can retry with its own key */
     assert_int_equal(exchange.status, 201);
     exchange_close(&exchange);
     outcome = (struct outcome){.code = OUTCOME_CAPACITY};
@@ -291,7 +293,7 @@ static void the_grant_that_a_repeat_finds_is_released_if_the_client_has_left(voi
     rig_close(&f);
 }
 
-/* ---- hanging up, and it isn't known whether there is a grant ---- */
+/* ---- the client hangs up, and the acquire's outcome is unknown ---- */
 
 static void hang_up_unknown(struct rig *f, struct exchange *exchange, const char *key)
 {
@@ -324,7 +326,8 @@ static void a_grant_that_may_be_there_is_asked_for_and_released(void **state)
     struct exchange exchange;
     rig_open(&f, LIMIT_REQUESTS);
     hang_up_unknown(&f, &exchange, NULL);
-    assert_false(exchange_body_has(&exchange, "\"000102")); /* whoever still reads can't claim it */
+    /* The key is withheld, so a client that is still reading can't claim the grant. */
+    assert_false(exchange_body_has(&exchange, "\"000102"));
     assert_true(exchange_body_has(&exchange, "\"101112"));
     exchange_close(&exchange);
     assert_asks_again(&f);
@@ -336,7 +339,7 @@ static void a_grant_that_may_be_there_is_asked_for_and_released(void **state)
     fake_loop_pass(&f.world, 500);
     assert_asks_again(&f);
     struct outcome outcome = outcome_granted();
-    outcome.repeated = true; /* it was there */
+    outcome.repeated = true; /* the first attempt had been granted */
     fake_replica_decide(&f.replica, OPERATION_APPLIED, &outcome);
     assert_int_equal(f.replica.n_operations, 1);
     const struct command *command = &f.replica.operations[0]->command;
@@ -345,7 +348,7 @@ static void a_grant_that_may_be_there_is_asked_for_and_released(void **state)
     assert_int_equal(command->release.token, 77);
     assert_true(command->release.has_outcome && command->release.outcome == RUN_ABANDONED);
     assert_true(fake_loop_logged(&f.world, "grant released"));
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL); /* a release is repeated as ever */
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL); /* the release is retried as usual */
     fake_loop_pass(&f.world, 500);
     struct outcome released = {.code = OUTCOME_DONE};
     assert_int_equal(f.replica.operations[0]->command.kind, COMMAND_RELEASE);
@@ -386,7 +389,7 @@ static void what_somebody_can_claim_is_not_asked_for(void **state)
     hang_up_unknown(&f, &exchange, "mine");
     assert_true(exchange_has_header(&exchange, "Idempotency-Key: mine\n"));
     exchange_close(&exchange);
-    exchange_open(&exchange, "POST", "/locks/a", ACQUIRE_BODY); /* still listens */
+    exchange_open(&exchange, "POST", "/locks/a", ACQUIRE_BODY); /* this client stays connected */
     service_request(f.service, &exchange);
     fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
     assert_true(exchange_has_header(&exchange, "Idempotency-Key: 000102"));
@@ -396,7 +399,7 @@ static void what_somebody_can_claim_is_not_asked_for(void **state)
     exchange.is_gone = true;
     fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
     exchange_close(&exchange);
-    exchange_open(&exchange, "POST", "/locks/a", ACQUIRE_BODY); /* surely nothing was changed */
+    exchange_open(&exchange, "POST", "/locks/a", ACQUIRE_BODY); /* this acquire certainly fails */
     service_request(f.service, &exchange);
     exchange.is_gone = true;
     fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
@@ -416,7 +419,7 @@ static void past_the_bound_of_give_backs_a_grant_stays(void **state)
         hang_up(&f, &exchange, &outcome, NULL);
         assert_int_equal(exchange.status, 504);
         exchange_close(&exchange);
-        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL); /* waits for its next attempt */
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL); /* the give-back now waits for its next attempt */
     }
     hang_up(&f, &exchange, &outcome, NULL);
     assert_int_equal(exchange.status, 201);
@@ -483,7 +486,7 @@ static void the_grant_of_a_script_that_got_504_is_released(void **state)
     rig_open(&f, LIMIT_REQUESTS);
     form_gets_504(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
     assert_true(exchange_body_has(&exchange, "this node gives it back"));
-    assert_false(exchange_body_has(&exchange, "000102")); /* the key in use */
+    assert_false(exchange_body_has(&exchange, "000102")); /* the grant's idempotency key is withheld */
     assert_false(exchange_has_header(&exchange, "Idempotency-Key: 000102"));
     exchange_close(&exchange);
     struct outcome outcome = outcome_granted();
@@ -539,7 +542,7 @@ static void a_grant_that_ended_before_the_repeat_is_released_and_gets_504(void *
     rig_close(&f);
 }
 
-/* The node may ask for a day, and the crontab line may be changed meanwhile. */
+/* The node may retry the give-back for a day, and the crontab line may change meanwhile. */
 static void giving_back_does_not_declare_the_old_timetable_again(void **state)
 {
     (void)state;
@@ -580,7 +583,7 @@ static void other_forms_can_retry_with_the_key_of_their_504(void **state)
     }
 }
 
-/* ---- what doesn't reach the replica ---- */
+/* ---- requests that don't reach the replica ---- */
 
 static void wrong_and_foreign_requests_are_answered_at_once(void **state)
 {
@@ -604,7 +607,7 @@ static void wrong_and_foreign_requests_are_answered_at_once(void **state)
     assert_int_equal(exchange.status, 403);
     assert_true(exchange_body_has(&exchange, "\"forbidden\""));
     exchange_close(&exchange);
-    exchange_open(&exchange, "POST", "/locks/a", "{"); /* form goes before who it is */
+    exchange_open(&exchange, "POST", "/locks/a", "{"); /* the syntax is checked before the origin */
     exchange_add_header(&exchange, "Origin", "http://evil.example");
     service_request(f.service, &exchange);
     assert_int_equal(exchange.status, 400);
@@ -623,7 +626,8 @@ static void a_request_has_a_bound_of_memory(void **state)
     struct exchange exchange;
     rig_open(&f, LIMIT_REQUESTS);
     exchange_open(&exchange, "GET", "/locks", "");
-    exchange.n_query = LIMIT_REQUEST_BYTES / sizeof(struct http_pair) + 1; /* nobody looks at them */
+    /* Only the count is read, so the pairs needn't exist. */
+    exchange.n_query = LIMIT_REQUEST_BYTES / sizeof(struct http_pair) + 1;
     service_request(f.service, &exchange);
     assert_int_equal(exchange.status, 400);
     assert_true(exchange_body_has(&exchange, "\"invalid_field\""));

@@ -1,4 +1,4 @@
-/* Which requests a node drops when it reads them after a pause. */
+/* Which requests a node drops as stale when it reads them after its process was stalled. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@ enum { RESUMED_MS = 60000 };
 
 static const struct command policy = {.kind = COMMAND_PUT_SCHEDULE};
 
-/* A loop that was paused for a second, and has iterated every 10 ms since then. */
+/* Returns whether the request is dropped by a loop that stalled for a second, and has iterated every 10 ms since. */
 static bool is_dropped(uint64_t since_pause_ms, const struct command *command, const struct exchange *exchange)
 {
     struct loop_stalls pauses = {0};

@@ -11,7 +11,7 @@
 #include "service_rig.h"
 
 #define WAIT_BODY "{\"holder\": \"h\", \"ttl_ms\": 60000, \"wait_ms\": 90000}"
-/* The SHA-256 of "abc", and of nothing that is sent. */
+/* ABC is the SHA-256 of the token "abc". OTHER matches no token that the tests send. */
 #define ABC       "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
 #define OTHER     "0000000000000000000000000000000000000000000000000000000000000000"
 
@@ -109,7 +109,7 @@ static void a_grant_that_may_exist_is_found_and_released(void **state)
     assert_released();
 }
 
-/* A retry under that key may have been given the grant by another node. */
+/* The client may have retried with its key at another node and received the grant there. */
 static void a_grant_under_the_clients_key_is_withheld_but_not_released(void **state)
 {
     (void)state;

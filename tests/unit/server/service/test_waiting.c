@@ -1,4 +1,5 @@
-/* Acquires that wait: what is passed on, who hangs up meanwhile, and what becomes of a grant that comes too late. */
+/* Waiters in the service: passing wait_ms to the replica, clients that hang up, and grants that arrive after the
+ * hang-up. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -50,7 +51,7 @@ static void how_long_it_waits_is_passed_on(void **state)
     exchange_close(&exchange);
     rig_ask(&rig, &exchange, "POST", "/locks/a", ACQUIRE_BODY);
     assert_int_equal(rig.replica.operations[0]->wait_ms, 0);
-    assert_null(exchange.gone); /* it is looked at when there is an outcome, which is soon */
+    assert_null(exchange.gone); /* without a wait, a hang-up is only checked at the outcome */
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &outcome);
     exchange_close(&exchange);
     rig_close(&rig);
@@ -85,7 +86,7 @@ static void who_hangs_up_leaves_the_queue(void **state)
     fake_exchange_hang_up(&exchange);
     assert_int_equal(rig.replica.cancels, 1);
     assert_ptr_equal(rig.replica.cancelled, operation);
-    assert_int_equal(exchange.answers, 0); /* it may be in an entry already */
+    assert_int_equal(exchange.answers, 0); /* the acquire may already be in a log entry */
     fake_replica_decide(&rig.replica, OPERATION_CANCELLED, NULL);
     assert_int_equal(exchange.status, 503);
     assert_int_equal(service_pending(rig.service), 0);
@@ -94,7 +95,7 @@ static void who_hangs_up_leaves_the_queue(void **state)
     rig_close(&rig);
 }
 
-/* It hung up when its acquire was in an entry. */
+/* The client hangs up when its acquire is already in a log entry. */
 static void a_grant_that_comes_too_late_is_given_back(void **state)
 {
     (void)state;
@@ -126,7 +127,7 @@ static void a_grant_with_the_clients_own_key_stays(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     wait_for(&rig, &exchange, "mine");
     fake_exchange_hang_up(&exchange);
-    assert_int_equal(rig.replica.cancels, 1); /* it doesn't keep its place, though */
+    assert_int_equal(rig.replica.cancels, 1); /* the waiter still leaves the queue */
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &outcome);
     assert_int_equal(exchange.status, 201);
     assert_int_equal(rig.replica.n_operations, 0);
@@ -166,14 +167,14 @@ static void thousands_that_wait_are_answered_when_it_stops(void **state)
     }
     service_stop(rig.service);
     for (size_t i = 0; i < FAKE_PENDING; i += 3) {
-        fake_exchange_hang_up(&exchanges[i]); /* the replica is still there to hear of it */
+        fake_exchange_hang_up(&exchanges[i]); /* the replica is still attached, and gets the cancellation */
     }
     for (size_t i = 0; i < FAKE_PENDING; i++) {
         fake_replica_decide(&rig.replica, i % 2 == 0 ? OPERATION_NO_LEADER : OPERATION_UNKNOWN, NULL);
     }
     service_detach(rig.service);
     assert_int_equal(service_pending(rig.service), 0);
-    assert_int_equal(rig.replica.n_operations, 0); /* it gives nothing back any more */
+    assert_int_equal(rig.replica.n_operations, 0); /* a stopped service gives no grant back */
     for (size_t i = 0; i < FAKE_PENDING; i++) {
         assert_int_equal(exchanges[i].status, i % 2 == 0 ? 503 : 504);
         exchange_close(&exchanges[i]);
@@ -208,10 +209,10 @@ static void a_lock_shows_how_many_wait_for_it(void **state)
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    rig.replica.waiting = 3; /* that this node knows of */
+    rig.replica.waiting = 3; /* the waiters that this node knows of */
     rig_ask(&rig, &exchange, "GET", "/locks/a", "");
     assert_true(slice_equal(rig.replica.reads[0]->waiting_of, slice_of("a")));
-    rig.replica.reads[0]->waiting = 5; /* all over the cluster */
+    rig.replica.reads[0]->waiting = 5; /* the waiters in the whole cluster */
     fake_replica_decide_read(&rig.replica, OPERATION_APPLIED);
     assert_true(exchange_body_has(&exchange, "\"waiting\":5"));
     exchange_close(&exchange);

@@ -1,5 +1,4 @@
-/* Lines of the log on a file descriptor, also on one that takes nothing for now. A test that would block for ever is ended
- * by an alarm. */
+/* The log writer, including on a descriptor that would block. An alarm ends a test that hangs. */
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
@@ -62,7 +61,7 @@ static void assert_text(const char *value, const char *expected)
     buffer_close(&line);
 }
 
-/* Who reads the log may read it on a terminal, and must not be sent there what a client made up. */
+/* Logs are read on terminals, so control characters from a client must be escaped. */
 static void control_characters_are_escaped_in_text(void **state)
 {
     (void)state;
@@ -75,7 +74,8 @@ static void control_characters_are_escaped_in_text(void **state)
                 "2J",
                 "\"\\xc2\\x9b2J\""); /* C1: CSI as one character */
     assert_text("a\xc2\x80z\xc2\x9f", "\"a\\xc2\\x80z\\xc2\\x9f\"");
-    assert_text("\xc2\xa0\xc3\x80\xc3\x9f\xe2\x82\x80", "\xc2\xa0\xc3\x80\xc3\x9f\xe2\x82\x80"); /* text */
+    /* Printable non-ASCII text is unchanged. */
+    assert_text("\xc2\xa0\xc3\x80\xc3\x9f\xe2\x82\x80", "\xc2\xa0\xc3\x80\xc3\x9f\xe2\x82\x80");
     assert_text("x\xc2", "x\xc2");
 }
 
@@ -99,13 +99,13 @@ static void a_descriptor_that_takes_nothing_stops_nobody(void **state)
 /* ---- a reader that is slow ---- */
 
 struct slow {
-    int ends[2]; /* read from, logged to */
+    int ends[2]; /* read end, write end */
     struct log_writer log_writer;
     struct log log;
     unsigned waits;
     unsigned logged;
-    unsigned read; /* and found in order */
-    char *text;    /* what was read, with a zero behind it */
+    unsigned read; /* lines read and found in order */
+    char *text;    /* everything read, NUL-terminated */
     size_t len;
 };
 
@@ -148,7 +148,7 @@ static void slow_log(struct slow *slow)
     slow->logged++;
 }
 
-/* Until lines wait, or until some had to be dropped. */
+/* Logs until the writer has to buffer lines. */
 static void slow_log_until_it_waits(struct slow *slow)
 {
     while (slow->log_writer.waiting.len == 0) {
@@ -177,7 +177,8 @@ static void slow_read(struct slow *slow)
     slow->text[slow->len] = 0;
 }
 
-/* Reads all that was logged: whole lines in order, and in place of each gap a line that says how long it is. */
+/* Reads everything, and asserts that the lines are complete and in order, and that each gap has a line with the number
+ * of dropped lines. */
 static void assert_told_everything(struct slow *slow, bool has_gaps)
 {
     slow_read(slow);
@@ -216,7 +217,7 @@ static void lines_wait_while_a_pipe_is_full(void **state)
     assert_told_everything(&slow, false);
     slow_log_until_it_waits(&slow);
     assert_int_equal(slow.waits, 2);
-    log_writer_close(&slow.log_writer, 0); /* in vain */
+    log_writer_close(&slow.log_writer, 0); /* can't flush, because the pipe is full */
     slow_close(&slow);
 }
 
@@ -230,17 +231,18 @@ static void past_the_bound_lines_are_dropped_and_their_number_is_told(void **sta
         slow_log(&slow);
     }
     assert_true(slow.log_writer.dropped >= 90);
-    slow_read(&slow); /* a pipe's worth: there is room for a part of what waits, and the next line tells of the gap */
+    /* Emptying the pipe makes room for some buffered lines, so the next line reports the gap. */
+    slow_read(&slow);
     uint64_t dropped = slow.log_writer.dropped_total;
     assert_int_equal(dropped, slow.log_writer.dropped);
     slow_log(&slow);
     assert_int_equal(slow.log_writer.dropped, 0);
-    assert_int_equal(slow.log_writer.dropped_total, dropped); /* which is never told, and so never forgotten */
+    assert_int_equal(slow.log_writer.dropped_total, dropped); /* reporting a gap doesn't reset the total */
     slow_log_until_it_drops(&slow);
     assert_true(slow.log_writer.dropped_total > dropped);
     assert_told_everything(&slow, true);
     slow_log_until_it_drops(&slow);
-    log_writer_close(&slow.log_writer, 0); /* in vain, yet it ends */
+    log_writer_close(&slow.log_writer, 0); /* can't flush, but must return */
     slow_close(&slow);
 }
 

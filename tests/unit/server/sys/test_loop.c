@@ -16,7 +16,7 @@ enum { EVENTS = 32 };
 struct fixture {
     struct loop loop;
     struct loop_uv *uv;
-    struct timer *bound; /* a test that hangs fails instead */
+    struct timer *bound; /* a watchdog that fails a test that hangs */
     char events[EVENTS + 1];
     size_t n_events;
 };
@@ -100,7 +100,7 @@ static void posts_run_once_in_order_and_posting_twice_is_posting_once(void **sta
     loop_post(&f.loop, &b.post);
     loop_post(&f.loop, &a.post);
     loop_post(&f.loop, &stop);
-    assert_int_equal(f.n_events, 0); /* nothing calls back before it returns */
+    assert_int_equal(f.n_events, 0); /* loop_post never calls back synchronously */
     loop_uv_run(f.uv);
     assert_string_equal(f.events, "ab");
     teardown(&f);
@@ -118,7 +118,8 @@ static void a_post_that_posts_waits_for_the_next_round(void **state)
     marked_init(&b, &f, 'b');
     marked_init(&c, &f, 'c');
     a.again = 1;
-    a.also = &c.post; /* queued behind b, so c and the second a make up a round of their own, and then c alone */
+    /* Each run of a posts c, which has to wait for the next round. The order is "ab", "ca", "c". */
+    a.also = &c.post;
     loop_post(&f.loop, &a.post);
     loop_post(&f.loop, &b.post);
     struct post stop = {.run = stop_run, .data = &f};
@@ -142,16 +143,16 @@ static void a_cancelled_post_does_not_run(void **state)
     marked_init(&a, &f, 'a');
     marked_init(&b, &f, 'b');
     marked_init(&c, &f, 'c');
-    a.cancels = &b.post; /* in the middle of the round that b belongs to */
+    a.cancels = &b.post; /* cancels b during the round in which b would run */
     loop_post(&f.loop, &a.post);
     loop_post(&f.loop, &b.post);
     loop_post(&f.loop, &c.post);
-    loop_post_cancel(&f.loop, &c.post); /* the last one */
-    loop_post_cancel(&f.loop, &c.post); /* what isn't posted may be cancelled */
+    loop_post_cancel(&f.loop, &c.post); /* the last in the queue */
+    loop_post_cancel(&f.loop, &c.post); /* cancelling twice is harmless */
     loop_post(&f.loop, &stop);
     loop_uv_run(f.uv);
     assert_string_equal(f.events, "a");
-    loop_post(&f.loop, &b.post); /* and posted again */
+    loop_post(&f.loop, &b.post); /* a cancelled post can be posted again */
     loop_post(&f.loop, &stop);
     loop_uv_run(f.uv);
     assert_string_equal(f.events, "ab");
@@ -172,7 +173,7 @@ static void posted_stop(struct post *post)
     loop_uv_stop(marked->f->uv);
 }
 
-/* Only the timer's turn can run the post: if libuv slept with it queued, the bound (20 s) would fire. */
+/* No I/O wakes the loop. If libuv slept while the post is queued, the watchdog (20 s) would fire. */
 static void the_loop_does_not_sleep_while_something_is_posted(void **state)
 {
     (void)state;
@@ -221,7 +222,7 @@ static void timers_fire_once_are_replaced_stopped_and_closed(void **state)
     }
     cases[0].stops = timers[1];
     loop_timer_start(&f.loop, timers[0], 15000);
-    loop_timer_start(&f.loop, timers[0], 1); /* replaces */
+    loop_timer_start(&f.loop, timers[0], 1); /* replaces the earlier timeout */
     loop_timer_start(&f.loop, timers[1], 5);
     loop_timer_start(&f.loop, timers[2], 2);
     loop_timer_start(&f.loop, timers[3], 20);
@@ -252,7 +253,7 @@ static void work_is_done(struct work *work)
     struct counted_work *counted = work->data;
     record(counted->f, 'd');
     if (counted->ran < 3) {
-        loop_work(&counted->f->loop, work); /* the memory is the caller's again */
+        loop_work(&counted->f->loop, work); /* `work` may be reused from its own callback */
     } else {
         loop_uv_stop(counted->f->uv);
     }
@@ -288,7 +289,7 @@ static void random_bytes_differ_whatever_their_number(void **state)
     }
     uint8_t zero[8] = {0};
     uint8_t drawn[8];
-    for (int i = 0; i < 100; i++) { /* over several refills of the buffer: never what was wiped */
+    for (int i = 0; i < 100; i++) { /* spans several refills of the buffer; wiped bytes must never be returned */
         loop_random(&f.loop, drawn, sizeof drawn);
         assert_memory_not_equal(drawn, zero, sizeof drawn);
     }
@@ -345,7 +346,7 @@ static void signals_reach_no_thread_of_the_pool(void **state)
     loop_work(&f.loop, &masked.work);
     loop_uv_run(f.uv);
     assert_int_equal(pthread_sigmask(SIG_BLOCK, NULL, &own), 0);
-    assert_int_equal(sigismember(&own, SIGTERM), 0); /* here they may come */
+    assert_int_equal(sigismember(&own, SIGTERM), 0); /* the loop's thread doesn't block it */
     assert_int_equal(sigismember(&own, SIGINT), 0);
     assert_int_equal(sigismember(&masked.mask, SIGTERM), 1);
     assert_int_equal(sigismember(&masked.mask, SIGINT), 1);
@@ -364,7 +365,7 @@ struct turns {
 static void turn_counted(void *arg, const struct loop_uv_turn *turn)
 {
     struct turns *turns = arg;
-    assert_true(turn->cpu_ns <= turn->wall_ns + 1000000); /* two clocks */
+    assert_true(turn->cpu_ns <= turn->wall_ns + 1000000); /* 1 ms of tolerance between two clocks */
     turns->all++;
     turns->slow += turn->wall_ns >= 20000000;
     if (turns->f->n_events > 0) {
@@ -383,7 +384,7 @@ static void busy_run(struct post *post)
     struct fixture *f = post->data;
     uint64_t until_ns = loop_mono_ns(&f->loop) + 20000000;
     while (loop_mono_ns(&f->loop) < until_ns) {
-        /* this is what is measured */
+        /* busy-wait, so that the iteration is slow */
     }
 }
 

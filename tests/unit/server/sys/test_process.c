@@ -1,4 +1,4 @@
-/* What the kernel says of this very process. */
+/* The process statistics that are read from the kernel, checked on the test's own process. */
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
-/* What restore makes is read as a start would read it, before it takes its place: a state that only just could be saved may not
- * be one that another cluster can begin with. */
+/* Restore loads its result as a starting node would, before installing it. A state that could be saved may still be
+ * unfit to start another cluster. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* What a running node hands out is what stands in the files that it was built with, and all that a page names is there. */
+/* The embedded web files equal their sources, and every file that a page references is served. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -77,7 +77,7 @@ static void every_file_has_the_type_of_its_ending_and_its_path_once(void **state
     }
 }
 
-/* Each `before`NAME" in `text` is a file that is served. */
+/* Asserts that every file name between `before` and the next quote in `text` is served. Returns their number. */
 static size_t check_names(struct slice text, const char *before, const char *folder)
 {
     size_t n = 0;
