@@ -46,7 +46,7 @@ static bool check_file(const char *name)
     return strcmp(wanted, "right") == 0;
 }
 
-static void test_every_file_is_judged_as_it_says(void **state)
+static void test_every_sample_file_gives_its_expected_result(void **state)
 {
     (void)state;
     int right = 0;
@@ -63,7 +63,7 @@ static void test_every_file_is_judged_as_it_says(void **state)
     assert_true(right >= 3 && wrong >= 50);
 }
 
-static void test_what_a_job_gets(void **state)
+static void test_a_loaded_job_has_its_settings(void **state)
 {
     (void)state;
     char why[CONFIG_WHY_BYTES] = "";
@@ -246,8 +246,8 @@ int main(void)
     }
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_defaults_and_parents_pass_on),
-        cmocka_unit_test(test_every_file_is_judged_as_it_says),
-        cmocka_unit_test(test_what_a_job_gets),
+        cmocka_unit_test(test_every_sample_file_gives_its_expected_result),
+        cmocka_unit_test(test_a_loaded_job_has_its_settings),
         cmocka_unit_test(test_identity),
         cmocka_unit_test(test_defaults_and_what_a_job_says_itself),
         cmocka_unit_test(test_attempts_shell_and_on_failure),

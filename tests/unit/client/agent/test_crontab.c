@@ -246,7 +246,7 @@ static void test_a_step_that_was_meant_as_weeks_gets_a_warning(void **state)
     assert_crontab_warning("# baton: either_day=false\n0 1 */14 * wed true\n", NULL);
 }
 
-static void test_a_line_whose_exit_code_is_not_its_jobs_gets_a_warning(void **state)
+static void test_a_line_that_hides_its_exit_code_gets_a_warning(void **state)
 {
     (void)state;
     static const char grep[] = "exit $code";
@@ -625,7 +625,7 @@ int main(void)
         cmocka_unit_test(test_two_day_fields_get_a_warning_only_in_yaml),
         cmocka_unit_test(test_a_date_guard_gets_a_warning_if_it_fails_the_line),
         cmocka_unit_test(test_a_step_that_was_meant_as_weeks_gets_a_warning),
-        cmocka_unit_test(test_a_line_whose_exit_code_is_not_its_jobs_gets_a_warning),
+        cmocka_unit_test(test_a_line_that_hides_its_exit_code_gets_a_warning),
         cmocka_unit_test(test_variables_apply_to_the_jobs_below),
         cmocka_unit_test(test_percent_signs_and_backslashes),
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),

@@ -196,7 +196,7 @@ static void test_a_shorter_ttl_and_what_is_left_of_the_window(void **state)
     scene_end(&scene);
 }
 
-static void test_what_was_slept_through_is_skipped_or_made_up_for(void **state)
+static void test_firings_missed_in_a_suspend_are_skipped_or_caught_up(void **state)
 {
     (void)state;
     struct scene scene;
@@ -803,7 +803,7 @@ int main(void)
         cmocka_unit_test(test_a_blocked_firing_holds_up_newer_ones_until_its_grant),
         cmocka_unit_test(test_it_starts_on_time_with_the_whole_window),
         cmocka_unit_test(test_a_shorter_ttl_and_what_is_left_of_the_window),
-        cmocka_unit_test(test_what_was_slept_through_is_skipped_or_made_up_for),
+        cmocka_unit_test(test_firings_missed_in_a_suspend_are_skipped_or_caught_up),
         cmocka_unit_test(test_a_start_of_the_agent_within_the_window),
         cmocka_unit_test(test_a_quick_restart_loses_nothing),
         cmocka_unit_test(test_a_clock_that_is_set_forward_loses_nothing),

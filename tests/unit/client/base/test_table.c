@@ -49,7 +49,7 @@ static void a_terminal_gets_columns(void **state)
     expect((struct output){.is_terminal = true, .width = 80}, rows, 0, "");
 }
 
-static void a_narrow_terminal_gets_less(void **state)
+static void columns_are_truncated_on_a_narrow_terminal(void **state)
 {
     (void)state;
     static const char *const wide[] = {"a-long-name-of-a-schedule", "1", "漢字漢字漢字漢字", "x"};
@@ -87,8 +87,10 @@ static void colour_surrounds_the_text_only(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_pipe_gets_tabs_and_no_titles), cmocka_unit_test(a_terminal_gets_columns),
-        cmocka_unit_test(a_narrow_terminal_gets_less),    cmocka_unit_test(columns_that_cannot_fit_are_folded),
+        cmocka_unit_test(a_pipe_gets_tabs_and_no_titles),
+        cmocka_unit_test(a_terminal_gets_columns),
+        cmocka_unit_test(columns_are_truncated_on_a_narrow_terminal),
+        cmocka_unit_test(columns_that_cannot_fit_are_folded),
         cmocka_unit_test(colour_surrounds_the_text_only),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -48,7 +48,7 @@ static void content_is(const char *wanted)
     assert_string_equal(text, wanted);
 }
 
-static void it_never_goes_back(void **state)
+static void the_stored_token_never_decreases(void **state)
 {
     (void)state;
     (void)unlink(path);
@@ -107,7 +107,7 @@ static void owner_mode_and_links_stay(void **state)
     (void)unlink(link);
 }
 
-static void what_is_no_file_is_said_so(void **state)
+static void a_path_that_is_not_a_file_is_reported(void **state)
 {
     (void)state;
     uint64_t highest;
@@ -135,10 +135,10 @@ static void another_process_is_waited_for_but_not_for_ever(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(it_never_goes_back),
+        cmocka_unit_test(the_stored_token_never_decreases),
         cmocka_unit_test(a_damaged_file_decides_nothing),
         cmocka_unit_test(owner_mode_and_links_stay),
-        cmocka_unit_test(what_is_no_file_is_said_so),
+        cmocka_unit_test(a_path_that_is_not_a_file_is_reported),
         cmocka_unit_test(another_process_is_waited_for_but_not_for_ever),
     };
     if (mkdtemp(directory) == NULL) {

@@ -69,7 +69,7 @@ static int parse_silently(struct values *values, const char *line)
     return code;
 }
 
-static void every_way_to_write_it_works(void **state)
+static void every_option_syntax_is_accepted(void **state)
 {
     (void)state;
     static const char *const lines[] = {
@@ -219,9 +219,9 @@ static void typing_errors_are_recognised(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_way_to_write_it_works),   cmocka_unit_test(what_is_wrong_is_a_usage_error),
-        cmocka_unit_test(options_win_over_variables),    cmocka_unit_test(a_command_is_left_alone),
-        cmocka_unit_test(common_options_may_come_first), cmocka_unit_test(typing_errors_are_recognised),
+        cmocka_unit_test(every_option_syntax_is_accepted), cmocka_unit_test(what_is_wrong_is_a_usage_error),
+        cmocka_unit_test(options_win_over_variables),      cmocka_unit_test(a_command_is_left_alone),
+        cmocka_unit_test(common_options_may_come_first),   cmocka_unit_test(typing_errors_are_recognised),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -70,7 +70,7 @@ static void scene_close(struct scene *scene)
     server_close(scene->server);
 }
 
-static void test_only_this_lock_is_a_grant(void **state)
+static void test_only_a_response_with_the_requested_lock_is_a_grant(void **state)
 {
     (void)state;
     static const struct {
@@ -102,7 +102,7 @@ static void test_only_this_lock_is_a_grant(void **state)
     }
 }
 
-static void test_what_is_no_answer_of_the_service(void **state)
+static void test_foreign_responses_are_rejected(void **state)
 {
     (void)state;
     static const struct {
@@ -310,8 +310,8 @@ static void test_lists_are_checked(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_only_this_lock_is_a_grant),
-        cmocka_unit_test(test_what_is_no_answer_of_the_service),
+        cmocka_unit_test(test_only_a_response_with_the_requested_lock_is_a_grant),
+        cmocka_unit_test(test_foreign_responses_are_rejected),
         cmocka_unit_test(test_facts_come_from_fields),
         cmocka_unit_test(test_refusals_are_told_apart),
         cmocka_unit_test(test_bounds_hold),

@@ -443,7 +443,7 @@ static void answer_briefly(struct server *server, int connection, size_t n)
     }
 }
 
-static void test_streams_that_end_at_once_are_not_begun_for_ever(void **state)
+static void test_reconnects_to_a_closing_stream_are_rate_limited(void **state)
 {
     (void)state;
     struct server *server = server_open(answer_briefly, NULL);
@@ -627,7 +627,7 @@ int main(void)
         cmocka_unit_test(test_nothing_is_sent_after_the_last_useful_moment),
         cmocka_unit_test(test_the_secret_is_read_at_each_request),
         cmocka_unit_test(test_no_proxy_stands_before_loopback),
-        cmocka_unit_test(test_streams_that_end_at_once_are_not_begun_for_ever),
+        cmocka_unit_test(test_reconnects_to_a_closing_stream_are_rate_limited),
         cmocka_unit_test(test_a_renewal_in_an_outage_does_not_delay_the_expiry),
         cmocka_unit_test(test_a_child_has_no_connection),
         cmocka_unit_test(test_a_child_sees_its_parents_renewal_and_release),

@@ -11,7 +11,7 @@
 
 #define MS 1000000ull
 
-static void test_the_earlier_of_both_counts(void **state)
+static void test_the_deadline_is_the_earlier_of_ttl_and_remaining_time(void **state)
 {
     (void)state;
     /* No retry, so the TTL and the remaining time give the same deadline. 0.1 % is deducted for drift and 2 ms for
@@ -28,7 +28,7 @@ static void test_the_earlier_of_both_counts(void **state)
     assert_int_equal(deadline_of(&terms), (5000 + 59940 - 2) * MS);
 }
 
-static void test_the_grace_comes_off(void **state)
+static void test_the_grace_period_is_subtracted(void **state)
 {
     (void)state;
     struct deadline_terms terms = {.first_sent_ns = 1000 * MS,
@@ -105,8 +105,8 @@ static void test_more_locks_than_mappings_keep_their_own_deadlines(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_the_earlier_of_both_counts),
-        cmocka_unit_test(test_the_grace_comes_off),
+        cmocka_unit_test(test_the_deadline_is_the_earlier_of_ttl_and_remaining_time),
+        cmocka_unit_test(test_the_grace_period_is_subtracted),
         cmocka_unit_test(test_numbers_from_outside_do_not_overflow),
         cmocka_unit_test(test_a_renewal_in_doubt_only_shortens),
         cmocka_unit_test(test_what_is_left_is_rounded_down),

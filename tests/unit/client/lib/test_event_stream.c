@@ -45,7 +45,7 @@ static const char text[] =
     "id: 7-43-0\n\nnonsense\nretry: 5\ndata: x: y\n\n";
 static const char wanted[] = "granted|7-42-0|{\"a\":1};leader||{};||x: y;";
 
-static void every_cut_gives_the_same(void **state)
+static void events_are_the_same_however_the_input_is_split(void **state)
 {
     (void)state;
     for (size_t cut = 0; cut < sizeof text; cut++) {
@@ -60,7 +60,7 @@ static void every_cut_gives_the_same(void **state)
     }
 }
 
-static void another_connection_begins_anew(void **state)
+static void a_new_connection_resets_the_parser(void **state)
 {
     (void)state;
     struct seen seen;
@@ -72,7 +72,7 @@ static void another_connection_begins_anew(void **state)
     stream_close(stream);
 }
 
-static void it_ends_when_enough_is_taken_or_a_line_has_no_end(void **state)
+static void parsing_stops_on_request_or_at_an_endless_line(void **state)
 {
     (void)state;
     struct seen seen;
@@ -93,9 +93,9 @@ static void it_ends_when_enough_is_taken_or_a_line_has_no_end(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_cut_gives_the_same),
-        cmocka_unit_test(another_connection_begins_anew),
-        cmocka_unit_test(it_ends_when_enough_is_taken_or_a_line_has_no_end),
+        cmocka_unit_test(events_are_the_same_however_the_input_is_split),
+        cmocka_unit_test(a_new_connection_resets_the_parser),
+        cmocka_unit_test(parsing_stops_on_request_or_at_an_endless_line),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

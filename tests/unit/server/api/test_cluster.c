@@ -6,7 +6,7 @@
 static const uint8_t id[16] = {0,    0x11, 0x22, 0x33, 0x44, 0x55, 0x66, 0x77,
                                0x88, 0x99, 0xaa, 0xbb, 0xcc, 0xdd, 0xee, 0xff};
 
-static void the_question_is_one_that_a_node_takes(void **state)
+static void the_join_request_is_accepted_by_the_parser(void **state)
 {
     (void)state;
     const struct api_join join = {.name = "n4", .incarnation = id, .http = "[::1]:7420", .raft = "h:7421"};
@@ -44,7 +44,7 @@ static void the_answer_is_read_back(void **state)
     api_answer_close(&answer);
 }
 
-static void whatever_else_answers_is_no_cluster(void **state)
+static void a_foreign_response_is_not_taken_for_a_cluster(void **state)
 {
     (void)state;
     static const struct {
@@ -88,9 +88,9 @@ static void addresses_and_incarnations_have_a_form(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_question_is_one_that_a_node_takes),
+        cmocka_unit_test(the_join_request_is_accepted_by_the_parser),
         cmocka_unit_test(the_answer_is_read_back),
-        cmocka_unit_test(whatever_else_answers_is_no_cluster),
+        cmocka_unit_test(a_foreign_response_is_not_taken_for_a_cluster),
         cmocka_unit_test(addresses_and_incarnations_have_a_form),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -61,7 +61,7 @@ static void an_end_shows_the_run(void **state)
     assert_event(&event, EVENT("revoked") RUN_MEMBERS ",\"group\":\"db\",\"freed\":true}\n\n");
 }
 
-static void policies_groups_and_freezes_come_and_go(void **state)
+static void changes_of_policies_groups_and_freezes_are_rendered(void **state)
 {
     (void)state;
     struct event event = event_of(EVENT_POLICY);
@@ -207,7 +207,7 @@ static void parse_events(struct parsed *parsed, const char *last_event_id)
     assert_int_equal(parsed->request.route, API_EVENTS);
 }
 
-static void a_reader_says_what_it_wants(void **state)
+static void event_filters_are_parsed(void **state)
 {
     (void)state;
     struct parsed parsed;
@@ -233,7 +233,7 @@ static void a_reader_says_what_it_wants(void **state)
     parsed_close(&parsed);
 }
 
-static void what_it_asks_for_is_checked(void **state)
+static void invalid_event_filters_are_rejected(void **state)
 {
     (void)state;
     static const char *const wrong[][2] = {
@@ -339,12 +339,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_grant_is_shown_without_metadata),
         cmocka_unit_test(an_end_shows_the_run),
-        cmocka_unit_test(policies_groups_and_freezes_come_and_go),
+        cmocka_unit_test(changes_of_policies_groups_and_freezes_are_rendered),
         cmocka_unit_test(what_is_not_in_the_log_has_no_id),
         cmocka_unit_test(any_text_stays_on_its_line),
         cmocka_unit_test(the_largest_id_can_be_asked_for),
-        cmocka_unit_test(a_reader_says_what_it_wants),
-        cmocka_unit_test(what_it_asks_for_is_checked),
+        cmocka_unit_test(event_filters_are_parsed),
+        cmocka_unit_test(invalid_event_filters_are_rejected),
         cmocka_unit_test(an_id_is_three_numbers),
         cmocka_unit_test(other_routes_have_no_last_id),
     };

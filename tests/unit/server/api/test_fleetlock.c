@@ -55,7 +55,7 @@ static void a_machine_holds_a_lock_of_its_group(void **state)
     parsed_close(&parsed);
 }
 
-static void ids_become_holders_and_stay_apart(void **state)
+static void distinct_machine_ids_map_to_distinct_holders(void **state)
 {
     (void)state;
     static const char *const ids[][2] = {
@@ -91,7 +91,7 @@ static void names_have_bounds(void **state)
     }
 }
 
-static void what_is_wrong_is_said_in_the_protocols_words(void **state)
+static void errors_use_the_fleetlock_format(void **state)
 {
     (void)state;
     static const char good[] = "{\"client_params\":{\"group\":\"g\",\"id\":\"m\"}}";
@@ -124,7 +124,7 @@ static void what_is_wrong_is_said_in_the_protocols_words(void **state)
     }
 }
 
-static void it_is_off_unless_asked_for(void **state)
+static void fleetlock_is_disabled_by_default(void **state)
 {
     (void)state;
     struct parsed parsed;
@@ -152,10 +152,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_machine_holds_a_lock_of_its_group),
-        cmocka_unit_test(ids_become_holders_and_stay_apart),
+        cmocka_unit_test(distinct_machine_ids_map_to_distinct_holders),
         cmocka_unit_test(names_have_bounds),
-        cmocka_unit_test(what_is_wrong_is_said_in_the_protocols_words),
-        cmocka_unit_test(it_is_off_unless_asked_for),
+        cmocka_unit_test(errors_use_the_fleetlock_format),
+        cmocka_unit_test(fleetlock_is_disabled_by_default),
         cmocka_unit_test(a_refusal_names_the_machine_that_reboots),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -126,7 +126,7 @@ static void null_gives_the_default(void **state)
     parsed_close(&parsed);
 }
 
-static void an_unknown_name_gets_the_nearest(void **state)
+static void an_unknown_name_gets_a_suggestion(void **state)
 {
     (void)state;
     static const struct {
@@ -225,7 +225,7 @@ int main(void)
         cmocka_unit_test(whole_numbers_are_integers),
         cmocka_unit_test(what_only_rounds_to_a_whole_number_is_refused),
         cmocka_unit_test(null_gives_the_default),
-        cmocka_unit_test(an_unknown_name_gets_the_nearest),
+        cmocka_unit_test(an_unknown_name_gets_a_suggestion),
         cmocka_unit_test(an_acquire_without_a_body_is_shown_a_form),
         cmocka_unit_test(only_an_instant_may_have_spaces),
         cmocka_unit_test(periods_expand_to_their_start),

@@ -78,7 +78,7 @@ static void a_group_is_named_like_a_schedule(void **state)
     assert_names("/groups/", "name", right, sizeof right / sizeof right[0], wrong, sizeof wrong / sizeof wrong[0]);
 }
 
-static void a_scope_is_all_or_an_id_or_its_beginning(void **state)
+static void a_scope_is_a_star_an_id_or_a_prefix(void **state)
 {
     (void)state;
     static const char *const right[] = {"*", "%2A", "%2a", "a", "a*", "a%2a", "db-*", "A.b_c:d@e~f-*", "9*"};
@@ -115,7 +115,7 @@ static void a_policy_may_name_a_group_and_say_how_often(void **state)
 }
 
 /* Exactly the optional fields accept null. */
-static void null_is_for_what_may_be_none(void **state)
+static void only_optional_fields_accept_null(void **state)
 {
     (void)state;
     size_t n;
@@ -250,7 +250,7 @@ static void a_policy_of_an_unknown_group_says_what_to_do(void **state)
                    "first with PUT /groups/db, or omit group.\",\"group\":\"db\"}");
 }
 
-static void a_group_in_use_says_by_what(void **state)
+static void the_refusal_for_a_group_in_use_counts_its_policies_and_locks(void **state)
 {
     (void)state;
     static const struct {
@@ -286,15 +286,15 @@ int main(void)
         cmocka_unit_test(a_group_has_a_name_and_slots),
         cmocka_unit_test(a_freeze_says_who_why_and_how_long),
         cmocka_unit_test(a_group_is_named_like_a_schedule),
-        cmocka_unit_test(a_scope_is_all_or_an_id_or_its_beginning),
+        cmocka_unit_test(a_scope_is_a_star_an_id_or_a_prefix),
         cmocka_unit_test(a_policy_may_name_a_group_and_say_how_often),
-        cmocka_unit_test(null_is_for_what_may_be_none),
+        cmocka_unit_test(only_optional_fields_accept_null),
         cmocka_unit_test(what_is_missing_is_not_found),
         cmocka_unit_test(what_is_missing_is_named_in_full),
         cmocka_unit_test(a_full_group_names_itself_and_its_holders),
         cmocka_unit_test(a_freeze_says_whose_it_is_and_how_long),
         cmocka_unit_test(a_policy_of_an_unknown_group_says_what_to_do),
-        cmocka_unit_test(a_group_in_use_says_by_what),
+        cmocka_unit_test(the_refusal_for_a_group_in_use_counts_its_policies_and_locks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -225,7 +225,7 @@ static void a_holder_is_one_to_256_visible_bytes(void **state)
     assert_values_refused(LOCKS, "", "holder", wrong, sizeof wrong / sizeof wrong[0]);
 }
 
-static void a_page_begins_behind_an_id_or_a_token(void **state)
+static void a_page_starts_after_an_id_or_a_token(void **state)
 {
     (void)state;
     char query[400];
@@ -251,7 +251,7 @@ static void a_page_begins_behind_an_id_or_a_token(void **state)
     assert_refused(SCHEDULES, "after=", NULL, 400, "invalid_field", "after");
 }
 
-static void groups_and_freezes_go_on_behind_a_name(void **state)
+static void groups_and_freezes_are_paged_by_name(void **state)
 {
     (void)state;
     struct parsed parsed;
@@ -350,8 +350,8 @@ int main(void)
         cmocka_unit_test(a_list_takes_all_of_its_parameters),
         cmocka_unit_test(a_prefix_has_the_alphabet_of_schedule_ids),
         cmocka_unit_test(a_holder_is_one_to_256_visible_bytes),
-        cmocka_unit_test(a_page_begins_behind_an_id_or_a_token),
-        cmocka_unit_test(groups_and_freezes_go_on_behind_a_name),
+        cmocka_unit_test(a_page_starts_after_an_id_or_a_token),
+        cmocka_unit_test(groups_and_freezes_are_paged_by_name),
         cmocka_unit_test(each_route_takes_its_parameters_only),
         cmocka_unit_test(the_health_routes_ignore_the_query),
         cmocka_unit_test(what_is_given_twice_is_named_even_when_it_differs),

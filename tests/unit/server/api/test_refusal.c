@@ -68,7 +68,7 @@ static void a_lost_lock_names_the_run_and_who_has_it(void **state)
 }
 
 /* The usual advice for lock_lost is to stop the job, but the sender of a revocation runs no job. */
-static void a_revocation_of_nothing_says_what_to_look_at(void **state)
+static void revoking_a_lost_lock_gets_its_own_advice(void **state)
 {
     (void)state;
     const struct api_request request = {.route = API_REVOKE, .command = {.kind = COMMAND_REVOKE}};
@@ -135,7 +135,7 @@ static void cooling_down_says_how_long(void **state)
                    "has not elapsed. Try again after remaining_ms.\",\"remaining_ms\":1500}");
 }
 
-static void a_field_that_only_the_state_can_miss_says_what_to_send(void **state)
+static void a_missing_field_found_by_the_table_gets_advice(void **state)
 {
     (void)state;
     static const char *const cases[][2] = {
@@ -374,11 +374,11 @@ int main(void)
         cmocka_unit_test(a_held_lock_names_its_holders_without_metadata),
         cmocka_unit_test(refusals_with_a_run_show_it_or_null),
         cmocka_unit_test(a_lost_lock_names_the_run_and_who_has_it),
-        cmocka_unit_test(a_revocation_of_nothing_says_what_to_look_at),
+        cmocka_unit_test(revoking_a_lost_lock_gets_its_own_advice),
         cmocka_unit_test(ttl_refusals_say_the_bound),
         cmocka_unit_test(a_ttl_that_cannot_be_met_says_what_to_change),
         cmocka_unit_test(cooling_down_says_how_long),
-        cmocka_unit_test(a_field_that_only_the_state_can_miss_says_what_to_send),
+        cmocka_unit_test(a_missing_field_found_by_the_table_gets_advice),
         cmocka_unit_test(the_other_refusals),
         cmocka_unit_test(retry_after_is_rounded_up),
         cmocka_unit_test(every_outcome_code_can_be_rendered),

@@ -100,7 +100,7 @@ static void put_and_delete_are_200_with_the_schedule(void **state)
     assert_outcome(&delete, &outcome, 200, FULL_POLICY);
 }
 
-static void a_schedule_shows_its_last_run_and_how_it_goes(void **state)
+static void a_schedule_shows_its_last_run_and_statistics(void **state)
 {
     (void)state;
     struct policy_view policy = full_policy();
@@ -142,7 +142,7 @@ static void assert_in_schedule(const struct policy_view *policy, const struct sc
 
 /* A schedule is overdue from overdue_ms on, and risky if its p99 duration exceeds the estimate. Without an estimate it
  * is never risky. */
-static void overdue_and_risky_have_their_edges(void **state)
+static void overdue_and_risky_change_at_their_thresholds(void **state)
 {
     (void)state;
     struct policy_view policy = full_policy();
@@ -382,8 +382,8 @@ int main(void)
         cmocka_unit_test(a_lock_that_is_being_revoked_says_so),
         cmocka_unit_test(metadata_is_shown_as_it_is_kept),
         cmocka_unit_test(put_and_delete_are_200_with_the_schedule),
-        cmocka_unit_test(a_schedule_shows_its_last_run_and_how_it_goes),
-        cmocka_unit_test(overdue_and_risky_have_their_edges),
+        cmocka_unit_test(a_schedule_shows_its_last_run_and_statistics),
+        cmocka_unit_test(overdue_and_risky_change_at_their_thresholds),
         cmocka_unit_test(groups_and_freezes_are_shown_and_listed),
         cmocka_unit_test(put_and_delete_show_the_group_or_the_freeze),
         cmocka_unit_test(a_batch_is_200_with_a_result_for_each),

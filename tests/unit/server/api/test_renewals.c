@@ -262,7 +262,7 @@ static void assert_filled_refused(const char *begin, const char *unit, const cha
 }
 
 /* Values are counted before parsing. Otherwise each byte of a 512 KiB body could cost the parser a hundred bytes. */
-static void what_no_request_needs_is_refused_before_it_is_parsed(void **state)
+static void too_many_json_values_are_refused_before_parsing(void **state)
 {
     (void)state;
     static const char *const units[] = {
@@ -293,7 +293,7 @@ static void assert_values(size_t n, const char *code, const char *field)
     free(body);
 }
 
-static void so_many_values_are_parsed_and_not_one_more(void **state)
+static void the_limit_on_json_values_is_exact(void **state)
 {
     (void)state;
     assert_values(LIMIT_JSON_VALUES, "unknown_field", "x");
@@ -301,7 +301,7 @@ static void so_many_values_are_parsed_and_not_one_more(void **state)
 }
 
 /* Brackets and commas inside strings don't count towards the limit on JSON values. */
-static void texts_are_not_counted(void **state)
+static void punctuation_in_strings_is_not_counted_as_values(void **state)
 {
     (void)state;
     char *body = malloc(LIMIT_BODY_BYTES);
@@ -423,9 +423,9 @@ int main(void)
         cmocka_unit_test(a_thousand_are_taken_and_not_one_more),
         cmocka_unit_test(a_request_with_less_memory_is_refused),
         cmocka_unit_test(the_body_may_be_longer_than_others),
-        cmocka_unit_test(what_no_request_needs_is_refused_before_it_is_parsed),
-        cmocka_unit_test(so_many_values_are_parsed_and_not_one_more),
-        cmocka_unit_test(texts_are_not_counted),
+        cmocka_unit_test(too_many_json_values_are_refused_before_parsing),
+        cmocka_unit_test(the_limit_on_json_values_is_exact),
+        cmocka_unit_test(punctuation_in_strings_is_not_counted_as_values),
         cmocka_unit_test(random_damage_never_crashes),
         cmocka_unit_test(the_fast_path_agrees_with_jansson),
     };

@@ -87,7 +87,7 @@ static void unknown_paths_are_not_found(void **state)
 }
 
 /* A path maps to its row in the route table whatever the method. */
-static void a_path_is_known_by_its_row(void **state)
+static void a_path_maps_to_its_route_for_any_method(void **state)
 {
     (void)state;
     size_t n;
@@ -186,7 +186,7 @@ static void allow_names_exactly_the_methods_that_work(void **state)
 }
 
 /* RFC 9110: HEAD is handled like GET. The HTTP layer omits the body. */
-static void head_asks_for_what_get_does(void **state)
+static void head_is_routed_like_get(void **state)
 {
     (void)state;
     static const struct api_pair stale = {{(const uint8_t *)"consistency", 11}, {(const uint8_t *)"stale", 5}};
@@ -366,9 +366,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_route_is_found),
         cmocka_unit_test(unknown_paths_are_not_found),
-        cmocka_unit_test(a_path_is_known_by_its_row),
+        cmocka_unit_test(a_path_maps_to_its_route_for_any_method),
         cmocka_unit_test(allow_names_exactly_the_methods_that_work),
-        cmocka_unit_test(head_asks_for_what_get_does),
+        cmocka_unit_test(head_is_routed_like_get),
         cmocka_unit_test(a_schedule_id_is_percent_decoded_strictly),
         cmocka_unit_test(a_schedule_id_has_its_alphabet_and_length),
         cmocka_unit_test(requests_without_a_body_refuse_one),

@@ -84,7 +84,7 @@ static void every_byte_is_written_as_jansson_does(void **state)
 }
 
 /* The escaper scans several bytes at a time, so each byte value is tried at every offset. */
-static void every_byte_is_seen_wherever_it_stands(void **state)
+static void every_byte_is_escaped_at_every_offset(void **state)
 {
     (void)state;
     struct buffer line;
@@ -131,7 +131,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_no_utf_8_is_shown_as_such),
         cmocka_unit_test(every_byte_is_written_as_jansson_does),
-        cmocka_unit_test(every_byte_is_seen_wherever_it_stands),
+        cmocka_unit_test(every_byte_is_escaped_at_every_offset),
         cmocka_unit_test(random_texts_are_written_as_jansson_does),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

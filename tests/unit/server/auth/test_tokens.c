@@ -164,7 +164,7 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
     }
 }
 
-static void so_many_tokens_and_prefixes(void **state)
+static void tokens_and_prefixes_are_limited(void **state)
 {
     (void)state;
     struct buffer text;
@@ -257,7 +257,7 @@ static uint64_t fail_from(struct rate_limit *rate_limit, uint32_t address, uint6
     return rate_limit_count_failure(rate_limit, bytes, now_ms);
 }
 
-static void an_address_may_fail_so_often_in_a_minute(void **state)
+static void failures_are_limited_per_address_and_minute(void **state)
 {
     (void)state;
     struct rate_limit *rate_limit = calloc(1, sizeof *rate_limit);
@@ -271,7 +271,7 @@ static void an_address_may_fail_so_often_in_a_minute(void **state)
     free(rate_limit);
 }
 
-static void so_many_addresses_are_remembered(void **state)
+static void the_number_of_tracked_addresses_is_limited(void **state)
 {
     (void)state;
     struct rate_limit *rate_limit = calloc(1, sizeof *rate_limit);
@@ -310,11 +310,11 @@ int main(void)
         cmocka_unit_test(quotas_follow_the_digest),
         cmocka_unit_test(quotas_of_agents_and_schedules_imply_those_of_hosts_and_lists),
         cmocka_unit_test(a_wrong_line_is_named_and_not_repeated),
-        cmocka_unit_test(so_many_tokens_and_prefixes),
+        cmocka_unit_test(tokens_and_prefixes_are_limited),
         cmocka_unit_test(a_file_is_read_up_to_its_bound),
         cmocka_unit_test(a_token_with_the_same_line_stays),
-        cmocka_unit_test(an_address_may_fail_so_often_in_a_minute),
-        cmocka_unit_test(so_many_addresses_are_remembered),
+        cmocka_unit_test(failures_are_limited_per_address_and_minute),
+        cmocka_unit_test(the_number_of_tracked_addresses_is_limited),
         cmocka_unit_test(a_network_of_ipv6_is_one_address),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -27,7 +27,7 @@ static void an_arena_gives_no_more_than_its_bound(void **state)
     arena_close(&arena);
 }
 
-static void what_was_given_stays_where_it_is(void **state)
+static void allocations_never_move(void **state)
 {
     (void)state;
     struct arena arena;
@@ -70,7 +70,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_arena_gives_no_more_than_its_bound),
-        cmocka_unit_test(what_was_given_stays_where_it_is),
+        cmocka_unit_test(allocations_never_move),
         cmocka_unit_test(a_cleared_arena_is_small),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -26,7 +26,7 @@ static void each_day_of_ten_thousand_years_is_what_gmtime_says(void **state)
     }
 }
 
-static void what_lies_beyond_is_the_first_or_the_last_instant(void **state)
+static void times_out_of_range_are_clamped(void **state)
 {
     (void)state;
     char text[25];
@@ -40,7 +40,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_day_of_ten_thousand_years_is_what_gmtime_says),
-        cmocka_unit_test(what_lies_beyond_is_the_first_or_the_last_instant),
+        cmocka_unit_test(times_out_of_range_are_clamped),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

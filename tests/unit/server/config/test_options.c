@@ -103,7 +103,7 @@ static void every_flag_is_understood_in_both_forms(void **state)
     options_close(&options);
 }
 
-static void the_environment_counts_where_no_flag_stands(void **state)
+static void flags_override_the_environment(void **state)
 {
     (void)state;
     static const char *const rows[] = {"BATON_NODE",
@@ -377,7 +377,7 @@ static void addresses_come_from_spec_unless_a_flag_says_otherwise(void **state)
     resolve("--node n3 --cluster n1=h,n2=i --insecure", NULL);
 }
 
-static void who_joins_others_can_be_found_by_them(void **state)
+static void a_joining_node_needs_a_reachable_address(void **state)
 {
     (void)state;
     static const struct {
@@ -519,7 +519,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(without_a_flag_it_is_a_single_node_on_loopback),
         cmocka_unit_test(every_flag_is_understood_in_both_forms),
-        cmocka_unit_test(the_environment_counts_where_no_flag_stands),
+        cmocka_unit_test(flags_override_the_environment),
         cmocka_unit_test(variables_are_trimmed),
         cmocka_unit_test(variables_may_be_quoted_and_in_any_case),
         cmocka_unit_test(a_directory_that_ends_in_a_space_is_kept),
@@ -527,7 +527,7 @@ int main(void)
         cmocka_unit_test(what_is_not_understood_is_refused_by_name),
         cmocka_unit_test(help_and_version_go_before_the_rest),
         cmocka_unit_test(addresses_come_from_spec_unless_a_flag_says_otherwise),
-        cmocka_unit_test(who_joins_others_can_be_found_by_them),
+        cmocka_unit_test(a_joining_node_needs_a_reachable_address),
         cmocka_unit_test(beyond_loopback_protection_is_demanded),
         cmocka_unit_test(a_key_file_must_be_long_enough_and_private),
         cmocka_unit_test(another_key_goes_with_the_first),

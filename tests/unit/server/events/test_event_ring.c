@@ -99,7 +99,7 @@ static void every_kind_comes_back_as_it_was(void **state)
     event_ring_close(ring);
 }
 
-static void an_id_is_found_by_what_follows_it(void **state)
+static void looking_up_an_id_gives_the_next_position(void **state)
 {
     (void)state;
     uint64_t place;
@@ -276,7 +276,7 @@ int main(void)
         cmocka_unit_test(events_about_firings_are_copied),
         cmocka_unit_test(events_about_hosts_are_copied),
         cmocka_unit_test(every_kind_comes_back_as_it_was),
-        cmocka_unit_test(an_id_is_found_by_what_follows_it),
+        cmocka_unit_test(looking_up_an_id_gives_the_next_position),
         cmocka_unit_test(past_the_bound_of_events_the_oldest_is_dropped),
         cmocka_unit_test(past_the_bound_of_bytes_the_oldest_are_dropped_earlier),
         cmocka_unit_test(what_a_snapshot_skips_is_gone),

@@ -138,7 +138,7 @@ static void compare(const char *format, bool goes_on)
     WAIT_FOR(&harness, http_connections(harness.server) == 0);
 }
 
-static void the_answer_is_the_one_that_others_get(void **state)
+static void a_detached_request_gets_the_same_response(void **state)
 {
     (void)state;
     compare("GET %s HTTP/1.1\r\nHost: h\r\n\r\n", true);
@@ -152,7 +152,7 @@ static void the_answer_is_the_one_that_others_get(void **state)
     compare("GET %s HTTP/1.0\r\nHost: h\r\nConnection: keep-alive\r\n\r\n", true);
 }
 
-static void what_the_owner_may_ask_stays(void **state)
+static void a_detached_request_stays_readable_by_its_handler(void **state)
 {
     (void)state;
     open_waiting(&clients[0], "PATCH /wait/x?a=b HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nbody");
@@ -186,7 +186,7 @@ static void a_connection_waits_again_and_again(void **state)
     WAIT_FOR(&harness, http_connections(harness.server) == 0);
 }
 
-static void who_is_answered_soon_does_not_leave(void **state)
+static void a_request_with_a_quick_response_is_not_detached(void **state)
 {
     (void)state;
     client_open(&clients[0], &harness);
@@ -201,7 +201,7 @@ static void who_is_answered_soon_does_not_leave(void **state)
 
 /* ---- further input during the wait ---- */
 
-static void what_is_sent_meanwhile_is_answered_behind(void **state)
+static void requests_sent_during_a_wait_are_served_afterwards(void **state)
 {
     (void)state;
     open_waiting(&clients[0], WAIT);
@@ -216,7 +216,7 @@ static void what_is_sent_meanwhile_is_answered_behind(void **state)
 }
 
 /* A request is not detached if libmicrohttpd may have buffered bytes that follow it. */
-static void what_cannot_leave_is_answered_as_well(void **state)
+static void a_request_that_cannot_be_detached_gets_its_response(void **state)
 {
     (void)state;
     static const char *const requests[] = {
@@ -270,7 +270,7 @@ static void an_answer_larger_than_the_socket_arrives_whole(void **state)
     client_close(&clients[0]);
 }
 
-static void who_does_not_take_its_answer_is_cut(void **state)
+static void a_client_that_does_not_read_its_response_is_disconnected(void **state)
 {
     (void)state;
     restart(&(struct http_options){.request_timeout_ms = 200});
@@ -287,7 +287,7 @@ static void who_does_not_take_its_answer_is_cut(void **state)
     client_close(&clients[0]);
 }
 
-static void who_goes_in_the_middle_of_its_answer_is_forgotten(void **state)
+static void a_disconnect_during_the_response_frees_the_connection(void **state)
 {
     (void)state;
     for (size_t i = 0; i < 2; i++) {
@@ -316,7 +316,7 @@ static void take_and_watch(struct harness *of, struct exchange *exchange)
     exchange_watch(exchange, on_gone, &told);
 }
 
-static void who_hangs_up_is_told_of_once_and_costs_nothing(void **state)
+static void a_hang_up_is_reported_once_and_the_loop_sleeps(void **state)
 {
     (void)state;
     told = 0;
@@ -342,7 +342,7 @@ static void who_hangs_up_is_told_of_once_and_costs_nothing(void **state)
 
 /* ---- bounds ---- */
 
-static void who_is_away_counts_as_connected(void **state)
+static void detached_connections_count_towards_the_limit(void **state)
 {
     (void)state;
     restart(&(struct http_options){.connections = 3});
@@ -367,7 +367,7 @@ static void who_is_away_counts_as_connected(void **state)
     }
 }
 
-static void without_descriptors_it_stays(void **state)
+static void without_descriptors_a_connection_is_not_detached(void **state)
 {
     (void)state;
     client_open(&clients[0], &harness);
@@ -412,7 +412,7 @@ static size_t count_answered(void)
     return n;
 }
 
-static void crowds_leave_and_come_back_in_portions(void **state)
+static void many_connections_are_detached_and_reattached_in_batches(void **state)
 {
     (void)state;
     for (size_t i = 0; i < CROWD; i++) {
@@ -488,19 +488,19 @@ int main(void)
 {
     harness_allow_descriptors(2 * CROWD + 200);
     const struct CMUnitTest tests[] = {
-        TEST(the_answer_is_the_one_that_others_get),
-        TEST(what_the_owner_may_ask_stays),
+        TEST(a_detached_request_gets_the_same_response),
+        TEST(a_detached_request_stays_readable_by_its_handler),
         TEST(a_connection_waits_again_and_again),
-        TEST(who_is_answered_soon_does_not_leave),
-        TEST(what_is_sent_meanwhile_is_answered_behind),
-        TEST(what_cannot_leave_is_answered_as_well),
+        TEST(a_request_with_a_quick_response_is_not_detached),
+        TEST(requests_sent_during_a_wait_are_served_afterwards),
+        TEST(a_request_that_cannot_be_detached_gets_its_response),
         TEST(an_answer_larger_than_the_socket_arrives_whole),
-        TEST(who_does_not_take_its_answer_is_cut),
-        TEST(who_goes_in_the_middle_of_its_answer_is_forgotten),
-        TEST(who_hangs_up_is_told_of_once_and_costs_nothing),
-        TEST(who_is_away_counts_as_connected),
-        TEST(without_descriptors_it_stays),
-        TEST(crowds_leave_and_come_back_in_portions),
+        TEST(a_client_that_does_not_read_its_response_is_disconnected),
+        TEST(a_disconnect_during_the_response_frees_the_connection),
+        TEST(a_hang_up_is_reported_once_and_the_loop_sleeps),
+        TEST(detached_connections_count_towards_the_limit),
+        TEST(without_descriptors_a_connection_is_not_detached),
+        TEST(many_connections_are_detached_and_reattached_in_batches),
         TEST(a_server_that_quiesces_ends_the_connection_behind_the_answer),
         TEST(a_server_that_closes_sends_what_is_taken_at_once),
     };

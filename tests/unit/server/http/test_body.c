@@ -116,7 +116,7 @@ static void an_absurd_length_is_refused_at_once(void **state)
     assert_int_equal(harness.requests, 0);
 }
 
-static void who_waits_for_100_continue_is_told_413(void **state)
+static void a_client_that_expects_100_continue_gets_413(void **state)
 {
     (void)state;
     client_send(&client, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 100000\r\nExpect: 100-continue\r\n\r\n");
@@ -124,7 +124,7 @@ static void who_waits_for_100_continue_is_told_413(void **state)
 }
 
 /* A client that sends its whole oversized body before reading gets the error response, not a TCP reset. */
-static void a_client_that_sends_on_reads_its_answer(void **state)
+static void a_client_that_keeps_uploading_gets_its_413(void **state)
 {
     (void)state;
     send_head(UPLOAD_BYTES);
@@ -198,7 +198,7 @@ static void assert_refused(const char *head)
     assert_int_equal(harness.requests, 0);
 }
 
-static void lengths_that_are_wrong_or_say_two_things_are_refused(void **state)
+static void invalid_or_conflicting_lengths_are_refused(void **state)
 {
     (void)state;
 #define HEAD "POST / HTTP/1.1\r\nHost: h\r\n"
@@ -234,13 +234,13 @@ int main(void)
         TEST(a_chunked_body_at_its_bound_is_taken),
         TEST(a_length_one_past_the_bound_is_refused_at_once),
         TEST(an_absurd_length_is_refused_at_once),
-        TEST(who_waits_for_100_continue_is_told_413),
-        TEST(a_client_that_sends_on_reads_its_answer),
+        TEST(a_client_that_expects_100_continue_gets_413),
+        TEST(a_client_that_keeps_uploading_gets_its_413),
         TEST(a_chunked_body_past_the_bound_is_refused_at_its_end),
         TEST(the_longest_chunked_body_that_is_discarded_gets_its_answer),
         TEST(an_endless_body_is_cut),
         TEST(many_refused_uploads_at_once),
-        TEST(lengths_that_are_wrong_or_say_two_things_are_refused),
+        TEST(invalid_or_conflicting_lengths_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -140,7 +140,7 @@ static void a_request_may_come_byte_by_byte(void **state)
     harness_close(&harness);
 }
 
-static void who_expects_100_continue_gets_it(void **state)
+static void a_client_that_expects_100_continue_gets_it(void **state)
 {
     (void)state;
     struct harness harness;
@@ -266,7 +266,7 @@ static void many_parked_at_once_are_all_answered(void **state)
     }
 }
 
-static void who_hangs_up_while_parked_is_seen_to_be_gone(void **state)
+static void a_hang_up_of_a_parked_request_is_detected(void **state)
 {
     (void)state;
     struct harness harness;
@@ -309,13 +309,13 @@ int main(void)
         cmocka_unit_test(headers_are_counted_by_what_they_begin_with),
         cmocka_unit_test(bodies_come_whole_with_a_length_or_in_chunks),
         cmocka_unit_test(a_request_may_come_byte_by_byte),
-        cmocka_unit_test(who_expects_100_continue_gets_it),
+        cmocka_unit_test(a_client_that_expects_100_continue_gets_it),
         cmocka_unit_test(a_connection_carries_one_request_after_another),
         cmocka_unit_test(pipelined_requests_are_answered_in_order_though_some_are_parked),
         cmocka_unit_test(an_answer_to_head_has_no_body),
         cmocka_unit_test(a_large_answer_arrives_whole_though_its_reader_is_slow),
         cmocka_unit_test(many_parked_at_once_are_all_answered),
-        cmocka_unit_test(who_hangs_up_while_parked_is_seen_to_be_gone),
+        cmocka_unit_test(a_hang_up_of_a_parked_request_is_detected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -74,7 +74,7 @@ static bool ask(const struct shape *shape, size_t n, bool is_followed)
     return is_asked;
 }
 
-static void what_is_begun_can_be_answered(void **state)
+static void every_accepted_request_has_room_for_its_response(void **state)
 {
     (void)state;
 #define START(method) method " /headers HTTP/1.1\r\nHost: h\r\n"
@@ -106,7 +106,7 @@ static void what_is_begun_can_be_answered(void **state)
 }
 
 /* The API promises room for 100 headers and parameters with 16 KiB of text. */
-static void what_is_promised_fits(void **state)
+static void the_documented_header_size_is_accepted(void **state)
 {
     (void)state;
     const struct shape headers = {"GET /headers HTTP/1.1\r\nHost: h\r\nX: ", 15900, "\r\na:", "\r\n\r\n", 0};
@@ -146,8 +146,8 @@ static void what_leaves_no_room_for_the_answer_is_431(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(what_is_begun_can_be_answered),
-        TEST(what_is_promised_fits),
+        TEST(every_accepted_request_has_room_for_its_response),
+        TEST(the_documented_header_size_is_accepted),
         TEST(what_leaves_no_room_for_the_answer_is_431),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

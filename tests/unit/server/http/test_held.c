@@ -77,7 +77,7 @@ static void the_loop_sleeps_while_a_request_is_held(void **state)
     finish(1);
 }
 
-static void what_takes_many_runs_goes_on_beside_it(void **state)
+static void other_requests_progress_while_one_is_held(void **state)
 {
     (void)state;
     static char request[LIMIT_BODY_BYTES + 32000];
@@ -135,7 +135,7 @@ static void an_exchange_outlives_a_connection_that_is_reset(void **state)
     finish(0);
 }
 
-static void who_is_held_for_long_is_suspended(void **state)
+static void a_request_held_too_long_is_suspended(void **state)
 {
     (void)state;
     start(5000);
@@ -147,7 +147,7 @@ static void who_is_held_for_long_is_suspended(void **state)
     finish(1);
 }
 
-static void who_is_one_too_many_is_suspended(void **state)
+static void a_request_beyond_the_hold_limit_is_suspended(void **state)
 {
     (void)state;
     harness_allow_descriptors(3 * LIMIT_HTTP_HELD);
@@ -161,7 +161,7 @@ static void who_is_one_too_many_is_suspended(void **state)
     finish(LIMIT_HTTP_HELD + 1);
 }
 
-static void who_ends_its_half_with_the_request_gets_the_answer_and_the_end(void **state)
+static void a_client_that_half_closes_gets_its_response_and_eof(void **state)
 {
     (void)state;
     start(100000); /* longer than a test waits */
@@ -178,12 +178,12 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_loop_sleeps_while_a_request_is_held),
-        cmocka_unit_test(what_takes_many_runs_goes_on_beside_it),
+        cmocka_unit_test(other_requests_progress_while_one_is_held),
         cmocka_unit_test(a_request_that_came_meanwhile_is_read_behind_the_answer),
         cmocka_unit_test(an_exchange_outlives_a_connection_that_is_reset),
-        cmocka_unit_test(who_is_held_for_long_is_suspended),
-        cmocka_unit_test(who_is_one_too_many_is_suspended),
-        cmocka_unit_test(who_ends_its_half_with_the_request_gets_the_answer_and_the_end),
+        cmocka_unit_test(a_request_held_too_long_is_suspended),
+        cmocka_unit_test(a_request_beyond_the_hold_limit_is_suspended),
+        cmocka_unit_test(a_client_that_half_closes_gets_its_response_and_eof),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

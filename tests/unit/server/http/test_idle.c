@@ -96,7 +96,7 @@ static void a_crowd_that_asks_again_is_served_in_portions(void **state)
     }
 }
 
-static void what_came_behind_a_request_is_not_lost(void **state)
+static void pipelined_bytes_are_not_lost(void **state)
 {
     (void)state;
     ask(&last, GET "GE");
@@ -107,7 +107,7 @@ static void what_came_behind_a_request_is_not_lost(void **state)
     assert_int_equal(count_with_library(), kept(LIMIT_HTTP_KEPT));
 }
 
-static void who_begins_a_request_has_to_finish_it(void **state)
+static void an_incomplete_request_times_out(void **state)
 {
     (void)state;
     client_send(&last, "GE");
@@ -115,7 +115,7 @@ static void who_begins_a_request_has_to_finish_it(void **state)
     assert_false(client_ended(&clients[CROWD - 1]));
 }
 
-static void who_hangs_up_is_forgotten(void **state)
+static void a_hang_up_frees_an_idle_connection(void **state)
 {
     (void)state;
     client_send(&last, GET);
@@ -126,7 +126,7 @@ static void who_hangs_up_is_forgotten(void **state)
     WAIT_FOR(&harness, http_connections(harness.server) == 0 && client_answers(&last) == 2);
 }
 
-static void who_stays_idle_is_closed(void **state)
+static void an_idle_connection_times_out(void **state)
 {
     (void)state;
     if (harness_is_compat(&harness)) { /* the library's own time-out closes them */
@@ -147,7 +147,7 @@ static void who_stays_idle_is_closed(void **state)
     WAIT_FOR(&harness, client_ended(&last) && http_connections(harness.server) == LIMIT_HTTP_KEPT);
 }
 
-static void without_descriptors_it_stays(void **state)
+static void without_descriptors_a_connection_is_not_detached(void **state)
 {
     (void)state;
     struct rlimit limit;
@@ -167,7 +167,7 @@ static void take_waiting(struct harness *of, struct exchange *exchange)
     of->take = NULL;
 }
 
-static void who_has_waited_leaves_again(void **state)
+static void a_connection_is_detached_again_after_a_wait(void **state)
 {
     (void)state;
     harness.take = take_waiting;
@@ -229,12 +229,12 @@ int main(void)
     harness_allow_descriptors(2 * CROWD + 200);
     const struct CMUnitTest tests[] = {
         TEST(a_crowd_that_asks_again_is_served_in_portions),
-        TEST(what_came_behind_a_request_is_not_lost),
-        TEST(who_begins_a_request_has_to_finish_it),
-        TEST(who_hangs_up_is_forgotten),
-        TEST(who_stays_idle_is_closed),
-        TEST(without_descriptors_it_stays),
-        TEST(who_has_waited_leaves_again),
+        TEST(pipelined_bytes_are_not_lost),
+        TEST(an_incomplete_request_times_out),
+        TEST(a_hang_up_frees_an_idle_connection),
+        TEST(an_idle_connection_times_out),
+        TEST(without_descriptors_a_connection_is_not_detached),
+        TEST(a_connection_is_detached_again_after_a_wait),
         TEST(a_connection_that_a_stream_has_ended_takes_no_request),
         TEST(a_server_that_quiesces_answers_all_that_has_arrived),
     };

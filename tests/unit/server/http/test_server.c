@@ -29,7 +29,7 @@ static enum error open_on(struct harness *harness, const char *host, uint16_t po
     return error;
 }
 
-static void where_it_cannot_listen_it_says_why(void **state)
+static void a_failure_to_listen_is_explained(void **state)
 {
     (void)state;
     struct harness harness;
@@ -221,7 +221,7 @@ static void what_is_asked_while_it_closes_is_not_taken(void **state)
     }
 }
 
-static void past_its_connections_others_wait_for_a_place(void **state)
+static void clients_beyond_the_connection_limit_wait(void **state)
 {
     (void)state;
     const struct http_options options = {.connections = 3};
@@ -252,7 +252,7 @@ static void past_its_connections_others_wait_for_a_place(void **state)
 }
 
 /* A burst of connections or requests is spread over several loop iterations, so that other work isn't starved. */
-static void crowds_are_shared_out_over_turns(void **state)
+static void bursts_are_spread_over_loop_iterations(void **state)
 {
     (void)state;
     static struct client clients[4 * LIMIT_HTTP_ACCEPTS];
@@ -285,7 +285,7 @@ static void crowds_are_shared_out_over_turns(void **state)
     harness_close(&harness);
 }
 
-static void who_connect_first_and_then_ask_at_once_are_shared_out_too(void **state)
+static void a_burst_on_open_connections_is_spread_too(void **state)
 {
     (void)state;
     static struct client clients[LIMIT_HTTP_ACCEPTS + 4 * LIMIT_HTTP_CALLS];
@@ -401,17 +401,17 @@ static void out_of_descriptors_it_neither_spins_nor_stops(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(where_it_cannot_listen_it_says_why),
+        cmocka_unit_test(a_failure_to_listen_is_explained),
         cmocka_unit_test(it_listens_where_it_is_told),
         cmocka_unit_test(it_sleeps_when_there_is_nothing_to_do),
         cmocka_unit_test(after_quiesce_what_is_under_way_is_answered_and_closed),
         cmocka_unit_test(it_closes_with_connections_in_every_state),
         cmocka_unit_test(it_closes_before_it_ever_ran),
         cmocka_unit_test(what_is_asked_while_it_closes_is_not_taken),
-        cmocka_unit_test(past_its_connections_others_wait_for_a_place),
-        cmocka_unit_test(crowds_are_shared_out_over_turns),
+        cmocka_unit_test(clients_beyond_the_connection_limit_wait),
+        cmocka_unit_test(bursts_are_spread_over_loop_iterations),
         cmocka_unit_test(only_a_storm_is_accepted_at_intervals),
-        cmocka_unit_test(who_connect_first_and_then_ask_at_once_are_shared_out_too),
+        cmocka_unit_test(a_burst_on_open_connections_is_spread_too),
         cmocka_unit_test(out_of_descriptors_it_neither_spins_nor_stops),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

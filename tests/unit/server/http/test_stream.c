@@ -258,7 +258,7 @@ static void head_and_bytes_leave_at_once(void **state)
     client_close(&clients[0]);
 }
 
-static void afterwards_the_connection_goes_on(void **state)
+static void the_connection_is_reusable_after_a_stream(void **state)
 {
     (void)state;
     client_open(&clients[0], &harness);
@@ -285,7 +285,7 @@ static void take_and_say_all(struct harness *of, struct exchange *exchange)
     assert_int_equal(source->closed, 0); /* the callback is not called synchronously */
 }
 
-static void all_of_it_may_be_said_inside_the_request(void **state)
+static void a_stream_may_begin_and_end_inside_the_handler(void **state)
 {
     (void)state;
     harness.take = take_and_say_all;
@@ -369,7 +369,7 @@ static void a_client_of_http_1_0_gets_bytes_until_the_connection_closes(void **s
     client_close(&clients[0]);
 }
 
-static void head_gets_the_head(void **state)
+static void a_head_request_gets_only_headers(void **state)
 {
     (void)state;
     static const char *const requests[] = {"HEAD /stream HTTP/1.1\r\nHost: h\r\n\r\n", "HEAD /stream HTTP/1.0\r\n\r\n"};
@@ -405,7 +405,7 @@ static void go_behind_bytes(struct client *client)
 static void (*const ways[])(struct client *client) = {client_close, client_reset, go_by_half_close, go_behind_bytes};
 enum { N_WAYS = sizeof ways / sizeof ways[0] };
 
-static void who_goes_is_seen_though_nothing_is_written(void **state)
+static void a_disconnect_is_detected_on_an_idle_stream(void **state)
 {
     (void)state;
     static const char *const requests[] = {STREAM, STREAM_10};
@@ -422,7 +422,7 @@ static void who_goes_is_seen_though_nothing_is_written(void **state)
     }
 }
 
-static void who_goes_with_bytes_unread_is_seen(void **state)
+static void a_disconnect_with_unread_bytes_is_detected(void **state)
 {
     (void)state;
     struct buffer written;
@@ -441,7 +441,7 @@ static void who_goes_with_bytes_unread_is_seen(void **state)
     buffer_close(&written);
 }
 
-static void who_goes_at_once_is_seen(void **state)
+static void an_immediate_disconnect_is_detected(void **state)
 {
     (void)state;
     for (size_t i = 0; i < N_WAYS; i++) {
@@ -460,7 +460,7 @@ static void who_goes_at_once_is_seen(void **state)
     }
 }
 
-static void who_goes_after_the_end_is_told_of_once(void **state)
+static void a_disconnect_after_the_end_is_reported_once(void **state)
 {
     (void)state;
     for (size_t i = 0; i < N_WAYS; i++) {
@@ -566,7 +566,7 @@ static void more_than_the_bound_at_once_is_cut(void **state)
     buffer_close(&written);
 }
 
-static void room_is_told_of_when_half_is_free_again(void **state)
+static void the_room_callback_fires_when_half_the_buffer_is_free(void **state)
 {
     (void)state;
     struct buffer piece;
@@ -645,7 +645,7 @@ static void no_time_limit_is_on_a_stream(void **state)
 
 /* The writer stops while the buffer is full, so the size limit is never exceeded and only the timeout can cut the
  * stream. */
-static void who_takes_nothing_of_a_full_stream_is_cut(void **state)
+static void a_client_that_never_reads_a_full_stream_is_cut(void **state)
 {
     (void)state;
     struct buffer piece;
@@ -664,7 +664,7 @@ static void who_takes_nothing_of_a_full_stream_is_cut(void **state)
     buffer_close(&piece);
 }
 
-static void the_rest_of_an_ended_stream_has_its_time(void **state)
+static void the_unsent_rest_of_an_ended_stream_times_out(void **state)
 {
     (void)state;
     struct buffer piece;
@@ -774,7 +774,7 @@ static void the_server_may_be_closed_from_the_last_call(void **state)
 
 /* ---- many clients ---- */
 
-static void many_get_everything_though_half_of_them_go(void **state)
+static void streams_stay_complete_while_half_the_clients_disconnect(void **state)
 {
     (void)state;
     for (size_t i = 0; i < CROWD; i++) {
@@ -843,28 +843,28 @@ int main(void)
     harness_allow_descriptors(2 * CROWD + 200);
     const struct CMUnitTest tests[] = {
         TEST(head_and_bytes_leave_at_once),
-        TEST(afterwards_the_connection_goes_on),
-        TEST(all_of_it_may_be_said_inside_the_request),
+        TEST(the_connection_is_reusable_after_a_stream),
+        TEST(a_stream_may_begin_and_end_inside_the_handler),
         TEST(a_parked_and_watched_exchange_may_become_a_stream),
         TEST(what_fills_the_buffer_arrives_whole),
         TEST(a_client_of_http_1_0_gets_bytes_until_the_connection_closes),
-        TEST(head_gets_the_head),
-        TEST(who_goes_is_seen_though_nothing_is_written),
-        TEST(who_goes_with_bytes_unread_is_seen),
-        TEST(who_goes_at_once_is_seen),
-        TEST(who_goes_after_the_end_is_told_of_once),
+        TEST(a_head_request_gets_only_headers),
+        TEST(a_disconnect_is_detected_on_an_idle_stream),
+        TEST(a_disconnect_with_unread_bytes_is_detected),
+        TEST(an_immediate_disconnect_is_detected),
+        TEST(a_disconnect_after_the_end_is_reported_once),
         TEST(what_a_client_sends_meanwhile_waits_for_the_end),
         TEST(a_client_that_floods_the_server_meanwhile_costs_nothing),
         TEST(a_reader_that_is_too_slow_is_cut_at_the_bound),
         TEST(more_than_the_bound_at_once_is_cut),
-        TEST(room_is_told_of_when_half_is_free_again),
+        TEST(the_room_callback_fires_when_half_the_buffer_is_free),
         TEST_HASTY(no_time_limit_is_on_a_stream),
-        TEST_HASTY(who_takes_nothing_of_a_full_stream_is_cut),
-        TEST_HASTY(the_rest_of_an_ended_stream_has_its_time),
+        TEST_HASTY(a_client_that_never_reads_a_full_stream_is_cut),
+        TEST_HASTY(the_unsent_rest_of_an_ended_stream_times_out),
         TEST(quiesce_leaves_streams_open_and_their_connections_close_behind_them),
         TEST_CLOSE(it_closes_with_streams_in_every_state),
         TEST_CLOSE(the_server_may_be_closed_from_the_last_call),
-        TEST(many_get_everything_though_half_of_them_go),
+        TEST(streams_stay_complete_while_half_the_clients_disconnect),
         TEST(a_later_stream_with_the_same_descriptor_is_not_confused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

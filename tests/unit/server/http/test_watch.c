@@ -124,7 +124,7 @@ static void tidy(void (*way)(struct client *client), struct client *client)
     }
 }
 
-static void who_hangs_up_is_told_of_once(void **state)
+static void a_hang_up_is_reported_once(void **state)
 {
     (void)state;
     for (size_t i = 0; i < N_WAYS; i++) {
@@ -159,7 +159,7 @@ static void a_hang_up_before_the_watch_is_not_lost(void **state)
     assert_int_equal(count_told(), N_WAYS);
 }
 
-static void a_request_whose_client_has_gone_already_is_told_of(void **state)
+static void a_hang_up_before_the_request_is_read_is_reported(void **state)
 {
     (void)state;
     harness.take = take_and_watch;
@@ -174,7 +174,7 @@ static void a_request_whose_client_has_gone_already_is_told_of(void **state)
 
 /* ---- what is no hang-up ---- */
 
-static void who_sends_its_next_request_early_has_not_gone(void **state)
+static void a_pipelined_request_is_not_a_hang_up(void **state)
 {
     (void)state;
     open_watched(&clients[0]);
@@ -188,7 +188,7 @@ static void who_sends_its_next_request_early_has_not_gone(void **state)
     client_close(&clients[0]);
 }
 
-static void after_the_answer_nothing_is_told(void **state)
+static void no_hang_up_is_reported_after_the_response(void **state)
 {
     (void)state;
     for (size_t i = 0; i < N_SILENT_WAYS; i++) {
@@ -214,7 +214,7 @@ static void take_and_answer(struct harness *of, struct exchange *exchange)
     answer(&watchers[n_watchers - 1]);
 }
 
-static void who_is_answered_inside_its_request_is_not_watched(void **state)
+static void a_response_inside_the_handler_ends_the_watch(void **state)
 {
     (void)state;
     harness.take = take_and_answer;
@@ -242,7 +242,7 @@ static void take_and_answer_all(struct harness *of, struct exchange *exchange)
     watch(exchange, answer_all);
 }
 
-static void who_is_answered_by_anothers_call_is_not_told_of(void **state)
+static void a_response_from_another_callback_ends_the_watch(void **state)
 {
     (void)state;
     harness.take = take_and_answer_all;
@@ -258,7 +258,7 @@ static void who_is_answered_by_anothers_call_is_not_told_of(void **state)
     assert_int_equal(count_told(), 1);
 }
 
-static void of_a_thousand_the_half_that_hangs_up_is_told_of_turn_by_turn(void **state)
+static void many_hang_ups_are_reported_over_several_iterations(void **state)
 {
     (void)state;
     for (size_t i = 0; i < CROWD; i++) {
@@ -323,14 +323,14 @@ int main(void)
 {
     harness_allow_descriptors(2 * CROWD + 200);
     const struct CMUnitTest tests[] = {
-        TEST(who_hangs_up_is_told_of_once),
+        TEST(a_hang_up_is_reported_once),
         TEST(a_hang_up_before_the_watch_is_not_lost),
-        TEST(a_request_whose_client_has_gone_already_is_told_of),
-        TEST(who_sends_its_next_request_early_has_not_gone),
-        TEST(after_the_answer_nothing_is_told),
-        TEST(who_is_answered_inside_its_request_is_not_watched),
-        TEST(who_is_answered_by_anothers_call_is_not_told_of),
-        TEST(of_a_thousand_the_half_that_hangs_up_is_told_of_turn_by_turn),
+        TEST(a_hang_up_before_the_request_is_read_is_reported),
+        TEST(a_pipelined_request_is_not_a_hang_up),
+        TEST(no_hang_up_is_reported_after_the_response),
+        TEST(a_response_inside_the_handler_ends_the_watch),
+        TEST(a_response_from_another_callback_ends_the_watch),
+        TEST(many_hang_ups_are_reported_over_several_iterations),
         TEST(a_later_connection_with_the_same_descriptor_is_not_confused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -97,7 +97,7 @@ static enum error read_back(const struct exchange *exchange, struct lock_table *
     return backup_read(&source, table, &info, &text);
 }
 
-static void what_arrives_is_the_state_at_its_beginning(void **state)
+static void a_backup_holds_the_state_at_its_start(void **state)
 {
     (void)state;
     struct rig rig;
@@ -144,7 +144,7 @@ static void a_second_one_is_refused_until_the_first_is_over(void **state)
 }
 
 /* The client disconnects at various points: during encoding, and while much output is unsent. */
-static void a_client_that_goes_gives_the_table_back(void **state)
+static void a_disconnect_releases_the_table_snapshot(void **state)
 {
     (void)state;
     for (int works = 0; works < 6; works++) {
@@ -165,7 +165,7 @@ static void a_client_that_goes_gives_the_table_back(void **state)
     }
 }
 
-static void who_keeps_a_snapshot_waiting_is_cut(void **state)
+static void a_backup_that_blocks_a_snapshot_is_cut(void **state)
 {
     (void)state;
     struct rig rig;
@@ -242,7 +242,7 @@ static void a_token_that_is_removed_during_the_wait_gets_no_backup(void **state)
     }
 }
 
-static void without_a_leader_there_is_what_a_node_has(void **state)
+static void without_a_leader_only_a_stale_backup_works(void **state)
 {
     (void)state;
     struct rig rig;
@@ -268,13 +268,13 @@ static void without_a_leader_there_is_what_a_node_has(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_arrives_is_the_state_at_its_beginning),
+        cmocka_unit_test(a_backup_holds_the_state_at_its_start),
         cmocka_unit_test(a_second_one_is_refused_until_the_first_is_over),
-        cmocka_unit_test(a_client_that_goes_gives_the_table_back),
-        cmocka_unit_test(who_keeps_a_snapshot_waiting_is_cut),
+        cmocka_unit_test(a_disconnect_releases_the_table_snapshot),
+        cmocka_unit_test(a_backup_that_blocks_a_snapshot_is_cut),
         cmocka_unit_test(a_node_that_stops_cuts_it_or_refuses),
         cmocka_unit_test(a_token_that_is_removed_during_the_wait_gets_no_backup),
-        cmocka_unit_test(without_a_leader_there_is_what_a_node_has),
+        cmocka_unit_test(without_a_leader_only_a_stale_backup_works),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -66,7 +66,7 @@ static void expect_all(struct rig *rig, struct list_query query)
     }
 }
 
-static void pages_are_those_of_what_is_covered(void **state)
+static void pages_list_only_the_ids_that_the_token_covers(void **state)
 {
     (void)state;
     static const char *const asked[] = {"", "a", "app.", "app.2", "w", "web.1", "b", "z"};
@@ -104,7 +104,7 @@ static void a_page_of_locks_may_end_within_a_schedule(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pages_are_those_of_what_is_covered),
+        cmocka_unit_test(pages_list_only_the_ids_that_the_token_covers),
         cmocka_unit_test(a_page_of_locks_may_end_within_a_schedule),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

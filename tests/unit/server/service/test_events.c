@@ -121,7 +121,7 @@ static void a_reader_gets_a_comment_and_then_what_happens(void **state)
     rig_close(&rig);
 }
 
-static void who_comes_in_the_middle_of_a_turn_gets_nothing_twice(void **state)
+static void a_reader_that_joins_mid_iteration_gets_no_duplicates(void **state)
 {
     (void)state;
     struct rig rig;
@@ -149,7 +149,7 @@ static void who_comes_in_the_middle_of_a_turn_gets_nothing_twice(void **state)
     rig_close(&rig);
 }
 
-static void who_comes_back_gets_what_it_missed(void **state)
+static void a_resuming_reader_gets_the_missed_events(void **state)
 {
     (void)state;
     struct rig rig;
@@ -174,7 +174,7 @@ static void who_comes_back_gets_what_it_missed(void **state)
     rig_close(&rig);
 }
 
-static void who_asks_for_what_is_gone_is_told_to_begin_anew(void **state)
+static void resuming_from_an_unavailable_id_gets_a_reset(void **state)
 {
     (void)state;
     static const char *const gone[] = {
@@ -349,7 +349,7 @@ static struct command acquire_command(const char *schedule, const char *key)
 }
 
 /* Two locks expire in one entry, before its command runs. That gives three events with the same index. */
-static void what_the_table_tells_is_numbered_in_each_entry(void **state)
+static void events_are_numbered_within_each_entry(void **state)
 {
     (void)state;
     struct rig rig;
@@ -402,7 +402,7 @@ static void refuse(struct rig *rig, const char *path)
     exchange_close(&exchange);
 }
 
-static void a_refusal_is_told_to_who_is_live(void **state)
+static void refusals_reach_only_live_readers(void **state)
 {
     (void)state;
     struct rig rig;
@@ -441,7 +441,7 @@ static void a_refusal_is_told_to_who_is_live(void **state)
     rig_close(&rig);
 }
 
-static void another_leader_is_told_once(void **state)
+static void a_leader_change_is_sent_once(void **state)
 {
     (void)state;
     struct rig rig;
@@ -472,7 +472,7 @@ static void another_leader_is_told_once(void **state)
     rig_close(&rig);
 }
 
-static void each_stream_hears_that_it_is_alive(void **state)
+static void each_stream_gets_keep_alives(void **state)
 {
     (void)state;
     struct rig rig;
@@ -494,7 +494,7 @@ static void each_stream_hears_that_it_is_alive(void **state)
 
 /* ---- flow control ---- */
 
-static void what_was_missed_comes_in_portions_as_it_is_taken(void **state)
+static void missed_events_are_sent_at_the_readers_pace(void **state)
 {
     (void)state;
     const uint64_t n = 4000; /* about 1 MiB */
@@ -528,7 +528,7 @@ static void what_was_missed_comes_in_portions_as_it_is_taken(void **state)
     rig_close(&rig);
 }
 
-static void who_reads_nothing_is_cut(void **state)
+static void a_stalled_reader_is_cut(void **state)
 {
     (void)state;
     struct rig rig;
@@ -581,7 +581,7 @@ static void a_burst_cuts_nobody_who_reads(void **state)
     rig_close(&rig);
 }
 
-static void who_is_overtaken_while_catching_up_is_closed(void **state)
+static void a_reader_that_falls_behind_the_ring_is_closed(void **state)
 {
     (void)state;
     struct rig rig;
@@ -743,7 +743,7 @@ static void refusals_past_the_portion_of_a_turn_are_left_out(void **state)
     rig_close(&rig);
 }
 
-static void who_cannot_be_served_is_refused(void **state)
+static void a_node_that_cannot_serve_refuses_readers(void **state)
 {
     (void)state;
     struct rig rig;
@@ -863,25 +863,25 @@ int main(void)
         cmocka_unit_test(an_unknown_type_is_rejected),
         cmocka_unit_test(background_readers_leave_three_quarters_of_the_slots),
         cmocka_unit_test(a_reader_gets_a_comment_and_then_what_happens),
-        cmocka_unit_test(who_comes_in_the_middle_of_a_turn_gets_nothing_twice),
-        cmocka_unit_test(who_comes_back_gets_what_it_missed),
-        cmocka_unit_test(who_asks_for_what_is_gone_is_told_to_begin_anew),
+        cmocka_unit_test(a_reader_that_joins_mid_iteration_gets_no_duplicates),
+        cmocka_unit_test(a_resuming_reader_gets_the_missed_events),
+        cmocka_unit_test(resuming_from_an_unavailable_id_gets_a_reset),
         cmocka_unit_test(an_id_that_is_still_to_come_is_waited_for),
         cmocka_unit_test(a_snapshot_that_is_installed_resets_every_reader),
         cmocka_unit_test(filters_are_by_schedule_prefix_and_renewals),
-        cmocka_unit_test(what_the_table_tells_is_numbered_in_each_entry),
-        cmocka_unit_test(a_refusal_is_told_to_who_is_live),
-        cmocka_unit_test(another_leader_is_told_once),
-        cmocka_unit_test(each_stream_hears_that_it_is_alive),
-        cmocka_unit_test(what_was_missed_comes_in_portions_as_it_is_taken),
-        cmocka_unit_test(who_reads_nothing_is_cut),
+        cmocka_unit_test(events_are_numbered_within_each_entry),
+        cmocka_unit_test(refusals_reach_only_live_readers),
+        cmocka_unit_test(a_leader_change_is_sent_once),
+        cmocka_unit_test(each_stream_gets_keep_alives),
+        cmocka_unit_test(missed_events_are_sent_at_the_readers_pace),
+        cmocka_unit_test(a_stalled_reader_is_cut),
         cmocka_unit_test(a_burst_cuts_nobody_who_reads),
-        cmocka_unit_test(who_is_overtaken_while_catching_up_is_closed),
+        cmocka_unit_test(a_reader_that_falls_behind_the_ring_is_closed),
         cmocka_unit_test(past_the_bound_of_readers_it_is_overloaded),
         cmocka_unit_test(a_crowd_of_readers_is_told_over_several_turns),
         cmocka_unit_test(a_crowd_of_readers_costs_half_of_the_time),
         cmocka_unit_test(refusals_past_the_portion_of_a_turn_are_left_out),
-        cmocka_unit_test(who_cannot_be_served_is_refused),
+        cmocka_unit_test(a_node_that_cannot_serve_refuses_readers),
         cmocka_unit_test(a_stopping_service_ends_its_streams),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -433,7 +433,7 @@ static void the_table_is_counted(void **state)
     rig_close(&rig);
 }
 
-static void events_and_who_listens_are_counted(void **state)
+static void events_and_readers_are_counted(void **state)
 {
     (void)state;
     struct rig rig;
@@ -620,7 +620,7 @@ static void what_never_becomes_a_request_is_counted_as_well(void **state)
     rig_close(&rig);
 }
 
-static void a_request_takes_until_its_answer(void **state)
+static void request_duration_is_measured_until_the_response(void **state)
 {
     (void)state;
     static const char bucket[] =
@@ -675,7 +675,7 @@ static void the_node_itself_is_shown(void **state)
 
 /* ---- bounds ---- */
 
-static void every_answer_of_the_contract_finds_its_place_and_the_text_stays_small(void **state)
+static void every_route_and_status_has_a_series_and_the_scrape_stays_small(void **state)
 {
     (void)state;
     static const char *const methods[] = {"GET", "POST", "PUT", "DELETE", "PATCH"};
@@ -741,16 +741,16 @@ int main(void)
         cmocka_unit_test(a_revoked_run_is_counted_once),
         cmocka_unit_test(a_grant_that_is_given_back_is_counted_as_both),
         cmocka_unit_test(the_table_is_counted),
-        cmocka_unit_test(events_and_who_listens_are_counted),
+        cmocka_unit_test(events_and_readers_are_counted),
         cmocka_unit_test(the_replica_is_shown),
         cmocka_unit_test(each_other_member_has_its_last_contact),
         cmocka_unit_test(the_leader_counts_the_voters_that_it_reaches),
         cmocka_unit_test(the_disk_is_shown),
         cmocka_unit_test(requests_are_counted_by_method_route_and_code),
         cmocka_unit_test(what_never_becomes_a_request_is_counted_as_well),
-        cmocka_unit_test(a_request_takes_until_its_answer),
+        cmocka_unit_test(request_duration_is_measured_until_the_response),
         cmocka_unit_test(the_node_itself_is_shown),
-        cmocka_unit_test(every_answer_of_the_contract_finds_its_place_and_the_text_stays_small),
+        cmocka_unit_test(every_route_and_status_has_a_series_and_the_scrape_stays_small),
         cmocka_unit_test(a_label_that_would_not_fit_is_left_out),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

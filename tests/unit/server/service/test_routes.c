@@ -335,7 +335,7 @@ static void what_was_revoked_before_is_not_logged_again(void **state)
 
 /* ---- the rest ---- */
 
-static void who_keeps_the_rules_back_is_named(void **state)
+static void the_member_that_blocks_a_feature_version_is_named(void **state)
 {
     (void)state;
     struct rig rig;
@@ -384,7 +384,7 @@ int main(void)
         cmocka_unit_test(what_changed_no_policy_is_not_logged),
         cmocka_unit_test(each_revoked_run_is_logged_with_who_and_why),
         cmocka_unit_test(what_was_revoked_before_is_not_logged_again),
-        cmocka_unit_test(who_keeps_the_rules_back_is_named),
+        cmocka_unit_test(the_member_that_blocks_a_feature_version_is_named),
         cmocka_unit_test(the_contract_is_served_at_any_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

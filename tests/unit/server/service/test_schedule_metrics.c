@@ -95,7 +95,7 @@ static size_t samples(const struct exchange *exchange, const char *family)
     return n;
 }
 
-static void a_schedule_with_a_policy_is_told_of(void **state)
+static void a_schedule_with_a_policy_has_metrics(void **state)
 {
     (void)state;
     struct rig rig;
@@ -170,7 +170,7 @@ static void a_lock_is_near_its_deadline_in_the_last_fifth_of_its_time(void **sta
     rig_close(&rig);
 }
 
-static void a_follower_leaves_it_to_the_leader(void **state)
+static void a_follower_exports_no_schedule_metrics(void **state)
 {
     (void)state;
     struct rig rig;
@@ -207,7 +207,7 @@ static void a_scrape_of_many_takes_many_turns(void **state)
 
 /* Concurrent scrapes share one collection pass. A scrape that arrives while their responses are sent gets a new
  * pass. */
-static void scrapes_at_the_same_time_are_gathered_for_once(void **state)
+static void concurrent_scrapes_share_one_collection(void **state)
 {
     (void)state;
     struct rig rig;
@@ -235,7 +235,7 @@ static void scrapes_at_the_same_time_are_gathered_for_once(void **state)
     rig_close(&rig);
 }
 
-static void past_the_bound_of_schedules_they_are_counted(void **state)
+static void schedules_beyond_the_limit_are_only_counted(void **state)
 {
     (void)state;
     struct rig rig;
@@ -316,12 +316,12 @@ static void a_node_that_stops_answers_with_what_is_gathered(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_schedule_with_a_policy_is_told_of),
+        cmocka_unit_test(a_schedule_with_a_policy_has_metrics),
         cmocka_unit_test(a_lock_is_near_its_deadline_in_the_last_fifth_of_its_time),
-        cmocka_unit_test(a_follower_leaves_it_to_the_leader),
+        cmocka_unit_test(a_follower_exports_no_schedule_metrics),
         cmocka_unit_test(a_scrape_of_many_takes_many_turns),
-        cmocka_unit_test(scrapes_at_the_same_time_are_gathered_for_once),
-        cmocka_unit_test(past_the_bound_of_schedules_they_are_counted),
+        cmocka_unit_test(concurrent_scrapes_share_one_collection),
+        cmocka_unit_test(schedules_beyond_the_limit_are_only_counted),
         cmocka_unit_test(the_table_may_be_replaced_or_gone_meanwhile),
         cmocka_unit_test(a_node_that_stops_answers_with_what_is_gathered),
     };

@@ -356,7 +356,7 @@ static void a_grant_that_may_be_there_is_asked_for_and_released(void **state)
     rig_close(&f);
 }
 
-static void asking_for_a_grant_ends_when_there_is_none_or_it_would_be_over(void **state)
+static void the_search_for_a_grant_ends_on_refusal_or_expiry(void **state)
 {
     (void)state;
     struct rig f;
@@ -380,7 +380,7 @@ static void asking_for_a_grant_ends_when_there_is_none_or_it_would_be_over(void 
     rig_close(&f);
 }
 
-static void what_somebody_can_claim_is_not_asked_for(void **state)
+static void a_claimable_grant_is_not_searched_for(void **state)
 {
     (void)state;
     struct rig f;
@@ -753,8 +753,8 @@ int main(void)
         cmocka_unit_test(only_a_form_without_a_key_waits_for_a_leader),
         cmocka_unit_test(the_grant_that_a_repeat_finds_is_released_if_the_client_has_left),
         cmocka_unit_test(a_grant_that_may_be_there_is_asked_for_and_released),
-        cmocka_unit_test(asking_for_a_grant_ends_when_there_is_none_or_it_would_be_over),
-        cmocka_unit_test(what_somebody_can_claim_is_not_asked_for),
+        cmocka_unit_test(the_search_for_a_grant_ends_on_refusal_or_expiry),
+        cmocka_unit_test(a_claimable_grant_is_not_searched_for),
         cmocka_unit_test(past_the_bound_of_give_backs_a_grant_stays),
         cmocka_unit_test(the_grant_of_a_script_that_got_504_is_released),
         cmocka_unit_test(a_scripts_grant_is_released_even_after_its_expiry),

@@ -52,7 +52,7 @@ static int teardown(void **state)
     return 0;
 }
 
-static void without_a_connection_it_is_tried_once_and_one_at_a_time(void **state)
+static void waiters_without_room_are_tried_once_and_one_at_a_time(void **state)
 {
     (void)state;
     struct exchange second;
@@ -127,7 +127,7 @@ static void a_grant_under_the_clients_key_is_withheld_but_not_released(void **st
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(without_a_connection_it_is_tried_once_and_one_at_a_time),
+        TEST(waiters_without_room_are_tried_once_and_one_at_a_time),
         TEST(a_grant_that_beats_the_cancellation_is_released),
         TEST(a_grant_that_may_exist_is_found_and_released),
         TEST(a_grant_under_the_clients_key_is_withheld_but_not_released),

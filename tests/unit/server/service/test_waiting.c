@@ -36,7 +36,7 @@ static size_t times_logged(const struct rig *rig, const char *text)
     return n;
 }
 
-static void how_long_it_waits_is_passed_on(void **state)
+static void wait_ms_is_passed_to_the_replica(void **state)
 {
     (void)state;
     struct rig rig;
@@ -75,7 +75,7 @@ static void a_refusal_after_the_wait_is_logged_once(void **state)
     rig_close(&rig);
 }
 
-static void who_hangs_up_leaves_the_queue(void **state)
+static void a_waiter_that_hangs_up_leaves_the_queue(void **state)
 {
     (void)state;
     struct rig rig;
@@ -229,9 +229,9 @@ static void a_lock_shows_how_many_wait_for_it(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(how_long_it_waits_is_passed_on),
+        cmocka_unit_test(wait_ms_is_passed_to_the_replica),
         cmocka_unit_test(a_refusal_after_the_wait_is_logged_once),
-        cmocka_unit_test(who_hangs_up_leaves_the_queue),
+        cmocka_unit_test(a_waiter_that_hangs_up_leaves_the_queue),
         cmocka_unit_test(a_grant_that_comes_too_late_is_given_back),
         cmocka_unit_test(a_grant_with_the_clients_own_key_stays),
         cmocka_unit_test(an_acquire_that_may_be_granted_is_asked_for_without_waiting),

@@ -86,7 +86,7 @@ static void records_above_the_level_are_dropped(void **state)
     assert_int_equal(write_one(LOG_WRITER_TEXT, LOG_LEVEL_DEBUG, line, sizeof line), 0);
 }
 
-static void a_descriptor_that_takes_nothing_stops_nobody(void **state)
+static void an_unwritable_descriptor_does_not_block_logging(void **state)
 {
     (void)state;
     struct log_writer log_writer;
@@ -271,7 +271,7 @@ static void a_pipe_that_cannot_be_opened_again_is_polled(void **state)
     slow_close(&slow);
 }
 
-static void a_socket_that_is_full_stops_nobody(void **state)
+static void a_full_socket_does_not_block_logging(void **state)
 {
     (void)state;
     struct slow slow;
@@ -308,7 +308,7 @@ static void a_line_longer_than_a_pipe_stays_whole(void **state)
     slow_close(&slow);
 }
 
-static void a_reader_that_is_gone_stops_nobody(void **state)
+static void a_closed_reader_does_not_block_logging(void **state)
 {
     (void)state;
     struct slow slow;
@@ -330,14 +330,14 @@ int main(void)
         cmocka_unit_test(a_record_is_one_line_in_either_format),
         cmocka_unit_test(control_characters_are_escaped_in_text),
         cmocka_unit_test(records_above_the_level_are_dropped),
-        cmocka_unit_test(a_descriptor_that_takes_nothing_stops_nobody),
+        cmocka_unit_test(an_unwritable_descriptor_does_not_block_logging),
         cmocka_unit_test(lines_wait_while_a_pipe_is_full),
         cmocka_unit_test(past_the_bound_lines_are_dropped_and_their_number_is_told),
         cmocka_unit_test(others_who_share_the_pipe_still_block_on_it),
         cmocka_unit_test(a_pipe_that_cannot_be_opened_again_is_polled),
-        cmocka_unit_test(a_socket_that_is_full_stops_nobody),
+        cmocka_unit_test(a_full_socket_does_not_block_logging),
         cmocka_unit_test(a_line_longer_than_a_pipe_stays_whole),
-        cmocka_unit_test(a_reader_that_is_gone_stops_nobody),
+        cmocka_unit_test(a_closed_reader_does_not_block_logging),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -388,7 +388,7 @@ static void busy_run(struct post *post)
     }
 }
 
-static void every_turn_is_told_and_sleeping_is_not_counted(void **state)
+static void every_iteration_is_reported_without_its_sleep_time(void **state)
 {
     (void)state;
     struct fixture f;
@@ -424,7 +424,7 @@ int main(void)
         cmocka_unit_test(random_bytes_differ_whatever_their_number),
         cmocka_unit_test(signals_arrive_on_the_loop),
         cmocka_unit_test(signals_reach_no_thread_of_the_pool),
-        cmocka_unit_test(every_turn_is_told_and_sleeping_is_not_counted),
+        cmocka_unit_test(every_iteration_is_reported_without_its_sleep_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -36,7 +36,7 @@ static void write_backup(const char *path, const struct table_image *numbers)
     assert_int_equal(fclose(file), 0);
 }
 
-static void what_no_start_accepts_takes_nobodys_place(void **state)
+static void restore_installs_no_state_that_a_node_cannot_load(void **state)
 {
     (void)state;
     char top[] = "/tmp/baton-tool-XXXXXX";
@@ -59,6 +59,6 @@ static void what_no_start_accepts_takes_nobodys_place(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(what_no_start_accepts_takes_nobodys_place)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(restore_installs_no_state_that_a_node_cannot_load)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -95,7 +95,7 @@ static size_t check_names(struct slice text, const char *before, const char *fol
     return n;
 }
 
-static void all_that_a_page_names_is_there(void **state)
+static void every_file_that_a_page_references_is_served(void **state)
 {
     (void)state;
     struct web_file file;
@@ -114,7 +114,7 @@ int main(void)
         cmocka_unit_test(the_contract_is_served_as_it_is_in_the_file),
         cmocka_unit_test(only_whole_paths_are_found),
         cmocka_unit_test(every_file_has_the_type_of_its_ending_and_its_path_once),
-        cmocka_unit_test(all_that_a_page_names_is_there),
+        cmocka_unit_test(every_file_that_a_page_references_is_served),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

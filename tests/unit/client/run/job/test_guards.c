@@ -29,7 +29,7 @@ static struct scene begin(pid_t guards[2])
     return scene;
 }
 
-static void one_killed_guard_ends_it_at_once(void **state)
+static void killing_one_guard_ends_the_job_at_once(void **state)
 {
     (void)state;
     for (int which = 0; which < 2; which++) {
@@ -100,7 +100,7 @@ static bool has_cgroup(pid_t pid)
 
 /* With both guards killed, nothing supervises the job. The command dies with its guard, but its descendants die only if
  * the job has a cgroup. */
-static void both_killed_is_told(void **state)
+static void the_death_of_both_guards_is_reported(void **state)
 {
     (void)state;
     pid_t guards[2];
@@ -117,7 +117,7 @@ static void both_killed_is_told(void **state)
     scene_wait_empty(&scene);
 }
 
-static void frozen_guards_do_not_hold_it_up(void **state)
+static void stopped_guards_do_not_delay_the_jobs_end(void **state)
 {
     (void)state;
     for (int which = 0; which <= 3; which++) {
@@ -170,7 +170,7 @@ static pid_t fork_caller(struct scene *scene)
     return caller;
 }
 
-static void a_killed_caller_ends_it(void **state)
+static void killing_the_caller_ends_the_job(void **state)
 {
     (void)state;
     struct scene scene = {0};
@@ -180,7 +180,7 @@ static void a_killed_caller_ends_it(void **state)
     assert_int_equal(waitpid(caller, NULL, 0), caller);
 }
 
-static void a_frozen_caller_and_guard_do_not_hold_it_up(void **state)
+static void a_stopped_caller_and_guard_do_not_delay_the_jobs_end(void **state)
 {
     (void)state;
     for (int which = 0; which < 2; which++) {
@@ -221,13 +221,13 @@ static void a_pid_that_equals_a_descriptor_is_seen(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(one_killed_guard_ends_it_at_once),
+        cmocka_unit_test(killing_one_guard_ends_the_job_at_once),
         cmocka_unit_test(an_exit_before_the_stop_counts),
         cmocka_unit_test(an_exit_counts_without_the_outer_guard),
-        cmocka_unit_test(both_killed_is_told),
-        cmocka_unit_test(frozen_guards_do_not_hold_it_up),
-        cmocka_unit_test(a_killed_caller_ends_it),
-        cmocka_unit_test(a_frozen_caller_and_guard_do_not_hold_it_up),
+        cmocka_unit_test(the_death_of_both_guards_is_reported),
+        cmocka_unit_test(stopped_guards_do_not_delay_the_jobs_end),
+        cmocka_unit_test(killing_the_caller_ends_the_job),
+        cmocka_unit_test(a_stopped_caller_and_guard_do_not_delay_the_jobs_end),
         cmocka_unit_test(a_pid_that_equals_a_descriptor_is_seen),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -24,7 +24,7 @@ static struct job_result run(const char *script)
     return result;
 }
 
-static void it_ends_as_its_command_did(void **state)
+static void the_job_reports_its_commands_exit_status(void **state)
 {
     (void)state;
     struct job_result result = run("exit 0");
@@ -38,7 +38,7 @@ static void it_ends_as_its_command_did(void **state)
     assert_int_equal(result.signal, SIGKILL);
 }
 
-static void what_cannot_be_run_says_so(void **state)
+static void an_exec_failure_is_reported(void **state)
 {
     (void)state;
     const struct {
@@ -64,7 +64,7 @@ static void what_cannot_be_run_says_so(void **state)
 
 /* The command gets only the given environment, the standard descriptors, and descriptor 9 (the witness). The shell may
  * open one more descriptor to list the directory. */
-static void it_inherits_what_it_should(void **state)
+static void the_command_inherits_only_the_given_environment_and_descriptors(void **state)
 {
     (void)state;
     /* Hides the descriptors that this test inherited. */
@@ -158,7 +158,7 @@ static void a_later_deadline_counts_and_an_earlier_one_too(void **state)
     scene_wait_empty(&scene);
 }
 
-static void it_may_tidy_up_when_its_time_is_over(void **state)
+static void the_command_may_clean_up_at_its_maximum_runtime(void **state)
 {
     (void)state;
     struct scene scene = {
@@ -202,7 +202,7 @@ static void a_signal_reaches_the_command_alone(void **state)
 
 /* Background processes that outlive the command belong to the job. They get a short grace period and are then
  * stopped. */
-static void daemons_end_with_it(void **state)
+static void background_processes_end_with_the_job(void **state)
 {
     (void)state;
     struct job_result result = run("(setsid sh -c 'trap \"\" HUP; (sleep 1000 & sleep 1000) & sleep 1000' &) ; exit 6");
@@ -232,17 +232,17 @@ static void a_storm_of_forks_ends(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(it_ends_as_its_command_did),
-        cmocka_unit_test(what_cannot_be_run_says_so),
-        cmocka_unit_test(it_inherits_what_it_should),
+        cmocka_unit_test(the_job_reports_its_commands_exit_status),
+        cmocka_unit_test(an_exec_failure_is_reported),
+        cmocka_unit_test(the_command_inherits_only_the_given_environment_and_descriptors),
         cmocka_unit_test(signals_are_as_the_caller_had_them),
         cmocka_unit_test(nothing_is_left_at_the_deadline),
         cmocka_unit_test(what_would_be_stopped_at_once_is_not_started),
         cmocka_unit_test(a_later_deadline_counts_and_an_earlier_one_too),
-        cmocka_unit_test(it_may_tidy_up_when_its_time_is_over),
+        cmocka_unit_test(the_command_may_clean_up_at_its_maximum_runtime),
         cmocka_unit_test(a_second_stop_kills),
         cmocka_unit_test(a_signal_reaches_the_command_alone),
-        cmocka_unit_test(daemons_end_with_it),
+        cmocka_unit_test(background_processes_end_with_the_job),
         cmocka_unit_test(a_storm_of_forks_ends),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

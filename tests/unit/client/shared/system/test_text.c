@@ -10,7 +10,7 @@
 
 #include "shared/system/text.h"
 
-static void controls_are_written_out(void **state)
+static void control_characters_are_escaped(void **state)
 {
     (void)state;
     static const struct {
@@ -49,7 +49,7 @@ static void controls_are_written_out(void **state)
 
 /* Random bytes never yield a control character. The buffer has the exact size, so that a sanitizer catches a read past
  * its end. */
-static void noise_becomes_plain(void **state)
+static void random_bytes_yield_no_control_characters(void **state)
 {
     (void)state;
     srandom(2);
@@ -131,8 +131,8 @@ static void the_words_around_a_command_are_wrapped(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(controls_are_written_out),
-        cmocka_unit_test(noise_becomes_plain),
+        cmocka_unit_test(control_characters_are_escaped),
+        cmocka_unit_test(random_bytes_yield_no_control_characters),
         cmocka_unit_test(widths_are_those_of_a_terminal),
         cmocka_unit_test(a_command_stays_on_one_line_at_any_width),
         cmocka_unit_test(the_words_around_a_command_are_wrapped),

@@ -115,7 +115,7 @@ static void what_is_printed_is_understood(void **state)
     }
 }
 
-static void tables_get_what_is_worth_reading(void **state)
+static void durations_in_tables_are_rounded_down(void **state)
 {
     (void)state;
     assert_int_equal(duration_coarse(1999), 1999);
@@ -129,9 +129,11 @@ static void tables_get_what_is_worth_reading(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_people_write_is_understood),  cmocka_unit_test(what_is_no_duration_is_refused),
-        cmocka_unit_test(what_is_printed_is_short),         cmocka_unit_test(what_is_printed_is_understood),
-        cmocka_unit_test(tables_get_what_is_worth_reading),
+        cmocka_unit_test(what_people_write_is_understood),
+        cmocka_unit_test(what_is_no_duration_is_refused),
+        cmocka_unit_test(what_is_printed_is_short),
+        cmocka_unit_test(what_is_printed_is_understood),
+        cmocka_unit_test(durations_in_tables_are_rounded_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
