@@ -1,5 +1,5 @@
-/* Runs the checks of `baton run` (see check.h). They run before the lock is requested, and attempt.c may repeat them
- * once it is held. */
+/* Runs the checks of `baton run` that precede the job (see check.h). They run before the lock is requested, and
+ * attempt.c may repeat them once it is held. */
 #include <poll.h>
 
 #include "run/check.h"

@@ -10,10 +10,8 @@
  * - member: a participant of a rolling job, not a node.
  * - rule: the hash of a timetable's expression and zone. `rules` is the feature version.
  * - kept run: a run that is still in its schedule's bounded history.
- * - occurrence memory: a schedule's bounded list of occurrences, with their attempts.
  * - a run *counts* if it uses up an attempt, and *closes* its occurrence if it succeeded or has the outcome `ended`.
  * - endless grant: a grant without a TTL.
- * - planned expiry: the expiry of a lock that was acquired with "release": false.
  * - ahead: of an instant, over an hour later than the wall clock.
  * - twin: the record of the same local time at another instant, after the rules of the time zone have changed.
  * - unlisted declarer: a declarer for which the timetable's list has no room. Only its name and a day are stored.
@@ -141,7 +139,7 @@ struct contract_command {
     bool skips_overlap;
     bool is_standby;
     bool has_declaration;                    /* of an acquire */
-    struct contract_declaration declaration; /* declared by body.holder; a delete uses only is_admin */
+    struct contract_declaration declaration; /* declared by body.holder; a withdrawal uses only is_admin */
     struct contract_facts facts;
     struct contract_report report;
     struct contract_tick tick;

@@ -14,7 +14,7 @@
 
 _Static_assert((int)NO_LEADER == (int)NONE, "incidents compare the leader with NONE");
 
-/* An option that is 0 is drawn at random from the seed. */
+/* A number other than the seed that is 0 is drawn at random from the seed. */
 struct fleet_options {
     uint64_t seed;
     int hours; /* hours with faults; the calm period follows */

@@ -33,8 +33,8 @@ static bool advice_overtakes_parent(const struct history *history, const struct 
     return false;
 }
 
-/* Whether other runs filled the trigger's window, which can happen because a trigger obeys the job's keys. That is no
- * excuse if the advice started a parent without waiting for it. Excuse: crowded-out. */
+/* Whether an advised trigger could not start because other runs filled its window. The judge accepts that, unless the
+ * advised commands caused it by starting a parent without waiting for it. Excuse: crowded-out. */
 static bool turn_meets_runs(const struct history *history, const struct firing *firing, int turn, const char *advice)
 {
     return turn_is_crowded_out(history, firing, turn) && !advice_overtakes_parent(history, firing, advice);

@@ -101,8 +101,8 @@ static const json_t *problem_of(const json_t *status, const struct cell *cell)
     return json_find(json_object_get(status, "problems"), "name", cell->job);
 }
 
-/* Returns the command that clears the problem, without the leading "baton". The obstacle is gone by now, so a retry
- * that is still late has been dropped, and needs the problem's alternative command. */
+/* Returns the command that clears the problem, without the leading "baton". The obstacle is gone by now. If status still
+ * says that a retry may follow, the agent has given that retry up, so only the alternative command helps. */
 static const char *clearing_command(const json_t *problem)
 {
     if (strstr(json_text(problem, "text"), "may still follow") != NULL) {

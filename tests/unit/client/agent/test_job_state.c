@@ -564,7 +564,7 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
         {60, true, false, INT64_MAX, "start"}, /* on time, so it is no catch-up */
         {0, true, false, INT64_MAX, "start"},
         {10, true, true, INT64_MAX, ""},
-        {2 * HOUR_S, true, false, MIDNIGHT_S + 27 * HOUR_S, ""}, /* another host has just declared it */
+        {2 * HOUR_S, true, false, MIDNIGHT_S + 27 * HOUR_S, ""}, /* another host has just declared the job */
         {2 * HOUR_S, true, true, 0, "start"},
         {10, false, true, INT64_MAX, ""},
         {10, false, true, 0, "start"},
