@@ -131,15 +131,14 @@ static void close_due(struct ticking *ticking)
  * job runs only on its participants, because no host would have requested the firing anyway. */
 static bool may_be_hindered(const struct lock_table *table)
 {
-    return table->numbers.rules_version < RULES_VERSION_UNUSED_FIRINGS ||
-           !job_runs_only_on_participants(table, table->draft.image.id);
+    return !job_runs_only_on_participants(table, table->draft.image.id);
 }
 
 static bool outage_explains(const struct ticking *ticking, int64_t from_ms, int64_t to_ms)
 {
     const struct tick_command *command = ticking->command;
     return command->outage_to_ms != 0 && command->outage_from_ms <= from_ms && command->outage_to_ms >= to_ms &&
-           may_be_hindered(ticking->table);
+           (ticking->table->numbers.rules_version < RULES_VERSION_TICK_REASONS || may_be_hindered(ticking->table));
 }
 
 static bool may_have_run_unremembered(struct lock_table *table, int64_t planned_s)
@@ -164,7 +163,7 @@ static void note_outage(const struct ticking *ticking, struct firing_image *reco
 static void note_pause(struct lock_table *table, struct firing_image *record)
 {
     const struct slice id = table->draft.image.id;
-    if (table->numbers.rules_version < RULES_VERSION_PAUSED_FIRINGS || !may_be_hindered(table)) {
+    if (table->numbers.rules_version < RULES_VERSION_TICK_REASONS || !may_be_hindered(table)) {
         return;
     }
     if (freeze_began_before(freezes_find_over(table, id), record->first_s * 1000)) {
@@ -182,7 +181,7 @@ static void note_pause(struct lock_table *table, struct firing_image *record)
 static void note_pause_during_reboot(const struct lock_table *table, struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;
-    if (table->numbers.rules_version < RULES_VERSION_PAUSED_FIRINGS && !schedule_has_job(image) &&
+    if (table->numbers.rules_version < RULES_VERSION_TICK_REASONS && !schedule_has_job(image) &&
         firing_awaits_reboot(table, record) && freezes_find_over(table, image->id) != NULL) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
     }

@@ -495,7 +495,7 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
         /* The request shows that the timetable is in use, so `idle_since_s` must be reset below. Count that reset as a
          * change, even if the record already has this reason from a tick. */
         has_changed |=
-            table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS && draft->image.timetable.idle_since_s != 0;
+            table->numbers.rules_version >= RULES_VERSION_TICK_REASONS && draft->image.timetable.idle_since_s != 0;
         bool hides_loss = reason == FIRING_REASON_FROZEN && was_lost_before_pause(table, record);
         if (record->reason != reason ? !hides_loss && firing_offer_reason(record, source, reason)
                                      : note_is_outdated(table, record, request)) {

@@ -145,10 +145,9 @@
 /* A reboot does not excuse a missed firing if a failed or absent host also explains the miss. */
 #define RULES_VERSION_FAULTS_FIRST       8u
 /* A tick records that a firing came due during a pause of its job or of a parent, whether or not a host sends an
- * acquire for the firing. */
-#define RULES_VERSION_PAUSED_FIRINGS     9u
-/* A tick does not blame an outage for a firing of the plain schedule JOB if the job runs only on its participants. */
-#define RULES_VERSION_UNUSED_FIRINGS     9u
+ * acquire for the firing. A tick blames neither a pause nor an outage for a firing of the plain schedule JOB if the job
+ * runs only on its participants. */
+#define RULES_VERSION_TICK_REASONS       9u
 /* A triggered child whose parent has had no planned firing depends on the parent's last trigger before the child's own,
  * if there is one. Later triggers of the parent don't hold the child up. */
 #define RULES_VERSION_EARLIER_TRIGGERS   9u
