@@ -166,6 +166,9 @@ static void note_pause(struct lock_table *table, struct firing_image *record)
     if (table->numbers.rules_version < RULES_VERSION_TICK_REASONS || !may_be_hindered(table)) {
         return;
     }
+    if (table->freezes.by_scope.count == 0 || record->reason != FIRING_REASON_NOBODY_ASKED) {
+        return; /* avoid the search below, which unpacks every parent */
+    }
     if (freeze_began_before(freezes_find_over(table, id), record->first_s * 1000)) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
         return;
