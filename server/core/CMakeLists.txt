@@ -31,6 +31,7 @@ baton_room(core
         digest.c
         hosts.c
         invariant.c
+        ledger/blocker_message.c
         ledger/cursor.c
         ledger/declare.c
         ledger/declarers.c

@@ -1,8 +1,7 @@
 /* The checks of an acquire that look beyond its own schedule: halts, parents, and the slots of its job and group.
  * acquire_decide has their order. */
-#include <stdio.h>
-
 #include "core/commands/acquire.h"
+#include "core/ledger/blocker_message.h"
 #include "core/ledger/parents.h"
 #include "core/model/ledger.h"
 #include "core/store/group.h"
@@ -184,37 +183,13 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
 
 /* ---- the details of a refusal ---- */
 
-/* The ledger stores these messages, so their wording can change only under a new feature version. */
-static struct slice blocker_message(const struct acquisition *acquisition)
-{
-    static const struct {
-        const char *before;
-        const char *after;
-    } phrases[] = {
-        [OUTCOME_HALTED] = {"halted by ", ""},
-        [OUTCOME_HOST_DOWN] = {"halted by ", ", which is down"},
-        [OUTCOME_PARENT_PENDING] = {"waiting for ", ""},
-        [OUTCOME_PARENT_SKIPPED] = {"", " was skipped"},
-        [OUTCOME_PARENT_FROZEN] = {"", " was paused"},
-        [OUTCOME_DECLINED] = {"declined by ", ""},
-        [OUTCOME_RERUN_UNSUPPORTED] = {"the client on ", " does not know reruns"},
-        [OUTCOME_STAGE_REPORT_DUE] = {"", " must report its stage again"},
-        [OUTCOME_HOST_REBOOTING] = {"", " is rebooting"},
-    };
-    enum outcome_code code = acquisition->code;
-    CHECK(outcome_has_blocker(code));
-    const struct slice subject = outcome_is_of_parent(code) ? acquisition->blocking_job : acquisition->blocking_host;
-    char *text = (char *)acquisition->table->deleted.text;
-    (void)snprintf(text, sizeof acquisition->table->deleted.text, "%s%.*s%s", phrases[code].before,
-                   SLICE_PRINT(subject), phrases[code].after);
-    return slice_of(text);
-}
-
 struct blocker_view acquire_blocker_view(const struct acquisition *acquisition)
 {
+    enum outcome_code code = acquisition->code;
+    const struct slice subject = outcome_is_of_parent(code) ? acquisition->blocking_job : acquisition->blocking_host;
     return (struct blocker_view){.job = acquisition->blocking_job,
                                  .host = acquisition->blocking_host,
-                                 .message = blocker_message(acquisition),
+                                 .message = blocker_message_write(acquisition->table->deleted.text, code, subject),
                                  .wall_ms = acquisition->table->numbers.wall_ms};
 }
 

@@ -3,8 +3,7 @@
  * the order in which they come doesn't matter. */
 #include "core/ledger/settle.h"
 
-#include <stdio.h>
-
+#include "core/ledger/blocker_message.h"
 #include "core/ledger/last_request.h"
 #include "core/ledger/local_time.h"
 #include "core/ledger/lost_periods.h"
@@ -17,6 +16,7 @@
 #include "core/store/event.h"
 #include "core/store/freezes.h"
 #include "core/store/job.h"
+#include "core/store/view.h"
 
 int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms)
 {
@@ -511,13 +511,12 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
 
 void firing_note_paused_parent(struct lock_table *table, struct firing_image *record, struct slice parent)
 {
-    static const char phrase[] = " was paused";
-    /* The draft's note may already point to this buffer, so write to it only if the note will be replaced. */
-    char *text = (char *)table->deleted.text;
+    /* The draft's note may already point to the table's buffer, so write there only if the note will be replaced. */
+    uint8_t text[LIMIT_REASON_BYTES];
+    const struct slice message = blocker_message_write(text, OUTCOME_PARENT_FROZEN, parent);
     if (firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN) &&
-        table_has_room(table, (struct table_growth){.bytes = parent.len + sizeof phrase - 1})) {
-        (void)snprintf(text, sizeof table->deleted.text, "%.*s%s", SLICE_PRINT(parent), phrase);
-        keep_note(table, record, slice_of(text), (struct refusal_cause){0});
+        table_has_room(table, (struct table_growth){.bytes = message.len})) {
+        keep_note(table, record, text_keep(table->deleted.text, message), (struct refusal_cause){0});
     }
 }
 
