@@ -15,10 +15,10 @@
  * refusal may free the memory that they point into. */
 static bool refuse_blocked(struct acquisition *acquisition, enum outcome_code code, struct slice job, struct slice host)
 {
-    struct table_deleted *texts = &acquisition->table->deleted;
+    struct table_blocker *texts = &acquisition->table->blocker;
     acquisition->code = code;
-    acquisition->blocking_job = text_keep(texts->id, job);
-    acquisition->blocking_host = text_keep(texts->name, host);
+    acquisition->blocking_job = text_keep(texts->job, job);
+    acquisition->blocking_host = text_keep(texts->host, host);
     return true;
 }
 
@@ -189,7 +189,7 @@ struct blocker_view acquire_blocker_view(const struct acquisition *acquisition)
     const struct slice subject = outcome_is_of_parent(code) ? acquisition->blocking_job : acquisition->blocking_host;
     return (struct blocker_view){.job = acquisition->blocking_job,
                                  .host = acquisition->blocking_host,
-                                 .message = blocker_message_write(acquisition->table->deleted.text, code, subject),
+                                 .message = blocker_message_write(acquisition->table->blocker.message, code, subject),
                                  .wall_ms = acquisition->table->numbers.wall_ms};
 }
 

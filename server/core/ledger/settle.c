@@ -516,7 +516,7 @@ void firing_note_paused_parent(struct lock_table *table, struct firing_image *re
     const struct slice message = blocker_message_write(text, OUTCOME_PARENT_FROZEN, parent);
     if (firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN) &&
         table_has_room(table, (struct table_growth){.bytes = message.len})) {
-        keep_note(table, record, text_keep(table->deleted.text, message), (struct refusal_cause){0});
+        keep_note(table, record, text_keep(table->blocker.message, message), (struct refusal_cause){0});
     }
 }
 

@@ -152,6 +152,14 @@ struct table_deleted {
     struct buffer schedule;         /* a copy of the packed schedule whose timetable was deleted */
 };
 
+/* The texts that say what blocks an acquire or a firing. A refusal's outcome points to them, and so does the draft's
+ * note until the draft is stored. */
+struct table_blocker {
+    uint8_t job[LIMIT_NAME_BYTES];
+    uint8_t host[LIMIT_NAME_BYTES];
+    uint8_t message[LIMIT_REASON_BYTES];
+};
+
 /* A `struct table_batch` holds the outcomes of one batch of renewals. The outcomes' texts are copied into the struct,
  * because a later renewal in the batch may replace the schedule that they point into. These two macros give the most
  * bytes of text that one grant and one run can have. */
@@ -208,6 +216,7 @@ struct lock_table {
     struct timetable_view outcome_timetable;
     struct firing_view outcome_firing;
     struct table_deleted deleted;
+    struct table_blocker blocker;
     struct table_batch *batch; /* allocated in full, but its pages are touched only as far as a batch needs */
     struct table_listener listener;
     struct status_cache status;
