@@ -75,6 +75,14 @@ bool constraints_equal(const struct constraints *a, const struct constraints *b)
            a->staging == b->staging && a->stage == b->stage;
 }
 
+uint64_t constraints_hash_shared(const struct constraints *constraints)
+{
+    const uint64_t numbers[] = {constraints->parallel,     constraints->parallel_is_percent,
+                                constraints->max_failures, constraints->max_failures_is_percent,
+                                constraints->pause_ms,     constraints->halts};
+    return checksum_64_seeded(constraints->after.base, constraints->after.len, checksum_64(numbers, sizeof numbers));
+}
+
 uint32_t constraints_hash(const struct constraints *constraints)
 {
     if (constraints_are_empty(constraints) || slice_is_present(constraints->job)) {

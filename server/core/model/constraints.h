@@ -59,6 +59,9 @@ static inline bool constraints_are_empty(const struct constraints *constraints)
 const char *constraints_field_out_of_range(const struct constraints *constraints, struct slice schedule_id,
                                            struct slice holder);
 bool constraints_equal(const struct constraints *a, const struct constraints *b);
+/* Hashes the constraints on which the participants of one job should agree. That excludes `job` itself, and the fields
+ * that each host may set for itself: `group`, `reboots`, `staging` and `stage`. */
+uint64_t constraints_hash_shared(const struct constraints *constraints);
 /* Hashes `group` and `after`. Returns 0 if the constraints have neither, or if they name a rolling job. */
 uint32_t constraints_hash(const struct constraints *constraints);
 /* Returns the HOST part of the id JOB@HOST. The result is absent if the id has another form, or if `job` is absent. */

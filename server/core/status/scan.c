@@ -12,7 +12,6 @@
  * A *tally* combines the states of a rolling job's participants and of plain JOB. */
 #include <stdlib.h>
 
-#include "base/checksum.h"
 #include "core/status/derive.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"
@@ -67,11 +66,7 @@ static uint32_t participant_fingerprint(const struct lock_table *table)
     if (image->rolling.participation != PARTICIPATION_ACTIVE) {
         return 0;
     }
-    const struct constraints *own = &image->rolling.constraints;
-    const uint64_t numbers[] = {own->parallel,     own->parallel_is_percent,
-                                own->max_failures, own->max_failures_is_percent,
-                                own->pause_ms,     own->halts};
-    uint64_t shared = checksum_64_seeded(own->after.base, own->after.len, checksum_64(numbers, sizeof numbers));
+    uint64_t shared = constraints_hash_shared(&image->rolling.constraints);
     uint64_t timetable = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
     uint32_t definition = job_definition_on(table, image->id, part_host(table));
     uint32_t hash = (uint32_t)shared ^ (uint32_t)(timetable ^ timetable >> 32) ^ definition << 1;

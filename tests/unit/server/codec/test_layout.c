@@ -318,6 +318,23 @@ static void constraints_differ_by_any_of_their_fields(void **state)
     }
 }
 
+static void the_shared_hash_covers_every_constraint_that_is_not_per_host(void **state)
+{
+    (void)state;
+    const struct constraints zero = {0};
+    for (size_t row = 0; row < constraints_layout.n_fields; row++) {
+        struct constraints changed = {0};
+        set_member(&constraints_layout, row, &changed);
+        const struct constraints per_host = {.job = changed.job,
+                                             .group = changed.group,
+                                             .reboots = changed.reboots,
+                                             .staging = changed.staging,
+                                             .stage = changed.stage};
+        bool is_shared = !constraints_equal(&changed, &per_host);
+        assert_int_equal(constraints_hash_shared(&changed) != constraints_hash_shared(&zero), is_shared);
+    }
+}
+
 static void holders_differ_by_any_of_their_fields(void **state)
 {
     (void)state;
@@ -340,6 +357,7 @@ int main(void)
         cmocka_unit_test(each_kind_of_command_is_sent_as_the_message_of_its_layout),
         cmocka_unit_test(a_copy_of_a_command_outlives_the_original),
         cmocka_unit_test(constraints_differ_by_any_of_their_fields),
+        cmocka_unit_test(the_shared_hash_covers_every_constraint_that_is_not_per_host),
         cmocka_unit_test(holders_differ_by_any_of_their_fields),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
