@@ -106,13 +106,13 @@ static void tell_end(struct keeper *keeper, bool is_taken)
  * lock until the deadline, so that the job can stop in an orderly way. */
 static void take_loss(struct keeper *keeper, const json_t *problem)
 {
-    keeper->is_revoked = result_has_string(json_object_get(problem, "run"), "outcome", "revoked");
+    keeper->is_revoked = lock_is_revoked(problem);
     bool is_taken = false;
     /* Read the lock to see whether it is still reserved for this grant. The refusal names only one holder, and if the
      * lock has several, that may be another one. */
     if (keeper->is_revoked) {
         enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
-        is_taken = sight == REVOCATION_WATCH_UNKNOWN ? result_has_string(problem, "holder", keeper->client->holder)
+        is_taken = sight == REVOCATION_WATCH_UNKNOWN ? lock_is_still_reserved(keeper->lock, problem)
                                                      : sight != REVOCATION_WATCH_GONE;
     }
     tell_end(keeper, is_taken);

@@ -115,13 +115,14 @@ enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint
     return take_renewal(lock, *answer, &terms, result, status);
 }
 
-/* After a revocation that was not forced, the service reserves the lock for its holder until the deadline. `refusal` is
- * the response to a renewal. It names only one holder, so with several holders the result can wrongly be false, which
- * only makes the job stop sooner. */
-static bool is_still_reserved(const struct baton_lock *lock, const json_t *refusal)
+bool lock_is_revoked(const json_t *refusal)
 {
-    return result_has_string(json_object_get(refusal, "run"), "outcome", "revoked") &&
-           result_has_string(refusal, "holder", lock->client->holder);
+    return result_has_string(json_object_get(refusal, "run"), "outcome", "revoked");
+}
+
+bool lock_is_still_reserved(const struct baton_lock *lock, const json_t *refusal)
+{
+    return lock_is_revoked(refusal) && result_has_string(refusal, "holder", lock->client->holder);
 }
 
 enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct baton_result *result)
@@ -134,7 +135,8 @@ enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct b
     }
     json_t *answer;
     enum baton_status status = lock_renew(lock, lock->client, ttl_ms, 0, &answer, result);
-    if (status == BATON_REFUSED && result_has_string(answer, "code", "lock_lost") && !is_still_reserved(lock, answer)) {
+    if (status == BATON_REFUSED && result_has_string(answer, "code", "lock_lost") &&
+        !lock_is_still_reserved(lock, answer)) {
         atomic_store(lock->deadline_ns, 0);
     }
     json_decref(answer);

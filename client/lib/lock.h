@@ -66,6 +66,12 @@ bool lock_read(const json_t *answer, const char *schedule, const char *holder, s
 enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint64_t ttl_ms, uint64_t timeout_ms,
                              json_t **answer, struct baton_result *result);
 
+/* These two read `refusal`, the "lock_lost" response to a renewal. After a revocation that was not forced, the service
+ * reserves the lock for its holder until the deadline. The response names only one holder, so with several holders
+ * `lock_is_still_reserved` can wrongly be false, which only makes the job stop sooner. */
+bool lock_is_revoked(const json_t *refusal);
+bool lock_is_still_reserved(const struct baton_lock *lock, const json_t *refusal);
+
 /* Stops the keeper's thread, and frees the keeper, which may be NULL. Defined in keepalive.c. */
 void keeper_close(struct keeper *keeper);
 
