@@ -1,6 +1,9 @@
 /* Reads a rolling job's participants and rounds (see rolling.h). */
 #include "cli/api/rolling.h"
 
+#include <stdlib.h>
+#include <sys/param.h>
+
 #include "cli/api/listing.h"
 #include "cli/api/round_pages.h"
 #include "lib/result.h"
@@ -8,6 +11,15 @@
 bool rolling_is_job(const json_t *job)
 {
     return result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+}
+
+int64_t rolling_parallel(const json_t *job, int64_t n_hosts)
+{
+    const json_t *constraints = json_object_get(job, "constraints");
+    int64_t percent = strtol(result_string(constraints, "parallel"), NULL, 10); /* 0 for a number, and for "all" */
+    uint64_t number;
+    (void)result_number(constraints, "parallel", &number); /* 0 for a percentage, and for "all" */
+    return percent > 0 ? MAX(n_hosts * percent / 100, 1) : (int64_t)number;
 }
 
 json_t *rolling_participants(struct request *request, const char *id)

@@ -7,6 +7,10 @@
 /* Whether `job` is a rolling job. `job` is an entry of GET /status, or NULL. */
 bool rolling_is_job(const json_t *job);
 
+/* Returns the `parallel` of `job` as a number of hosts, or 0 if it is "all" or missing. A percentage refers to
+ * `n_hosts`, and is rounded down, but not below 1. */
+int64_t rolling_parallel(const json_t *job, int64_t n_hosts);
+
 /* Returns a new array with the timetables of the participants of the job `id`. The array is empty if that is not a
  * rolling job. An error sets `request->code`. */
 json_t *rolling_participants(struct request *request, const char *id);

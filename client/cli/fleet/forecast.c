@@ -6,7 +6,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "cli/api/rolling.h"
 #include "cli/fleet/lookup.h"
@@ -110,8 +109,7 @@ static int64_t round_duration_ms(const json_t *status, int64_t host_ms, int64_t 
 {
     const json_t *constraints = json_object_get(status, "constraints");
     int64_t hosts = field_number(json_object_get(status, "round"), "total");
-    int64_t percent = strtol(result_string(constraints, "parallel"), NULL, 10); /* 0 for a number, and for "all" */
-    int64_t parallel = percent > 0 ? MAX(hosts * percent / 100, 1) : field_number(constraints, "parallel");
+    int64_t parallel = rolling_parallel(status, hosts);
     int64_t turns = hosts > 0 && parallel > 0 ? (hosts + parallel - 1) / parallel : 1;
     turns = turns > least_turns ? turns : least_turns;
     return turns * host_ms + (turns - 1) * field_number(constraints, "pause_ms");

@@ -328,14 +328,8 @@ static void plan_number_turns(struct plan *plan)
 
 static int64_t plan_parallel(const struct plan *plan)
 {
-    const json_t *constraints = json_object_get(plan->job, "constraints");
-    const char *text = result_string(constraints, "parallel");
-    int64_t count = field_number(constraints, "parallel");
-    if (strcmp(text, "all") == 0) {
-        count = (int64_t)plan->n_turns;
-    } else if (text[0] != 0) {
-        count = plan->n_undrained * strtol(text, NULL, 10) / 100;
-    }
+    bool is_all = result_has_string(json_object_get(plan->job, "constraints"), "parallel", "all");
+    int64_t count = is_all ? (int64_t)plan->n_turns : rolling_parallel(plan->job, plan->n_undrained);
     return MAX(count, 1);
 }
 
