@@ -139,9 +139,9 @@ struct waiter {
     struct wait_order order;
     uint64_t arrival;
     uint64_t arrived_ns;
-    uint64_t next_token;       /* the table's next fencing token when the waiter arrived */
-    struct chain_link standby; /* among the standbys of its occurrence */
-    struct wait_group *hope_of;
+    uint64_t next_token;                 /* the table's next fencing token when the waiter arrived */
+    struct chain_link standby;           /* among the standbys of its occurrence */
+    struct wait_group *counted_in_group; /* the group whose `n_hopes` counts this waiter; NULL: none */
     struct duplicates *duplicates[DUPLICATE_KINDS];
     struct chain_link duplicate_links[DUPLICATE_KINDS];
     struct wait_tally *tally; /* while PASSED: the tally that counts this waiter */

@@ -105,12 +105,12 @@ void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates)
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot)
 {
     struct wait_queue *queue = waiter->queue;
-    struct wait_group *group = waiter->hope_of;
+    struct wait_group *group = waiter->counted_in_group;
     if (!waiter->is_hope) {
         return;
     }
     waiter->is_hope = false;
-    waiter->hope_of = NULL;
+    waiter->counted_in_group = NULL;
     queue->n_hopes--;
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes--;
     if (!took_slot) {
@@ -157,7 +157,7 @@ void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call)
         return;
     }
     waiter->is_hope = true;
-    waiter->hope_of = queue->group;
+    waiter->counted_in_group = queue->group;
     queue->n_hopes++;
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes++;
     if (queue->group != NULL) {
