@@ -355,7 +355,7 @@ static void put_disk(struct buffer *text, const struct storage_figures *storage)
 }
 
 /* False for the outcome codes that are never counted as the result of an acquire, and so get no series. */
-static bool acquire_can_end_so(unsigned result)
+static bool is_acquire_result(unsigned result)
 {
     switch (result) {
     case OUTCOME_LOCK_LOST:
@@ -392,7 +392,7 @@ static void put_locks(struct buffer *text, const struct metrics *metrics)
     static const char acquires[] = "baton_lock_acquire_total";
     exposition_family(text, acquires, "counter", "Acquire requests handled by this node, by outcome.");
     for (unsigned result = 0; result < ACQUIRE_RESULTS; result++) {
-        if (acquire_can_end_so(result)) {
+        if (is_acquire_result(result)) {
             struct labels labels;
             labels_clear(&labels);
             labels_add(&labels, "result", acquire_result_name(result));
