@@ -125,7 +125,7 @@ static enum error chunk_read(const struct disk *disk, struct disk_file *file, co
 
 bool storage_snapshot_fits(const struct storage *storage, const struct storage_snapshot_info *info)
 {
-    uint64_t free_bytes = storage->look.free_bytes;
+    uint64_t free_bytes = storage->space_check.free_bytes;
     uint64_t framing = STORAGE_SNAPSHOT_FIRST_CHUNK + END_BYTES + info->configuration.len;
     return info->size <= free_bytes && framing + info->chunks * CHUNK_HEADER_BYTES <= free_bytes - info->size;
 }

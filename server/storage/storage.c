@@ -11,7 +11,7 @@
 
 #include "storage/storage_private.h"
 
-#define LOOK_EVERY_NS 1000000000ull
+#define SPACE_CHECK_EVERY_NS 1000000000ull
 
 /* ---- errors and log messages ---- */
 
@@ -211,11 +211,11 @@ static enum error open_directory(struct storage *storage, struct error_text *tex
     return error;
 }
 
-static enum error look_at_disk(struct storage *storage, int *os_error)
+static enum error measure_space(struct storage *storage, int *os_error)
 {
     const struct disk *disk = storage->disk;
-    enum error error = disk->free_bytes(disk->impl, &storage->look.found_free, os_error);
-    return error == ERROR_NONE ? disk->total_bytes(disk->impl, &storage->look.found_total, os_error) : error;
+    enum error error = disk->free_bytes(disk->impl, &storage->space_check.found_free, os_error);
+    return error == ERROR_NONE ? disk->total_bytes(disk->impl, &storage->space_check.found_total, os_error) : error;
 }
 
 enum error storage_open(const struct storage_options *options, struct storage **storage, struct error_text *text)
@@ -235,10 +235,10 @@ enum error storage_open(const struct storage_options *options, struct storage **
     loop_random(opened->loop, &opened->run, sizeof opened->run);
     storage_log_init(opened);
     int os_error = 0;
-    enum error error = look_at_disk(opened, &os_error);
-    opened->look.free_bytes = opened->look.found_free;
-    opened->look.total_bytes = opened->look.found_total;
-    opened->look.at_ns = loop_mono_ns(opened->loop);
+    enum error error = measure_space(opened, &os_error);
+    opened->space_check.free_bytes = opened->space_check.found_free;
+    opened->space_check.total_bytes = opened->space_check.found_total;
+    opened->space_check.at_ns = loop_mono_ns(opened->loop);
     if (error != ERROR_NONE) {
         (void)error_set(text, error, "checking free space failed: %s", strerror(os_error));
     } else {
@@ -372,40 +372,41 @@ void storage_crash(struct storage *storage)
 
 /* ---- statistics ---- */
 
-static void look_run(struct work *work)
+static void space_check_run(struct work *work)
 {
     struct storage *storage = work->data;
     int os_error = 0;
-    enum error error = look_at_disk(storage, &os_error);
+    enum error error = measure_space(storage, &os_error);
     if (error != ERROR_NONE) {
-        (void)storage_failure_set(&storage->look.failure, error, ".", 0, "free space check", os_error);
+        (void)storage_failure_set(&storage->space_check.failure, error, ".", 0, "free space check", os_error);
     }
 }
 
-static void look_done(struct work *work)
+static void space_check_done(struct work *work)
 {
     struct storage *storage = work->data;
-    storage->look.running = false;
-    if (storage->look.failure.error != ERROR_NONE) {
-        storage_fail(storage, &storage->look.failure);
+    storage->space_check.running = false;
+    if (storage->space_check.failure.error != ERROR_NONE) {
+        storage_fail(storage, &storage->space_check.failure);
     } else {
-        storage->look.free_bytes = storage->look.found_free;
-        storage->look.total_bytes = storage->look.found_total;
+        storage->space_check.free_bytes = storage->space_check.found_free;
+        storage->space_check.total_bytes = storage->space_check.found_total;
     }
     storage_settle(storage);
 }
 
-static void look_again(struct storage *storage)
+static void space_check_start_if_due(struct storage *storage)
 {
     uint64_t now = loop_mono_ns(storage->loop);
-    if (storage->look.running || storage->closing || storage->dead || now - storage->look.at_ns < LOOK_EVERY_NS) {
+    if (storage->space_check.running || storage->closing || storage->dead ||
+        now - storage->space_check.at_ns < SPACE_CHECK_EVERY_NS) {
         return;
     }
-    storage->look.at_ns = now;
-    storage->look.running = true;
-    storage->look.work = (struct work){.run = look_run, .done = look_done, .data = storage};
+    storage->space_check.at_ns = now;
+    storage->space_check.running = true;
+    storage->space_check.work = (struct work){.run = space_check_run, .done = space_check_done, .data = storage};
     storage->pending++;
-    loop_work(storage->loop, &storage->look.work);
+    loop_work(storage->loop, &storage->space_check.work);
 }
 
 uint64_t storage_reserve_bytes(const struct storage *storage)
@@ -418,9 +419,9 @@ uint64_t storage_reserve_bytes(const struct storage *storage)
  * to act. */
 static bool space_is_low(const struct storage *storage, uint64_t need)
 {
-    const struct storage_look *look = &storage->look;
-    return look->free_bytes < LIMIT_DISK_LOW_BYTES ||
-           look->free_bytes / LIMIT_DISK_LOW_PERCENT < look->total_bytes / 100u || look->free_bytes / 2 < need;
+    const struct storage_space_check *check = &storage->space_check;
+    return check->free_bytes < LIMIT_DISK_LOW_BYTES ||
+           check->free_bytes / LIMIT_DISK_LOW_PERCENT < check->total_bytes / 100u || check->free_bytes / 2 < need;
 }
 
 static uint64_t oldest_write_ns(const struct storage *storage)
@@ -438,14 +439,14 @@ static uint64_t oldest_write_ns(const struct storage *storage)
 
 void storage_figures(struct storage *storage, struct storage_figures *figures)
 {
-    look_again(storage);
+    space_check_start_if_due(storage);
     bool ready = storage_segment_ready(storage);
     uint64_t need = storage_reserve_bytes(storage) + (ready ? 0 : storage->options.segment_bytes);
     bool alone = storage->n_segments == 0 || storage->current == 0;
     *figures = (struct storage_figures){.log_bytes_since_snapshot = storage->spans.record_bytes,
                                         .entry_bytes_since_snapshot = storage->spans.entry_bytes,
-                                        .free_bytes = storage->look.free_bytes,
-                                        .reserve_ok = storage->look.free_bytes >= need,
+                                        .free_bytes = storage->space_check.free_bytes,
+                                        .reserve_ok = storage->space_check.free_bytes >= need,
                                         .space_low = space_is_low(storage, need),
                                         .segment_ready = ready,
                                         .segment_bytes = storage->options.segment_bytes,

@@ -21,7 +21,7 @@
 #include "storage/storage.h"
 #include "storage/wal.h"
 
-struct storage_look {
+struct storage_space_check {
     struct work work;
     bool running;
     uint64_t at_ns;
@@ -95,7 +95,7 @@ struct storage {
     struct storage_publishing publishing;
     struct storage_sweep sweep;
 
-    struct storage_look look;
+    struct storage_space_check space_check;
 
     struct post close_post;
     bool close_started;
