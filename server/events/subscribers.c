@@ -141,7 +141,7 @@ void subscribers_refused(struct subscribers *subscribers, const struct api_reque
     subscribers_wake(subscribers);
 }
 
-static struct event_topic topic_of_call(const struct api_request *request)
+static struct event_topic topic_of_admin_request(const struct api_request *request)
 {
     switch (request->route) {
     case API_MEMBER_ADD:
@@ -165,7 +165,7 @@ void subscribers_admin(struct subscribers *subscribers, const struct api_request
                        const struct api_admin_call *call)
 {
     struct event_batch *aside = &subscribers->aside;
-    struct event_topic topic = topic_of_call(request);
+    struct event_topic topic = topic_of_admin_request(request);
     topic.type = API_EVENT_BIT(API_EVENT_ADMIN);
     if (subscribers->n == 0 || aside->text.len >= ASIDE_BYTES || aside->n >= ASIDE_REFUSALS) {
         return;
