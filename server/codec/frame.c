@@ -35,7 +35,7 @@ static bool hints_are_valid(const struct frame_hello *hello)
 {
     bool is_valid = hello->n_hints <= LIMIT_MEMBERS;
     for (size_t i = 0; is_valid && i < hello->n_hints; i++) {
-        const struct frame_hint *hint = &hello->hints[i];
+        const struct frame_member_address *hint = &hello->hints[i];
         is_valid = name_is_valid(hint->name) && hint->host.len > 0 &&
                    optional_printable_is_valid(hint->host, LIMIT_ADDRESS_BYTES);
     }
@@ -103,13 +103,13 @@ static bool hints_from_wire(const Wire__Hello *wire, struct arena *arena, struct
     if (wire->n_hints == 0) {
         return true;
     }
-    struct frame_hint *hints = arena_alloc(arena, wire->n_hints * sizeof *hints);
+    struct frame_member_address *hints = arena_alloc(arena, wire->n_hints * sizeof *hints);
     if (hints == NULL) {
         return false;
     }
     for (size_t i = 0; i < wire->n_hints; i++) {
-        hints[i] =
-            (struct frame_hint){.name = wire_slice(wire->hints[i]->name), .host = wire_slice(wire->hints[i]->host)};
+        hints[i] = (struct frame_member_address){.name = wire_slice(wire->hints[i]->name),
+                                                 .host = wire_slice(wire->hints[i]->host)};
     }
     hello->hints = hints;
     hello->n_hints = wire->n_hints;

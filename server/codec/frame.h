@@ -54,7 +54,7 @@ enum frame_kind {
 
 /* The IP address (`host`) from which the member `name` is connected to the sender. The receiver can dial it if DNS
  * still returns an old address for that member (peer/peer_hint.c). */
-struct frame_hint {
+struct frame_member_address {
     struct slice name;
     struct slice host;
 };
@@ -86,7 +86,7 @@ struct frame_hello {
     struct slice version;      /* the version of the sender's build */
     bool removed;              /* in a reply: the receiver has been removed from the cluster */
     /* Hints are sent only in a reply, and only to a member that supports feature version 4. */
-    const struct frame_hint *hints;
+    const struct frame_member_address *hints;
     size_t n_hints; /* at most LIMIT_MEMBERS */
 };
 

@@ -50,7 +50,7 @@ static void handshake_send_hello(struct stream *stream, struct slice to, enum he
     hello->node_id = set->node_id;
     hello->removed = kind == HELLO_REMOVED;
     hello->keyed = set_is_keyed(set);
-    struct frame_hint hints[LIMIT_MEMBERS];
+    struct frame_member_address hints[LIMIT_MEMBERS];
     if (kind == HELLO_ACCEPTING && !stream->founding && stream->hello.rules_newest >= HINTS_RULES) {
         hello->hints = hints;
         hello->n_hints = hints_collect(stream, hints);

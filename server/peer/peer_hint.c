@@ -79,13 +79,13 @@ void hints_learn(const struct stream *stream)
     }
 }
 
-size_t hints_collect(const struct stream *stream, struct frame_hint hints[LIMIT_MEMBERS])
+size_t hints_collect(const struct stream *stream, struct frame_member_address hints[LIMIT_MEMBERS])
 {
     size_t n = 0;
     for (struct peer *peer = stream->set->peers; peer != NULL && n < LIMIT_MEMBERS; peer = peer->next) {
         const struct peer_hint *hint = hint_find(stream->set, peer->name);
         if (peer != stream->peer && peer->inbound != NULL && hint != NULL) {
-            hints[n++] = (struct frame_hint){.name = slice_of(hint->name), .host = slice_of(hint->host)};
+            hints[n++] = (struct frame_member_address){.name = slice_of(hint->name), .host = slice_of(hint->host)};
         }
     }
     return n;

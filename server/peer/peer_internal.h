@@ -223,7 +223,7 @@ struct slice address_host(struct slice address);
 void hints_learn(const struct stream *stream);
 /* Fills `hints` with the known addresses of the other peers that have an inbound stream, and returns their number. They
  * are sent in the hello that accepts `stream`. */
-size_t hints_collect(const struct stream *stream, struct frame_hint hints[LIMIT_MEMBERS]);
+size_t hints_collect(const struct stream *stream, struct frame_member_address hints[LIMIT_MEMBERS]);
 /* Returns the IP address for this dial, or NULL to use the host name. Call it once per dial, because the two alternate
  * if the peer has a hint. */
 const char *hint_for_dial(struct peer *peer);

@@ -114,7 +114,8 @@ static void a_hello_carries_hints_of_printable_hosts(void **state)
 {
     struct fixture *f = *state;
     struct frame frame = *sample_of(f, "hello");
-    const struct frame_hint hints[] = {{slice_of("n3"), slice_of("10.0.0.3")}, {slice_of("n4"), slice_of("fd00::4")}};
+    const struct frame_member_address hints[] = {{slice_of("n3"), slice_of("10.0.0.3")},
+                                                 {slice_of("n4"), slice_of("fd00::4")}};
     frame.hello.hints = hints;
     frame.hello.n_hints = 2;
     frame_encode(&frame, &f->body);
