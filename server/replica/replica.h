@@ -251,7 +251,7 @@ void replica_image_give_back(struct replica *replica, struct replica_image *imag
 
 enum replica_role { REPLICA_STARTING, REPLICA_FOUNDING, REPLICA_FOLLOWER, REPLICA_CANDIDATE, REPLICA_LEADER };
 
-enum replica_agreement {
+enum replica_clock_agreement {
     REPLICA_CLOCK_MAJORITY,
     REPLICA_CLOCK_HOLD_OVER, /* no majority agrees, but a voter's clock confirms the time that was last agreed */
     REPLICA_CLOCK_NONE,
@@ -306,7 +306,7 @@ struct replica_status {
     bool clock_is_agreed;      /* the `is_agreed` of replica_wall_time */
     /* Whether the voters' wall clocks agree. It leaves REPLICA_CLOCK_MAJORITY only after a cluster with a leader has
      * had no majority of agreeing clocks for some seconds, and never before feature version 4. */
-    enum replica_agreement clock_agreement;
+    enum replica_clock_agreement clock_agreement;
     struct slice unusable_timetable; /* a schedule whose timetable this leader can't evaluate; absent: none */
     const char *unusable_reason;
 };

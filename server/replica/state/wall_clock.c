@@ -187,7 +187,7 @@ static int64_t median(const struct poll *poll, int64_t local_ms)
     return llabs(lower_ms - local_ms) <= llabs(upper_ms - local_ms) ? lower_ms : upper_ms;
 }
 
-static enum replica_agreement agree(struct replica *replica, const struct reading *now, int64_t *wall_ms)
+static enum replica_clock_agreement agree(struct replica *replica, const struct reading *now, int64_t *wall_ms)
 {
     struct wall_clock *clock = &replica->wall_clock;
     struct poll poll;
@@ -224,11 +224,11 @@ int64_t wall_clock_offset_ms(struct replica *replica, const struct member *membe
 
 /* Returns the state of agreement for the status and the log. The lack of a majority is reported only once it has lasted
  * for REPORT_AFTER_NS, while the cluster has a leader and a feature version that uses the agreed time. */
-static enum replica_agreement reported_agreement(struct replica *replica)
+static enum replica_clock_agreement reported_agreement(struct replica *replica)
 {
     struct reading now = read_clocks(replica);
     int64_t wall_ms;
-    enum replica_agreement agreement = agree(replica, &now, &wall_ms);
+    enum replica_clock_agreement agreement = agree(replica, &now, &wall_ms);
     if (!replica_running(replica) || replica->seen_leader == 0 || feature_version_in_force(replica) < CLOCK_VERSION) {
         replica->wall_clock.majority_ns = now.mono_ns;
     }
@@ -244,7 +244,7 @@ void wall_clock_status(struct replica *replica, struct replica_status *status)
 static void log_agreement(struct replica *replica)
 {
     const struct log *log = replica->options.log;
-    enum replica_agreement agreement = reported_agreement(replica);
+    enum replica_clock_agreement agreement = reported_agreement(replica);
     if (agreement == replica->wall_clock.logged || replica->seen_leader == 0) {
         return;
     }

@@ -13,9 +13,9 @@ struct wall_clock {
     /* When a majority last agreed. The delay before the lack of a majority is reported runs from this time. The time is
      * also reset while there is no leader, below feature version 4, and after this process was stalled. */
     uint64_t majority_ns;
-    uint64_t sampled_ns;           /* when the members' clocks were last requested */
-    int64_t sampled_origin_ms;     /* the local wall clock minus the monotonic clock, at `sampled_ns` */
-    enum replica_agreement logged; /* the state that the log last reported */
+    uint64_t sampled_ns;                 /* when the members' clocks were last requested */
+    int64_t sampled_origin_ms;           /* the local wall clock minus the monotonic clock, at `sampled_ns` */
+    enum replica_clock_agreement logged; /* the state that the log last reported */
 };
 
 void wall_clock_tick(struct replica *replica);
