@@ -153,8 +153,8 @@ static bool owes_turn(struct run *run)
         run->firing.rules.is_participant || !run->firing.rules.has_timetable) {
         return false;
     }
-    const struct peers peers = run_read_peers(run);
-    return peers.has_tried_here && peers.has_untried;
+    const struct firing_attempts attempts = run_read_attempts(run);
+    return attempts.has_tried_here && attempts.has_untried;
 }
 
 static struct firing_response confirm(struct loop *loop)
@@ -284,7 +284,7 @@ static struct firing_response take_step(struct loop *loop, uint64_t ms)
     if (state == FIRING_WAITING) {
         control_sleep(&run->control, ms);
     } else if (state == FIRING_YIELDING) {
-        response = respond(run_read_peers(run).has_untried ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
+        response = respond(run_read_attempts(run).has_untried ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
     } else if (state == FIRING_STARTING) {
         response = confirm(loop);
         run_progress_settled(run);

@@ -128,11 +128,11 @@ static inline uint64_t run_left_ms(const struct run *run)
 }
 
 /* peers.c: which hosts have tried this firing. */
-struct peers {
+struct firing_attempts {
     bool has_untried;    /* another declarer of the timetable has not tried this firing, or that is unknown */
     bool has_tried_here; /* this holder has tried the firing, in this process or an earlier one */
 };
-struct peers run_read_peers(struct run *run);
+struct firing_attempts run_read_attempts(struct run *run);
 
 /* zone_change.c: whether this firing has already run under another name, because different time zone rules mapped its
  * local time to another instant. If so, `name` receives that name. */
