@@ -4,8 +4,8 @@
 SHELL_COMMAND='docker exec -it baton-quickstart bash'
 
 quickstart_starts() {
-    timed deploy/quickstart.sh && printed 'in a Debian container' "$SHELL_COMMAND" && grep -qF "$SHELL_COMMAND" README.md &&
-        cp "$mine/output" "$mine/quickstart"
+    timed deploy/quickstart.sh && printed 'in a Debian container' "$SHELL_COMMAND" &&
+        grep -qF "$SHELL_COMMAND" docs/operations/containers.md && cp "$mine/output" "$mine/quickstart"
 }
 
 ports_are_on_loopback() {
@@ -23,9 +23,12 @@ in_shell() {
     exits 0 docker exec baton-quickstart bash -c "$1"
 }
 
+# The README's line with baton run gets another job name, because the line with curl has taken the firing of `nightly`.
 shell_has_baton() {
+    setup=$(sed -n '/^8\./,/^9\./s/^      \(export \)/\1/p' "$mine/quickstart")
+    line=$(sed -n 's|^0 3 \* \* \* baton run nightly \(.*\)/usr/local/bin/backup|baton run wrapped \1echo wrapped-ran|p' README.md)
     in_shell "$(sed -n '/^8\./,/^9\./s/^      //p' "$mine/quickstart")" && grep -q 'export-orders.*failing' "$mine/output" &&
-        in_shell "$(readme_commands '\(export PATH\|baton run\)')" && printed reindexing
+        in_shell "$setup; $line; $line" && printed wrapped-ran
 }
 
 built_at() {
