@@ -55,7 +55,7 @@ static const char *const limits[] = {
     [WAIT_HOUR] = "1 h",
     [WAIT_HOUR_DELAYS] = "1 h + delays",
     [WAIT_WINDOW] = "Window",
-    [WAIT_TURN] = "Window, also `baton run`",
+    [WAIT_TURN] = "Window †",
 };
 
 static void render_row(enum wait_obstacle obstacle, char row[ROW_BYTES])
