@@ -25,7 +25,7 @@ volume_is_replaced() {
 backup_is_taken() {
     trap 'kill $(pgrep -P "$!")' EXIT
     kubectl -n baton port-forward service/baton 7420 &
-    curl --fail --retry 10 --retry-connrefused -H "Authorization: Bearer $(cat admin)" -o baton.backup http://127.0.0.1:7420/cluster/backup
+    sed 's/^/Authorization: Bearer /' admin | curl --fail --retry 10 --retry-connrefused -H @- -o baton.backup http://127.0.0.1:7420/cluster/backup
 }
 
 # Once for both ways, which end alike: one node that is a cluster of its own, and two that join it.
