@@ -39,8 +39,8 @@ require "$email" "[A-Za-z0-9._+-]+@$HOST" "the e-mail address must be NAME@HOST,
 
 old_module=$(sed -n 's/^module //p' client/go/go.mod)
 old_address=${old_module%/client/go}
-# The changelog and the upgrade page describe earlier releases. An address without the path is a user's own service.
-files=$(git grep --no-index --exclude-standard -IlF "$old_address" -- . ':!CHANGELOG.md' ':!docs/operations/upgrade.md')
+# The changelog describes earlier releases. An address without the path is a user's own service.
+files=$(git grep --no-index --exclude-standard -IlF "$old_address" -- . ':!CHANGELOG.md')
 END='([^A-Za-z0-9_-]|$)'
 printf '%s\n' "$files" | while read -r file; do
     # The placeholder's module path is its URL without the scheme, so the character before it tells them apart.

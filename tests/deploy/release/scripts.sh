@@ -90,7 +90,7 @@ service_addresses() {
 new_address() {
     before=$(service_addresses) module=zone.test/Team/baton/client/go
     deploy/set-address.sh https://zone.test/Team/baton.git team@zone.test &&
-        ! git grep -E 'baton\.(example/|invalid)' -- ':!CHANGELOG.md' ':!docs/operations/upgrade.md' &&
+        ! git grep -E 'baton\.(example/|invalid)' -- ':!CHANGELOG.md' &&
         grep -F '<team@zone.test>' deploy/packages/CMakeLists.txt && grep -F 'https://zone.test/Team/baton`' CONTRIBUTING.md &&
         [ "$(service_addresses)" = "$before" ] && git diff --exit-code -- '*.[ch]' '*.env' CHANGELOG.md &&
         deploy/release.sh --check && ! gofmt -l client/go tests/go tests/conformance | grep . &&
