@@ -177,7 +177,8 @@ bool model_closes(enum contract_result result);
 bool model_is_in_rolling_job(const struct contract_model *model, const char *id); /* as a member, or as plain JOB */
 void model_expire_as_planned(struct contract_model *model, struct contract_schedule *schedule,
                              struct contract_run *run);
-/* Whether the run's outcome or late outcome is `succeeded` or `ended`. */
+/* Whether the run's outcome or late outcome is `succeeded` or `ended`. After a planned expiry, a late outcome alone
+ * decides. */
 bool model_run_has_closed(const struct contract_run *run);
 /* Whether the run counts as an attempt, and for a cool-down. A run in progress always counts. */
 bool model_run_counts(const struct contract_run *run);
