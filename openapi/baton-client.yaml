@@ -8391,9 +8391,9 @@ paths:
                 $ref: '#/components/schemas/HealthServing'
         '400':
           description: |-
-            The request is invalid; `field` identifies the invalid part. This operation accepts no body.
+            The request has a body, which this operation doesn't accept.
 
-            Codes: `invalid_field`, `unknown_field`.
+            Codes: `invalid_field`.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'
@@ -8472,9 +8472,9 @@ paths:
                 $ref: '#/components/schemas/Live'
         '400':
           description: |-
-            The request is invalid; `field` identifies the invalid part. This operation accepts no body.
+            The request has a body, which this operation doesn't accept.
 
-            Codes: `invalid_field`, `unknown_field`.
+            Codes: `invalid_field`.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'
@@ -8550,9 +8550,9 @@ paths:
                 $ref: '#/components/schemas/HealthServing'
         '400':
           description: |-
-            The request is invalid; `field` identifies the invalid part. This operation accepts no body.
+            The request has a body, which this operation doesn't accept.
 
-            Codes: `invalid_field`, `unknown_field`.
+            Codes: `invalid_field`.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'

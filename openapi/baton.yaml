@@ -3320,7 +3320,7 @@ paths:
         health checks.
       responses:
         "200": {$ref: "#/components/responses/HealthServing"}
-        "400": {$ref: "#/components/responses/BadQuery"}
+        "400": {$ref: "#/components/responses/UnwantedBody"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "503": {$ref: "#/components/responses/HealthUnavailable"}
@@ -3344,7 +3344,7 @@ paths:
                 ok:
                   summary: Alive
                   value: {status: ok}
-        "400": {$ref: "#/components/responses/BadQuery"}
+        "400": {$ref: "#/components/responses/UnwantedBody"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "503": {$ref: "#/components/responses/Overloaded"}
@@ -3357,7 +3357,7 @@ paths:
       description: An alias for load balancers and orchestrators that expect a readiness endpoint at this path.
       responses:
         "200": {$ref: "#/components/responses/HealthServing"}
-        "400": {$ref: "#/components/responses/BadQuery"}
+        "400": {$ref: "#/components/responses/UnwantedBody"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "503": {$ref: "#/components/responses/HealthUnavailable"}
@@ -3908,6 +3908,16 @@ components:
           examples:
             unwanted_body: {$ref: "#/components/examples/unwanted_body"}
             unknown_parameter: {$ref: "#/components/examples/unknown_parameter"}
+    UnwantedBody:
+      description: The request has a body, which this operation doesn't accept.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/InvalidField"}
+          examples:
+            unwanted_body: {$ref: "#/components/examples/unwanted_body"}
     Unauthenticated:
       description: &unauthenticated_description The node requires an API token, and it is missing or unknown.
       headers: &unauthenticated_headers
