@@ -181,7 +181,6 @@ export function notesOf(firing) {
         isProblem(firing) && !isInMessage && reasonText(firing),
         pending && !awaitsTurn && !isInMessage && !firing.progress && `so far ${explained(pending, isOfMember(firing))}`,
         firing.attempts > 1 && `${firing.attempts} attempts`,
-        firing.state === "open" && isTrigger(firing) && firing.occurrence,
         firing.forced && "forced",
         firing.ahead && "over an hour ahead of the cluster’s clock",
         firing.unplanned && "not in the timetable",
@@ -190,6 +189,12 @@ export function notesOf(firing) {
 
 /** @param {Entry} entry */
 const isTrigger = (entry) => /^trigger-\d+$/.test(entry.occurrence);
+
+/**
+ * The name that `baton run --occurrence` needs, while a host can still take the trigger.
+ * @param {Entry} entry
+ */
+export const triggerName = (entry) => isTrigger(entry) && ("total" in entry ? ["open", "running"] : ["open"]).includes(entry.state) && entry.occurrence;
 
 /**
  * @param {string} label

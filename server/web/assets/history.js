@@ -1,7 +1,7 @@
 // A job's history, as `baton history` has it: firings, runs and admin actions in one table, and the durations as a chart.
 import { duration, moment, zonedMoment } from "./clock.js";
 import { el } from "./dom.js";
-import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, runResult, scrolling, stateText, UNREPORTED, wasLeftToExpire } from "./firings.js";
+import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, runResult, scrolling, stateText, triggerName, UNREPORTED, wasLeftToExpire } from "./firings.js";
 import { holderName } from "./holders.js";
 import { reasonSuffix } from "./reasons.js";
 import { readLocal, stateChip } from "./status.js";
@@ -72,7 +72,7 @@ const firingRow = (firing, run) => ({
     lateMs: Date.parse(firing.started_at ?? "") - Date.parse(firing.planned_at),
     tookMs: firing.unreported || (run && wasLeftToExpire(run)) ? NaN : Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
     result: stateText(firing),
-    notes: [firing.count > 1 && plannedText(firing), ...notesOf(firing), ...(run ? runNotes(run) : [])],
+    notes: [firing.count > 1 && plannedText(firing), ...notesOf(firing), triggerName(firing), ...(run ? runNotes(run) : [])],
     message: firing.message ?? run?.message,
     firing,
 });

@@ -1,7 +1,7 @@
 // The rounds of a rolling job: one of them host by host, a page at a time, and the list from which it is selected.
 import { duration, moment } from "./clock.js";
 import { el, patch, table } from "./dom.js";
-import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling } from "./firings.js";
+import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling, triggerName } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { readLocal, stateChip, unlessAbsent } from "./status.js";
@@ -159,7 +159,7 @@ export class Rounds {
         const rows = all.map((entry) => (entry.occurrence === shown?.occurrence ? shown : entry)).map((round) => el("tr", { "aria-current": round === shown && "true" },
             el("td", {}, linkButton(moment(round.planned_at), round.occurrence, this.select)),
             el("td", { class: "details" }, "total" in round ? progress(round) : el("span", { class: "quiet" }, "Select the round to load it.")),
-            detailsCell(rerunLinks(round, all, this.select), null),
+            detailsCell([...rerunLinks(round, all, this.select), triggerName(round)], null),
             el("td", { class: "do" }, rerunButton(round, this.rerun))));
         return scrolling("Rounds", ["Planned", "Hosts that succeeded", "Details", "Actions"], rows);
     }
