@@ -9,8 +9,7 @@ info:
   description: |
     ## Take a lock
 
-    **To generate a client, use `openapi/baton-client.yaml` from baton's source tree.** That file describes the same operations
-    in a form that code generators accept. This file is the exact reference, for readers and validators.
+    To generate a client, use `openapi/baton-client.yaml` in baton's source tree.
 
     Several hosts may have a timer for the same job. Each asks for the job's lock first, here for 15 minutes:
 

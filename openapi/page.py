@@ -198,8 +198,7 @@ def page(contract):
 <a class="skip" href="#{chapters[0][0]}">Skip the contents</a>
 <header>
 <h1>baton {escape(contract.version)} HTTP API</h1>
-<p>{words(info['summary'])} This page is made from <a href="openapi.yaml">openapi.yaml</a>. To see the jobs, open the
-<a href="./">dashboard</a>.</p>
+<p>{words(info['summary'])} See also <a href="openapi.yaml">openapi.yaml</a> and the <a href="./">dashboard</a>.</p>
 <noscript><p>In the commands below, replace <code>{BASE}</code> with the address of this node.</p></noscript>
 </header>
 <details class="menu">
