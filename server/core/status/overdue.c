@@ -4,6 +4,7 @@
  * don't count, and `flags_are_overdue` has an exception for hosts that skip. An overdue job that has no other problem
  * is `failing`. */
 #include "core/ledger/reboots.h"
+#include "core/ledger/view.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
@@ -34,10 +35,31 @@ static bool participant_is_skipping(struct schedule_draft *draft)
     return false;
 }
 
+/* Whether the hosts have stopped waiting for the end of their job's pause, although the firing is still open. They do
+ * that with `if_blocked: skip`. The service closes such a turn of a rolling job by itself. A message means that a job
+ * in `after` is paused instead, and hosts keep waiting for that job. */
+static bool pause_has_outlasted_wait(struct derivation *derivation, const struct firing_image *record)
+{
+    const struct schedule_draft *draft = &derivation->table->draft;
+    uint64_t within_ms = draft->image.timetable.info.last_request_within_ms;
+    if (within_ms == 0 || !firing_is_waiting(record) || record->attempts > 0 || schedule_has_job(&draft->image) ||
+        slice_is_present(firing_view_of(draft, record).message)) {
+        return false;
+    }
+    int64_t wall_ms = reboots_postpone_loss(derivation->table, record, record->planned_s * 1000 + (int64_t)within_ms);
+    if (wall_ms == REBOOT_UNENDED_MS) {
+        /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
+        derivation->until_ms = 0;
+        return false;
+    }
+    return return_is_overdue(derivation, wall_ms + STATUS_START_MS);
+}
+
 /* Returns the instant of an `@at` job's firing if a pause has kept it from running, or else 0. Such a job has no later
  * firing that would make up for the miss. */
-static int64_t only_firing_paused_s(struct schedule_draft *draft)
+static int64_t only_firing_paused_s(struct derivation *derivation)
 {
+    struct schedule_draft *draft = &derivation->table->draft;
     const struct schedule_image *image = &draft->image;
     bool is_once = image->has_timetable && !timetable_repeats(&image->timetable.definition);
     for (size_t i = 0; is_once && ledger_reach(draft, i); i++) {
@@ -45,7 +67,8 @@ static int64_t only_firing_paused_s(struct schedule_draft *draft)
         if (record->state == FIRING_SUCCEEDED || record->planned_s * 1000 < image->timetable.changed_wall_ms) {
             break;
         }
-        if (record->trigger == 0 && record->state == FIRING_MISSED && record->reason == FIRING_REASON_FROZEN) {
+        if (record->trigger == 0 && record->reason == FIRING_REASON_FROZEN &&
+            (record->state == FIRING_MISSED || pause_has_outlasted_wait(derivation, record))) {
             return record->planned_s;
         }
     }
@@ -59,7 +82,7 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     struct schedule_draft *draft = &derivation->table->draft;
     const struct schedule_image *image = &draft->image;
     bool counts = !schedule_has_job(image) || image->rolling.participation == PARTICIPATION_ACTIVE;
-    int64_t paused_s = counts ? only_firing_paused_s(draft) : 0;
+    int64_t paused_s = counts ? only_firing_paused_s(derivation) : 0;
     if (paused_s != 0) {
         *overdue = (struct overdue){.since_wall_ms = paused_s * 1000};
         return PART_OVERDUE;

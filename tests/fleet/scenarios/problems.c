@@ -282,6 +282,36 @@ SCENARIO(no_pause_excuses_the_loss_of_an_only_firing)
     baton_ok("status");
 }
 
+#define ONCE "cron: '@at 2027-03-01 03:00', window: 1h, shell: work 1s"
+
+SCENARIO(an_only_firing_is_lost_to_a_pause_once_its_hosts_stop_waiting)
+{
+    agent_start("a", "jobs: [{job: skips, " ONCE ", if_blocked: skip, wait: 2m}, {job: waits, " ONCE "},"
+                     "       {job: follows, " ONCE ", if_blocked: skip, after: waits}]");
+    struct agent *off = agent_start("b", "jobs: [{job: unasked, " ONCE ", if_blocked: skip}]");
+    pause_job("skips");
+    pause_job("waits");
+    pause_job("unasked");
+    agent_stop(off);
+    advance_to("03:03");
+    expect(entry_of("problems", "skips") == NULL);
+    advance_to("03:10");
+    agent_launch(off);
+    resume_job("skips");
+    resume_job("unasked");
+    advance_to("03:11");
+    expect_json(entry_of("problems", "skips"), "{'code': 'frozen'}");
+    expect_json(entry_of("problems", "unasked"), "{'code': 'frozen'}");
+    expect(entry_of("problems", "waits") == NULL);
+    expect(entry_of("problems", "follows") == NULL);
+    expect_no_runs();
+    follow_advice("skips");
+    follow_advice("unasked");
+    resume_job("waits");
+    advance_to("04:05");
+    baton_ok("status");
+}
+
 SCENARIO(a_trigger_that_has_waited_makes_up_for_a_miss_also_once_that_is_closed)
 {
     struct agent *agent = agent_start("a", "jobs: [{job: export, cron: '0 * * * *', shell: work 1s}]");
