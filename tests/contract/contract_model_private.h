@@ -352,7 +352,7 @@ void model_date_reboot(const struct contract_model *model, struct contract_sched
  * second when it closes it. */
 void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
                                struct contract_firing *firing);
-void model_blame_reboot(struct contract_model *model, const struct contract_schedule *schedule,
+void model_blame_reboot(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing);
 /* Counts the job's undrained members whose host is rebooting for another job. */
 size_t model_count_reboots(const struct contract_model *model, const char *job);

@@ -154,7 +154,7 @@ static bool was_held_by_fault(struct contract_model *model, const char *id, cons
 }
 
 /* False if a run has blocked the firing, and no reboot since `from_ms` can have delayed or prolonged that run. */
-static bool may_follow_late_run(struct contract_model *model, const struct contract_schedule *schedule,
+static bool may_follow_late_run(struct contract_model *model, struct contract_schedule *schedule,
                                 const struct contract_firing *firing, int64_t from_ms)
 {
     const struct contract_run *run = NULL;
@@ -166,6 +166,8 @@ static bool may_follow_late_run(struct contract_model *model, const struct contr
     }
     bool may_follow = model->rules < 10 || !model_text_equal(firing->reason, "previous_running") ||
                       schedule->rolling.constraints.reboots || run == NULL;
+    const struct contract_firing *trigger = may_follow ? NULL : model_trigger_named(schedule, run->body.occurrence);
+    from_ms = trigger != NULL ? MAX(from_ms, trigger->planned_s * 1000) : from_ms;
     for (size_t i = 0; !may_follow && i < CONTRACT_SCHEDULES; i++) {
         const struct contract_schedule *member = &model->schedules[i];
         may_follow = was_down_between(model, member, from_ms, run->acquired_wall_ms) ||
@@ -186,7 +188,7 @@ void model_pause_during_reboot(struct contract_model *model, const struct contra
     }
 }
 
-void model_blame_reboot(struct contract_model *model, const struct contract_schedule *schedule,
+void model_blame_reboot(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing)
 {
     bool is_ordinary = schedule->rolling.constraints.job[0] == '\0';

@@ -286,6 +286,17 @@ static const struct run_image *blocking_run(const struct lock_table *table, cons
     return NULL;
 }
 
+/* Returns the period since `from_ms` in which the run may have waited to start. A triggered run cannot have waited
+ * before its trigger was sent. */
+static struct wall_span wait_span(struct schedule_draft *draft, const struct run_image *run, int64_t from_ms)
+{
+    size_t trigger = ledger_find(draft, &(struct occurrence_key){.name = run->occurrence});
+    if (trigger != LEDGER_NONE) {
+        from_ms = MAX(from_ms, draft->firings[trigger].planned_s * 1000);
+    }
+    return (struct wall_span){from_ms, run->acquired_wall_ms};
+}
+
 /* Whether a reboot may have delayed a run that came due and started within `wait`. A reboot that began more than
  * DELAY_MOST_MS before the run was prolonged by a fault, such as a power cut, and does not count. */
 static bool reboot_has_delayed_run(const struct lock_table *table, struct wall_span wait)
@@ -309,7 +320,7 @@ static bool reboot_has_filled_window(const struct lock_table *table, const struc
            hold_end_ms(table, SCOPE_OWN_HOSTS, late) != 0;
 }
 
-static bool is_excusable(const struct lock_table *table, const struct firing_image *record)
+static bool is_excusable(struct lock_table *table, const struct firing_image *record)
 {
     if (!is_soon_superseded(table, record) || record->reason == FIRING_REASON_SKIPPED) {
         return false;
@@ -326,7 +337,7 @@ static bool is_excusable(const struct lock_table *table, const struct firing_ima
         return false;
     }
     const struct run_image *run = blocking_run(table, record);
-    return run == NULL || reboot_has_delayed_run(table, (struct wall_span){early.from_ms, run->acquired_wall_ms}) ||
+    return run == NULL || reboot_has_delayed_run(table, wait_span(&table->draft, run, early.from_ms)) ||
            reboot_has_filled_window(table, record);
 }
 
@@ -339,7 +350,7 @@ void reboots_explain_miss(struct lock_table *table, struct firing_image *record)
     }
 }
 
-int64_t reboots_postpone_loss(const struct lock_table *table, const struct firing_image *record, int64_t wall_ms)
+int64_t reboots_postpone_loss(struct lock_table *table, const struct firing_image *record, int64_t wall_ms)
 {
     enum scope scope = record->attempts > 0 ? SCOPE_OWN_HOSTS : scope_of(table, record);
     wall_ms = postpone(table, scope, wall_ms, firing_request_within_ms(&table->draft.image, record));

@@ -35,7 +35,7 @@ void reboots_explain_miss(struct lock_table *table, struct firing_image *record)
 /* These functions postpone a deadline for reboots: the time at which an open firing counts as lost, or at which the job
  * is overdue. `wall_ms` is the deadline without reboots. They return REBOOT_UNENDED_MS while a reboot that postpones it
  * is still in progress. A reboot that begins after the deadline has passed changes nothing. */
-int64_t reboots_postpone_loss(const struct lock_table *table, const struct firing_image *record, int64_t wall_ms);
+int64_t reboots_postpone_loss(struct lock_table *table, const struct firing_image *record, int64_t wall_ms);
 int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms);
 /* Likewise postpones the time at which a retry counts as late. After its reboot, a host gets `within_ms` to begin the
  * retry. */

@@ -465,7 +465,7 @@ static enum reason_source source_of_refusal(const struct lock_table *table, cons
 /* Whether the job is in a pause that began only after its hosts had stopped requesting the firing. A host that starts
  * late may still request the firing, but `frozen` would then hide a loss that status has already shown. After an
  * outage, hosts request a firing however late, so a pause can still be what keeps them from running it. */
-static bool was_lost_before_pause(const struct lock_table *table, const struct firing_image *record)
+static bool was_lost_before_pause(struct lock_table *table, const struct firing_image *record)
 {
     if (table->numbers.rules_version < RULES_VERSION_LATE_PAUSES || record->reason == FIRING_REASON_SERVICE_DOWN) {
         return false;

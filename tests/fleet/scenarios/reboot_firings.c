@@ -419,6 +419,40 @@ SCENARIO(a_reboot_that_a_blackout_prolongs_does_not_excuse_the_firing_after_a_la
     expect_contains(output_of(baton("status sweep")), "was missed because the previous run had not ended");
 }
 
+/* The host reboots from 03:00:30 to 03:04. The triggered run lasts until after the firing of 03:30. */
+static void trigger_and_reboot(bool is_trigger_first)
+{
+    struct agent *a = start("a", PATCH "- {job: sweep, cron: '30 * * * *', shell: work 29m}\n");
+    advance_to("03:00:40");
+    shut_down(a);
+    if (is_trigger_first) {
+        baton_ok("trigger sweep");
+    }
+    advance_to("03:04");
+    boot(a);
+    advance_to("03:10");
+    if (!is_trigger_first) {
+        baton_ok("trigger sweep");
+    }
+    advance_to("03:32");
+}
+
+SCENARIO(a_reboot_does_not_excuse_a_firing_that_a_later_trigger_blocks)
+{
+    trigger_and_reboot(false);
+    expect_json(http("GET /status"), "{'problems': [{'name': 'sweep', 'code': 'previous_running'}]}");
+    advance_to("04:31");
+    expect_firing("sweep", "03:30", "{'state': 'missed', 'reason': 'previous_running'}");
+}
+
+SCENARIO(a_reboot_excuses_a_firing_that_a_delayed_trigger_blocks)
+{
+    trigger_and_reboot(true);
+    expect_json(http("GET /status"), "{'problems': []}");
+    advance_to("04:31");
+    expect_firing("sweep", "03:30", EXCUSED);
+}
+
 /* Both jobs run on time at 03:00. So --min-hold alone, and not the reboot, causes the refusals at 03:10. */
 static void cool_down_after_a_reboot(void)
 {
