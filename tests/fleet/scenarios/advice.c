@@ -251,6 +251,24 @@ SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
     baton_ok("status");
 }
 
+/* `copy` waits for the paused firing of 03:25, which the success of 04:25 does not replace. */
+SCENARIO(a_missed_child_gets_the_trigger_that_its_waiting_parent_needs)
+{
+    agent_start("a", "jobs: [{job: dump, cron: '25 3,4 * * *', shell: work 1s},"
+                     "       {job: copy, cron: '0 4 * * *', after: dump, shell: work 1s},"
+                     "       {job: mail, after: copy, window: 30m, shell: work 1s}]");
+    advance_to("03:20");
+    baton_ok("pause dump --for 20m");
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+    baton_ok("trigger dump --wait");
+    advance_to("04:42");
+    expect_firing("copy", "04:00", "{'state': 'succeeded'}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger mail']}");
+    baton_ok("trigger mail --wait");
+    baton_ok("status");
+}
+
 /* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
 SCENARIO(a_late_retry_without_a_window_is_not_triggered)
 {
