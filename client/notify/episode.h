@@ -97,6 +97,7 @@ struct change {
     enum problem problem;
     enum news news[PROBLEMS]; /* the receiver's states before this message */
     int64_t clear_ms;
+    int64_t previous_ms; /* the time of the receiver's last message with news; 0: there was none */
 };
 
 void episode_mark_delivered(struct episode *episode, int receiver, const struct change *change);

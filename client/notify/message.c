@@ -201,13 +201,22 @@ static void write_subject(FILE *out, const struct digest *digest)
 
 /* ---- one change ---- */
 
+/* Whether the change reports a job's past problem, but the details describe an earlier one. They always describe the
+ * job's last failure or miss, even if the job was later overdue or halted by a host that was down. */
+static bool has_outdated_details(const struct change *change, const struct subject *subject)
+{
+    bool is_past = change->kind == CHANGE_WAS_BROKEN || change->kind == CHANGE_PASSED;
+    return is_past && change->key[0] == SUBJECT_JOB && subject->problem_ms != 0 &&
+           subject->problem_ms + LATE_RECORD_MS <= change->previous_ms;
+}
+
 /* Returns a new JSON object with the subject's details, if they apply to this change, and for a job that still exists,
  * its URL in the dashboard. Never NULL. */
 static json_t *details_of(const struct message_format *format, const struct change *change,
                           const struct observation *observation)
 {
     const struct subject *subject = observation_find(observation, change->key);
-    bool applies = subject != NULL && subject->details != NULL &&
+    bool applies = subject != NULL && subject->details != NULL && !has_outdated_details(change, subject) &&
                    (subject->is_left_out ? change->kind == CHANGE_CONTINUED
                                          : subject->problem == change->problem && change->kind != CHANGE_RECOVERED);
     json_t *details = allocated(applies ? json_loads(subject->details, 0, NULL) : json_object());

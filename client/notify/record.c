@@ -195,7 +195,8 @@ bool record_digest(const struct record *record, const struct rules *rules, int r
                 *change = (struct change){.key = allocated(strdup(episode->key)),
                                           .kind = kind,
                                           .problem = episode->problem,
-                                          .clear_ms = episode->clear_ms};
+                                          .clear_ms = episode->clear_ms,
+                                          .previous_ms = audience->sent_ms};
                 memcpy(change->news, episode->news[receiver], sizeof change->news);
             }
         }

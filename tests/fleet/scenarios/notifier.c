@@ -301,3 +301,33 @@ SCENARIO(a_repaired_miss_is_not_announced_again)
     advance_by(DAY_MS);
     expect_text(webhook_changes(), "backup failing, backup ok");
 }
+
+/* A halt by a host that is down leaves no record, so the job's `last_problem` is still the earlier failure. */
+SCENARIO(a_halt_that_is_over_is_not_blamed_on_an_earlier_failure)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: patch}]";
+    program_install(EVERY_HOST, "patch", SECOND_MS, 1);
+    struct agent *agent = agent_start("a", yaml);
+    agent_start("b", yaml);
+    baton_start("alerts", NOTIFY);
+    webhook_respond(403);
+    advance_to("03:02");
+    program_install(EVERY_HOST, "patch", SECOND_MS, 0);
+    baton_ok("trigger patch --remaining");
+    advance_to("03:25");
+    webhook_respond(200);
+    advance_to("03:35");
+    expect_contains(json_text(webhook_message("patch", "ok"), "text"), "exit code 1");
+
+    webhook_respond(403);
+    agent_stop(agent);
+    advance_by(90 * SECOND_MS);
+    expect_json(http("GET /status/patch"), "{'cause': {'code': 'host_down'}}");
+    agent_launch(agent);
+    advance_by(10 * SECOND_MS);
+    webhook_respond(200);
+    advance_to("04:00");
+    const char *text = json_text(webhook_message("patch", "failing"), "text");
+    expect_contains(text, "failed meanwhile");
+    expect_lacks(text, "exit code");
+}
