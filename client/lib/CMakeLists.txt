@@ -66,7 +66,8 @@ file(RELATIVE_PATH BATON_PC_UP /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 configure_file(baton.pc.in baton.pc @ONLY)
 configure_package_config_file(baton-config.cmake.in baton-config.cmake INSTALL_DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/baton
                               PATH_VARS CMAKE_INSTALL_INCLUDEDIR CMAKE_INSTALL_LIBDIR)
-write_basic_package_version_file(baton-config-version.cmake COMPATIBILITY SameMajorVersion)
+# Programs written for 0.x work with 1.x, so find_package(baton 0.3) must accept it.
+write_basic_package_version_file(baton-config-version.cmake COMPATIBILITY AnyNewerVersion)
 
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton0 NAMELINK_SKIP EXCLUDE_FROM_ALL)
