@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/api/actor.h"
+#include "cli/api/rolling.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/status_item.h"
@@ -87,7 +88,7 @@ static void start_advise(const struct request *request, const json_t *job, const
                          const struct trigger *trigger, bool has_obstacle)
 {
     static const char lead[] = "no agent has this job, so the trigger starts nothing by itself";
-    bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+    bool is_rolling = rolling_is_job(job);
     const char *where = is_rolling ? "on each host that should run it" : "on one host";
     bool is_rerun = trigger->firing != NULL;
     const char *when = "now";
