@@ -590,7 +590,7 @@ static const struct ancestor *unknown_ancestor(const struct job_status *job)
     return NULL;
 }
 
-static bool ancestor_result_is_unknown(const struct job_status *job)
+static bool has_unknown_ancestor(const struct job_status *job)
 {
     return unknown_ancestor(job) != NULL;
 }
@@ -812,7 +812,7 @@ static const struct rule {
     {"host does not list the job", FAILING, host_does_not_list_job, advise_for_unlisted},
 
     /* A parent that may have succeeded before a restore. The advice never repeats it. */
-    {"result of a parent is unknown", FAILING, ancestor_result_is_unknown, advise_for_unknown_ancestor},
+    {"result of a parent is unknown", FAILING, has_unknown_ancestor, advise_for_unknown_ancestor},
 
     /* Jobs that are already running or waiting to run. The advice never triggers them. */
     {"stage command fails", FAILING, stage_command_fails, advise_look_at_turns},

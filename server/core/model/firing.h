@@ -202,7 +202,7 @@ struct firing_view {
     struct slice message;       /* the run's message if the run is still kept, or the newest refusal's; absent: none */
     struct refusal_cause cause; /* that refusal's cause; valid only in reads, not in events or outcomes */
     bool awaits_reboot;         /* see firing_awaits_reboot; set only when the ledger is read */
-    bool is_result_unknown;     /* see lost_periods_hide_result; set only when the ledger is read */
+    bool is_result_unknown;     /* set by lost_periods_annotate, in reads and in events */
 };
 
 /* Writes the record's occurrence, an instant or "trigger-N", into `name`, and returns it as a slice. */
