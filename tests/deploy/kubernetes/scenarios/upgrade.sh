@@ -31,13 +31,13 @@ from_0_3_0() {
 }
 
 new_image() {
-    local VERSION=0.9.1
+    local VERSION=99.0.0
     helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag="$VERSION"
 }
 
 to_new_image() {
     with_clients new_image
-    is localhost/baton:0.9.1 field pod/baton-0 '.spec.containers[0].image'
+    is localhost/baton:99.0.0 field pod/baton-0 '.spec.containers[0].image'
 }
 
 dns_was_stale() {
