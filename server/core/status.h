@@ -73,6 +73,7 @@ struct ancestors {
         bool is_rolling;
         bool has_round;   /* the job is rolling, and its newest round is the one that the child depends on */
         bool is_scripted; /* its `naming` is NAMING_BY_SERVICE */
+        bool is_running;  /* the job holds a lock */
         bool is_pending;  /* the job is running or may be waiting to run, so no trigger is advised */
         bool lacks_host;  /* one of the job's hosts that has a stage is absent */
         /* The job may have succeeded in the cluster from before a restore. */

@@ -189,7 +189,8 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job
      * pending. */
     bool needs_retry = job->has_round && job_is_halted(table, job->id);
-    job->is_pending = job_holds_lock(table, job->id) || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
+    job->is_running = job_holds_lock(table, job->id);
+    job->is_pending = job->is_running || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     return true;
 }

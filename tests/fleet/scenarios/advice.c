@@ -269,6 +269,19 @@ SCENARIO(a_missed_child_gets_the_trigger_that_its_waiting_parent_needs)
     baton_ok("status");
 }
 
+/* `copy` has started after the first run of `dump`, so it does not wait for the second one, which fails. */
+SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: dump, cron: '25 3,4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 4 * * *', after: dump, shell: work 1h},"
+                     "       {job: mail, after: copy, window: 30m, shell: work 1s}]");
+    advance_to("04:10");
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history copy']}");
+}
+
 /* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
 SCENARIO(a_late_retry_without_a_window_is_not_triggered)
 {
