@@ -19,7 +19,7 @@ SPOKEN = {"description", "summary", "detail", "reason", "example"}
 HOSTILE = "<script>x</script><b title=\"y\">&amp;'"
 # Markdown in the text outside code, whether or not the page supports it: emphasis, code, links, tables, list items, headings, quotes.
 RAW = re.compile(r"[*`|\\]|~~|(?<!\w)_+\w|\]\s?[(\[]|<https?:|(?:^|\s)(?:[-+>]|#+|-{3,})\s|(?:^|[.:]\s)1\.\s")
-RELEASE = re.compile(r"\bversions? \d|(?<![\d.])0\.\d+\.\d+(?!\.?\d)")
+RELEASE = re.compile(r"\bversions? \d|(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)")
 
 
 class Reader(html.parser.HTMLParser):
