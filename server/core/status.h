@@ -73,7 +73,6 @@ struct ancestors {
         bool is_rolling;
         bool has_round;   /* the job is rolling, and its newest round is the one that the child depends on */
         bool is_scripted; /* its `naming` is NAMING_BY_SERVICE */
-        bool is_running;  /* the job holds a lock */
         bool is_pending;  /* the job is running or may be waiting to run, so no trigger is advised */
         bool lacks_host;  /* one of the job's hosts that has a stage is absent */
         /* The job may have succeeded in the cluster from before a restore. */
@@ -451,7 +450,7 @@ struct ancestor_query {
 };
 /* Finds up to STATUS_ANCESTORS jobs that keep a child job from starting: the parents that the child has to wait for,
  * the parents that these have to wait for, and so on. The search does not continue beyond a job that the permit doesn't
- * cover. */
+ * cover, or that is running and has no firing waiting. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */

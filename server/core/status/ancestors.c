@@ -130,10 +130,10 @@ static const struct pool_entry *job_find_paused_participant(const struct lock_ta
 }
 
 /* Sets `job->hold` and `job->held_host`. A hold on a single host is ignored while the job is running. */
-static void ancestor_find_hold(struct lock_table *table, struct ancestor *job)
+static void ancestor_find_hold(struct lock_table *table, struct ancestor *job, bool is_running)
 {
     job->hold = schedule_find_pause(table, job->id);
-    if (job_holds_lock(table, job->id)) {
+    if (is_running) {
         return;
     }
     job->held_host = job_find_needed_drain(table, job);
@@ -155,9 +155,15 @@ struct step {
     struct slice unvisited;       /* the lines of its `after` that the search has yet to visit */
 };
 
-/* Whether the job `parent->job.id` keeps the firing `child` from starting. If so, fills in the rest of `parent->job`,
- * and sets `parent->firing` to the firing that the parent itself is waiting to run. The id must point into an `after`
- * list, because the newline behind it is read too. */
+static struct slice parents_of(struct lock_table *table, struct slice job)
+{
+    const struct pool_entry *plain = pools_find(table, job);
+    const struct constraints own = plain != NULL ? plain->rolling.constraints : (struct constraints){0};
+    return job_constraints(table, job, &own).after;
+}
+
+/* Whether the job `parent->job.id` keeps the firing `child` from starting. If so, fills in the rest of `parent`. The id
+ * must point into an `after` list, because the newline behind it is read too. */
 static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query,
                           const struct waiting_firing *child, struct step *parent)
 {
@@ -179,8 +185,10 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_rolling = job_is_rolling(table, job->id);
     job->is_scripted = !job->is_rolling && parent_is_scripted(table, job->id);
     job->has_round = job->is_rolling && newest_round_s(table, job->id) == instant_s;
-    if (permit_covers(query->permit, job->id)) {
-        ancestor_find_hold(table, job);
+    bool is_running = job_holds_lock(table, job->id);
+    bool is_permitted = permit_covers(query->permit, job->id);
+    if (is_permitted) {
+        ancestor_find_hold(table, job, is_running);
     }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     job->is_result_unknown = table->numbers.lost_periods.count > 0 && ancestor_result_is_unknown(table, job);
@@ -189,9 +197,11 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job
      * pending. */
     bool needs_retry = job->has_round && job_is_halted(table, job->id);
-    job->is_running = job_holds_lock(table, job->id);
-    job->is_pending = job->is_running || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
+    job->is_pending = is_running || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
+    /* A job's parents only delay its start, so they don't matter to a run that has begun. */
+    bool needs_start = !is_running || pending.is_waiting;
+    parent->unvisited = is_permitted && needs_start ? parents_of(table, job->id) : slice_of(NULL);
     return true;
 }
 
@@ -205,13 +215,6 @@ static bool ancestors_include(const struct ancestors *ancestors, struct slice id
     return false;
 }
 
-static struct slice parents_of(struct lock_table *table, struct slice job)
-{
-    const struct pool_entry *plain = pools_find(table, job);
-    const struct constraints own = plain != NULL ? plain->rolling.constraints : (struct constraints){0};
-    return job_constraints(table, job, &own).after;
-}
-
 /* A depth-first search. STATUS_ANCESTORS limits the length of the path and the number of results together, so the
  * search also ends if the parents form a cycle. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query)
@@ -222,9 +225,7 @@ struct ancestors status_find_ancestors(struct lock_table *table, const struct an
         struct step *child = &path[depth];
         struct step parent = {0};
         if (depth + found.count < STATUS_ANCESTORS && lines_next(&child->unvisited, &parent.job.id)) {
-            const struct slice id = parent.job.id;
-            if (!ancestors_include(&found, id) && parent_blocks(table, query, &child->firing, &parent)) {
-                parent.unvisited = permit_covers(query->permit, id) ? parents_of(table, id) : slice_of(NULL);
+            if (!ancestors_include(&found, parent.job.id) && parent_blocks(table, query, &child->firing, &parent)) {
                 path[++depth] = parent;
             }
         } else if (depth == 0) {

@@ -279,7 +279,18 @@ SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
     advance_to("04:10");
     program_install(EVERY_HOST, "dump", SECOND_MS, 1);
     advance_to("04:40");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history copy']}");
+    expect_json(http("GET /status/mail"),
+                "{'cause': {'parent': {'id': 'copy'}}, 'next_commands': ['baton history copy']}");
+}
+
+SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_runs)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    agent_start("a", "jobs: [{job: dump, cron: '0 4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 4 * * *', shell: work 1h},"
+                     "       {job: mail, after: [dump, copy], window: 30m, shell: work 1s}]");
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
 }
 
 /* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
