@@ -52,13 +52,16 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
         return schedule_find_pending_run(derivation, job->id);
     }
     struct pending_run pending = {0};
+    bool is_running = false;
     bool may_be_waiting = false;
     struct pool_cursor at = pool_seek(derivation->table, pool_of(POOL_UNDRAINED, job->id), 0);
     const struct pool_mark *mark;
     for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
         pending = schedule_find_pending_run(derivation, mark->entry->id);
+        is_running |= pending.is_running;
         may_be_waiting |= pending.may_be_waiting;
     }
+    pending.is_running = is_running;
     pending.may_be_waiting = may_be_waiting;
     return pending;
 }
@@ -130,10 +133,10 @@ static const struct pool_entry *job_find_paused_participant(const struct lock_ta
 }
 
 /* Sets `job->hold` and `job->held_host`. A hold on a single host is ignored while the job is running. */
-static void ancestor_find_hold(struct lock_table *table, struct ancestor *job, bool is_running)
+static void ancestor_find_hold(struct lock_table *table, struct ancestor *job, bool holds_lock)
 {
     job->hold = schedule_find_pause(table, job->id);
-    if (is_running) {
+    if (holds_lock) {
         return;
     }
     job->held_host = job_find_needed_drain(table, job);
@@ -185,10 +188,10 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_rolling = job_is_rolling(table, job->id);
     job->is_scripted = !job->is_rolling && parent_is_scripted(table, job->id);
     job->has_round = job->is_rolling && newest_round_s(table, job->id) == instant_s;
-    bool is_running = job_holds_lock(table, job->id);
+    bool holds_lock = job_holds_lock(table, job->id);
     bool is_permitted = permit_covers(query->permit, job->id);
     if (is_permitted) {
-        ancestor_find_hold(table, job, is_running);
+        ancestor_find_hold(table, job, holds_lock);
     }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     job->is_result_unknown = table->numbers.lost_periods.count > 0 && ancestor_result_is_unknown(table, job);
@@ -197,10 +200,10 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job
      * pending. */
     bool needs_retry = job->has_round && job_is_halted(table, job->id);
-    job->is_pending = is_running || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
+    job->is_pending = holds_lock || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     /* A job's parents only delay its start, so they don't matter to a run that has begun. */
-    bool needs_start = !is_running || pending.is_waiting;
+    bool needs_start = !pending.is_running || pending.is_waiting;
     parent->unvisited = is_permitted && needs_start ? parents_of(table, job->id) : slice_of(NULL);
     return true;
 }

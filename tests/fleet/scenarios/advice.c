@@ -283,6 +283,21 @@ SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
                 "{'cause': {'parent': {'id': 'copy'}}, 'next_commands': ['baton history copy']}");
 }
 
+/* The run of 03:00 cannot help `mail`, which needs the missed firing of 04:00. */
+SCENARIO(an_older_run_of_a_parent_does_not_hide_the_job_that_it_needs)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 3,4 * * *', after: dump, window: 30m, shell: work 2h},"
+                     "       {job: mail, cron: '0 4 * * *', after: copy, window: 30m, shell: work 1s}]");
+    advance_to("03:10");
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"),
+                "{'cause': {'parent': {'id': 'dump'}},"
+                " 'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+}
+
 SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_runs)
 {
     program_install(EVERY_HOST, "dump", SECOND_MS, 1);
