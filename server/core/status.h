@@ -75,6 +75,8 @@ struct ancestors {
         bool is_scripted; /* its `naming` is NAMING_BY_SERVICE */
         bool is_pending;  /* the job is running or may be waiting to run, so no trigger is advised */
         bool lacks_host;  /* one of the job's hosts that has a stage is absent */
+        /* One of the job's own ancestors is pending or lacks a host, so a trigger for the job could be missed. */
+        bool has_awaited_ancestor;
         /* The job may have succeeded in the cluster from before a restore. */
         bool is_result_unknown;
         /* The drain or else the pause that keeps the job from succeeding; hidden if the permit does not cover it. */

@@ -208,14 +208,19 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     return true;
 }
 
-static bool ancestors_include(const struct ancestors *ancestors, struct slice id)
+static const struct ancestor *ancestors_find(const struct ancestors *ancestors, struct slice id)
 {
     for (size_t i = 0; i < ancestors->count; i++) {
         if (slice_equal(ancestors->list[i].id, id)) {
-            return true;
+            return &ancestors->list[i];
         }
     }
-    return false;
+    return NULL;
+}
+
+static void ancestor_note_parent(struct ancestor *job, const struct ancestor *parent)
+{
+    job->has_awaited_ancestor |= parent->is_pending || parent->lacks_host || parent->has_awaited_ancestor;
 }
 
 /* A depth-first search. STATUS_ANCESTORS limits the length of the path and the number of results together, so the
@@ -228,16 +233,19 @@ struct ancestors status_find_ancestors(struct lock_table *table, const struct an
         struct step *child = &path[depth];
         struct step parent = {0};
         if (depth + found.count < STATUS_ANCESTORS && lines_next(&child->unvisited, &parent.job.id)) {
-            if (!ancestors_include(&found, parent.job.id) && parent_blocks(table, query, &child->firing, &parent)) {
+            const struct ancestor *listed = ancestors_find(&found, parent.job.id);
+            if (listed != NULL) {
+                ancestor_note_parent(&child->job, listed);
+            } else if (parent_blocks(table, query, &child->firing, &parent)) {
                 path[++depth] = parent;
             }
         } else if (depth == 0) {
             return found;
         } else {
-            if (!ancestors_include(&found, child->job.id)) {
+            if (ancestors_find(&found, child->job.id) == NULL) {
                 found.list[found.count++] = child->job;
             }
-            depth--;
+            ancestor_note_parent(&path[--depth].job, &child->job);
         }
     }
 }

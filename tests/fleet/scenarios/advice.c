@@ -293,19 +293,23 @@ SCENARIO(an_older_run_of_a_parent_does_not_hide_the_job_that_it_needs)
     advance_to("03:10");
     program_install(EVERY_HOST, "dump", SECOND_MS, 1);
     advance_to("04:40");
-    expect_json(http("GET /status/mail"),
-                "{'cause': {'parent': {'id': 'dump'}},"
-                " 'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+    expect_json(http("GET /status/mail"), "{'cause': {'parent': {'id': 'dump'}},"
+                                          " 'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
 }
 
+/* `sync` gets no trigger, which would have to wait for `copy`. */
 SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_runs)
 {
     program_install(EVERY_HOST, "dump", SECOND_MS, 1);
     agent_start("a", "jobs: [{job: dump, cron: '0 4 * * *', shell: dump},"
                      "       {job: copy, cron: '0 4 * * *', shell: work 1h},"
-                     "       {job: mail, after: [dump, copy], window: 30m, shell: work 1s}]");
+                     "       {job: sync, after: copy, window: 10m, shell: work 1s},"
+                     "       {job: mail, after: [dump, copy], window: 30m, shell: work 1s},"
+                     "       {job: post, after: [copy, sync, dump], window: 30m, shell: work 1s}]");
     advance_to("04:40");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+    const char *advice = "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}";
+    expect_json(http("GET /status/mail"), advice);
+    expect_json(http("GET /status/post"), advice);
 }
 
 /* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
