@@ -88,6 +88,20 @@ SCENARIO(a_stop_does_not_wait_for_a_silent_service)
     expect_exit(a->process, 0, "03:00:10..03:00:13");
 }
 
+/* An agent that starts just after a firing reads the ledger before it requests the lock. */
+SCENARIO(a_stop_does_not_wait_for_the_ledger_of_a_silent_service)
+{
+    host("a")->is_cut_off = true;
+    advance_to("03:00:01");
+    struct agent *a = agent_create("a", "jobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
+    a->variables = "BATON_TIMEOUT=1h";
+    agent_launch(a);
+    advance_to("03:00:05");
+    expect_lacks(log_of(a), "acquiring the lock");
+    agent_stop(a);
+    expect_exit(a->process, 0, "03:00:05..03:00:08");
+}
+
 SCENARIO(a_stop_returns_a_grant_that_is_on_its_way)
 {
     json_int_t token = peer_acquire("backup", "");
