@@ -12369,7 +12369,7 @@ components:
       description: |-
         Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
 
-        `parent`: Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor that it waits for.
+        `parent`: Only with `dependency`, while a parent has not succeeded. The job that must succeed first, which is that parent or the ancestor that it waits for. It may be running already, so follow `next_commands` instead of triggering it.
       title: JobCause
       type: object
       nullable: true
@@ -12397,8 +12397,8 @@ components:
         parent:
           $ref: '#/components/schemas/JobCauseParent'
     JobCauseParent:
-      description: Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor
-        that it waits for.
+      description: Only with `dependency`, while a parent has not succeeded. The job that must succeed first, which is that parent or
+        the ancestor that it waits for. It may be running already, so follow `next_commands` instead of triggering it.
       title: JobCauseParent
       type: object
       required:

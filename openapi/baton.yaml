@@ -214,6 +214,7 @@ info:
 
     | Addition | In an older cluster |
     |---|---|
+    | After a restore, the result of a firing since the backup is reported as unknown | After a restore of its backup, the firing is reported as missed or failed. |
     | A freeze that replaces the freeze of a restore keeps the actor `batond` | It has the request's actor, and no longer blocks forced triggers. |
     | A firing that an earlier run has blocked keeps the reason `previous_running` if no reboot delayed that run | Any reboot at about that time can change the reason to `rebooting`. |
     | A firing that was lost before a freeze began keeps its reason | A request during the freeze changes the reason to `frozen`. |
@@ -7042,8 +7043,8 @@ components:
               enum: [stopped, down]
             parent:
               description: >-
-                Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor
-                that it waits for.
+                Only with `dependency`, while a parent has not succeeded. The job that must succeed first, which is that parent
+                or the ancestor that it waits for. It may be running already, so follow `next_commands` instead of triggering it.
               type: object
               additionalProperties: false
               required: [id, rolling]
