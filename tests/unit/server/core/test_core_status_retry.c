@@ -14,7 +14,7 @@ static struct fixture f;
 
 static struct retry_facts facts_of(const char *id)
 {
-    struct derivation derivation = {.table = f.table, .until_ms = UINT64_MAX};
+    struct derivation derivation = {.table = f.table, .now = now_of(&f), .until_ms = UINT64_MAX};
     return retry_find_facts(&derivation, slice_of(id), slice_of("h1"));
 }
 
@@ -104,6 +104,61 @@ static void the_search_for_an_unfinished_turn_is_bounded(void **state)
     fixture_close(&f);
 }
 
+static void a_firing_far_in_the_future_is_not_open(void **state)
+{
+    (void)state;
+    char name[FIRING_NAME_BYTES];
+    firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS, .max_attempts = 2});
+    firings_run(&f, DAY_S, RUN_FAILED);
+    expect_ledger(&f, "86400+ open exit_code");
+    struct retry_facts facts = facts_of("job");
+    assert_false(facts.has_open_firing);
+    assert_string_equal(facts.open_firing, "");
+    (void)firing_name(&firings_trigger(&f, "key")->firing->record, name);
+    facts = facts_of("job");
+    assert_true(facts.has_open_firing);
+    assert_string_equal(facts.open_firing, name);
+    fixture_close(&f);
+}
+
+static void a_late_retry_waits_for_a_slot_in_the_group_of_its_policy(void **state)
+{
+    (void)state;
+    firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS, .max_attempts = 2});
+    expect_code(fixture_put_group(&f, "db", 1), OUTCOME_DONE);
+    fixture_join(&f, "job", "db", 1);
+    fixture_join(&f, "other", "db", 1);
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_FAILED);
+    entry_at(&f, STATUS_RETRY_MS / 1000 + 1);
+    assert_false(facts_of("job").pending.is_waiting);
+    (void)fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
+    assert_true(facts_of("job").pending.is_waiting);
+    fixture_close(&f);
+}
+
+/* The hosts "a0", "a1" and so on have failed but are not absent, and sort before the absent host h2. */
+static void the_search_for_a_missing_canary_skips_failed_hosts_and_is_bounded(void **state)
+{
+    (void)state;
+    const struct constraints canary = {.parallel = PARALLEL_ALL, .staging = STAGING_FIXED, .stage = 1};
+    firings_open(&f);
+    join_with(&f, "h1", (struct constraints){.parallel = PARALLEL_ALL});
+    join_with(&f, "h2", canary);
+    time_out(&f, "h2");
+    for (unsigned i = 0; i < STEP_SCHEDULES; i++) {
+        expect_text(facts_of("job@h1").missing_canary, "h2");
+        char host[16];
+        (void)snprintf(host, sizeof host, "a%u", i);
+        declare_member(&f, host, canary, (struct declaration){.definition = every(HOURLY)});
+        const char *id = member_id(host, "");
+        uint64_t token = fixture_grant(&f, (struct ask){.id = id, .holder = host, .ttl_ms = MINUTE_MS});
+        expect_code(fixture_release(&f, id, token, RUN_FAILED), OUTCOME_DONE);
+    }
+    expect_text(facts_of("job@h1").missing_canary, NULL);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -113,6 +168,9 @@ int main(void)
         cmocka_unit_test(a_drain_is_never_the_pause_of_a_restore),
         cmocka_unit_test(a_run_goes_before_a_skipped_trigger),
         cmocka_unit_test(the_search_for_an_unfinished_turn_is_bounded),
+        cmocka_unit_test(a_firing_far_in_the_future_is_not_open),
+        cmocka_unit_test(a_late_retry_waits_for_a_slot_in_the_group_of_its_policy),
+        cmocka_unit_test(the_search_for_a_missing_canary_skips_failed_hosts_and_is_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
