@@ -1,4 +1,4 @@
-/* Which commands a full table refuses, and which it never refuses. */
+/* Which commands a full table refuses, which it never refuses, and which limit explains a refusal. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,6 +8,7 @@
 
 #include "firings.h"
 
+#include "core/capacity.h"
 #include "core/store/table.h"
 
 #include <stdio.h>
@@ -369,6 +370,69 @@ static void a_million_schedules_are_remembered_and_some_more_with_a_policy(void 
     fixture_close(&f);
 }
 
+/* ---- the limit that explains a refusal ---- */
+
+/* These tests raise the counters in a shallow copy of the table, which is enough for a function that only reads. */
+static void expect_limit(const struct lock_table *table, enum command_kind kind, const char *id, const char *limit)
+{
+    expect_text(slice_of(capacity_find_reached(table, &(struct command){.kind = kind}, slice_of(id))), limit);
+}
+
+static void the_limits_of_groups_and_pauses_explain_only_their_own_commands(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    struct lock_table full = *f.table;
+    full.groups.by_name.count = LIMIT_GROUPS;
+    full.freezes.by_scope.count = LIMIT_FREEZES - 1;
+    expect_limit(&full, COMMAND_PUT_GROUP, NULL, "groups");
+    expect_limit(&full, COMMAND_PUT_FREEZE, NULL, NULL);
+    full.groups.by_name.count = LIMIT_GROUPS - 1;
+    full.freezes.by_scope.count = LIMIT_FREEZES;
+    expect_limit(&full, COMMAND_PUT_GROUP, NULL, NULL);
+    expect_limit(&full, COMMAND_PUT_FREEZE, NULL, "pauses");
+    fixture_close(&f);
+}
+
+static void a_full_state_does_not_explain_a_command_that_may_use_the_reserve(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    struct lock_table full = *f.table;
+    full.state_bytes = PLAIN_LIMIT;
+    expect_limit(&full, COMMAND_ACQUIRE, "job", "state");
+    expect_limit(&full, COMMAND_PUT_GROUP, NULL, NULL);
+    expect_limit(&full, COMMAND_PUT_FREEZE, NULL, NULL);
+    expect_limit(&full, COMMAND_PUT_DRAIN, NULL, NULL);
+    expect_limit(&full, COMMAND_PUT_ACK, NULL, NULL);
+    expect_limit(&full, COMMAND_ADD_MEMBER, NULL, NULL);
+    fixture_close(&f);
+}
+
+static void the_limits_of_names_and_timetables_explain_only_a_command_that_adds_one(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    struct lock_table full = *f.table;
+    full.n_schedules = LIMIT_SCHEDULES;
+    const enum command_kind kinds[] = {COMMAND_ACQUIRE, COMMAND_PUT_SCHEDULE, COMMAND_PUT_TIMETABLE,
+                                       COMMAND_PUT_NOTIFIER};
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        expect_limit(&full, kinds[i], "new", "names");
+        expect_limit(&full, kinds[i], "job", NULL);
+    }
+    expect_limit(&full, COMMAND_TRIGGER, "new", NULL);
+    full = *f.table;
+    full.index.timetables.count = LIMIT_TIMETABLES;
+    expect_limit(&full, COMMAND_PUT_TIMETABLE, "new", "timetables");
+    expect_limit(&full, COMMAND_PUT_TIMETABLE, "job", NULL);
+    expect_limit(&full, COMMAND_ACQUIRE, "new", NULL); /* it has no declaration */
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -383,6 +447,9 @@ int main(void)
         cmocka_unit_test(the_last_token_is_granted_and_none_after_it),
         cmocka_unit_test(a_trigger_needs_room_and_a_token),
         cmocka_unit_test(a_million_schedules_are_remembered_and_some_more_with_a_policy),
+        cmocka_unit_test(the_limits_of_groups_and_pauses_explain_only_their_own_commands),
+        cmocka_unit_test(a_full_state_does_not_explain_a_command_that_may_use_the_reserve),
+        cmocka_unit_test(the_limits_of_names_and_timetables_explain_only_a_command_that_adds_one),
     };
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
     /* This test takes minutes under a sanitizer, and other tests run the same code. */
