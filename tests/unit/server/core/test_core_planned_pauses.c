@@ -20,14 +20,20 @@ static void move_to(struct fixture *f, uint64_t second)
     fixture_tick(f);
 }
 
+static void open_under(struct fixture *f, uint32_t rules_version)
+{
+    fixture_open(f);
+    expect_code(fixture_apply(f, &(struct command){COMMAND_RULES, .rules.version = rules_version}), OUTCOME_DONE);
+    move_to(f, 0);
+    f->wall_ahead_ms += BASE_S * 1000 - f->context.wall_ms;
+    f->wall_is_agreed = true;
+    fixture_tick(f);
+}
+
 static int set_up(void **state)
 {
     static struct fixture f;
-    fixture_open_newest(&f);
-    move_to(&f, 0);
-    f.wall_ahead_ms += BASE_S * 1000 - f.context.wall_ms;
-    f.wall_is_agreed = true;
-    fixture_tick(&f);
+    open_under(&f, rules_version_newest());
     *state = &f;
     return 0;
 }
@@ -173,6 +179,24 @@ static void lifting_the_pause_of_a_restore_leaves_a_planned_pause_in_force(void 
     expect_code(fixture_try(f, NULL), OUTCOME_DONE);
 }
 
+/* A restore would raise the feature version, so the test sets the freeze that an older build's restore has left. */
+static void before_feature_version_8_lifting_the_pause_of_a_restore_also_lifts_a_planned_pause(void **state)
+{
+    (void)state;
+    const struct command freeze = {COMMAND_PUT_FREEZE, .put_freeze = {slice_of("*"), slice_of(REVIVAL_ACTOR),
+                                                                      slice_of("restored"), .ttl_ms = HOUR_MS}};
+    for (uint32_t version = 7; version <= 8; version++) {
+        struct fixture f;
+        open_under(&f, version);
+        expect_code(plan(&f, "*", 10, 100), OUTCOME_DONE);
+        expect_code(fixture_apply(&f, &freeze), OUTCOME_DONE);
+        move_to(&f, 10);
+        expect_text(fixture_delete_freeze(&f, "*")->freeze.actor, REVIVAL_ACTOR);
+        expect_code(fixture_try(&f, NULL), version == 7 ? OUTCOME_DONE : OUTCOME_FROZEN);
+        fixture_close(&f);
+    }
+}
+
 static void a_planned_pause_stays_in_force_if_the_clocks_disagree_at_the_lifting(void **state)
 {
     struct fixture *f = *state;
@@ -287,6 +311,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_plan_needs_its_feature_version_and_loads_once, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_with_another_reason_replaces_the_known_one, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_pause_begins_once_although_the_wall_clock_steps_back, set_up, tear_down),
+        cmocka_unit_test(before_feature_version_8_lifting_the_pause_of_a_restore_also_lifts_a_planned_pause),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -198,6 +198,48 @@ static void a_shorter_freeze_does_not_end_the_freeze_of_a_restore(void **state)
     fixture_close(&f);
 }
 
+/* Opens a table that an older build has restored, so that it has the restore's freeze under an older feature version.
+ * lock_table_revive cannot produce that, because it raises the version. */
+static void open_restored_under(struct fixture *f, uint32_t rules_version)
+{
+    fixture_open(f);
+    f->wall_is_agreed = true;
+    expect_code(fixture_apply(f, &(struct command){COMMAND_RULES, .rules.version = rules_version}), OUTCOME_DONE);
+    const struct command freeze = {COMMAND_PUT_FREEZE, .put_freeze = {slice_of("*"), slice_of(REVIVAL_ACTOR),
+                                                                      slice_of("restored"), .ttl_ms = LIMIT_TTL_MS}};
+    expect_code(fixture_apply(f, &freeze), OUTCOME_DONE);
+}
+
+static void a_longer_freeze_keeps_the_actor_of_a_restore_since_feature_version_10(void **state)
+{
+    (void)state;
+    for (uint32_t version = 9; version <= 10; version++) {
+        struct fixture f;
+        open_restored_under(&f, version);
+        expect_code(fixture_put_freeze(&f, "*", LIMIT_TTL_MS + 1), OUTCOME_DONE);
+        assert_int_equal(f.outcome.freeze.remaining_ms, LIMIT_TTL_MS + 1);
+        expect_text(f.outcome.freeze.actor, version == 10 ? REVIVAL_ACTOR : "ops");
+        fixture_close(&f);
+    }
+}
+
+static void an_upgrade_gives_the_freeze_of_a_restore_no_wall_clock_end(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct freeze_view view;
+    open_restored_under(&f, RULES_VERSION_WALL_END - 1);
+    expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+    expect_code(fixture_apply(&f, &(struct command){COMMAND_RULES, .rules.version = RULES_VERSION_WALL_END}),
+                OUTCOME_DONE);
+    f.wall_ahead_ms += 2 * (int64_t)LIMIT_TTL_MS;
+    expect_code(fixture_try(&f, NULL), OUTCOME_FROZEN);
+    assert_int_equal(fixture_count(&f).freezes, 1); /* the ordinary freeze has ended */
+    assert_true(lock_table_freeze_of(f.table, slice_of("*"), &view));
+    assert_int_equal(view.remaining_ms, LIMIT_TTL_MS);
+    fixture_close(&f);
+}
+
 static bool miss_is_unknown(const struct table_image *numbers, int64_t first_s, int64_t last_s)
 {
     const struct firing_image miss = {
@@ -234,6 +276,14 @@ static void many_restores_turn_no_unknown_result_into_a_miss(void **state)
     }
 }
 
+static void no_lost_period_is_stored_before_its_feature_version(void **state)
+{
+    (void)state;
+    struct table_image numbers = {.rules_version = RULES_VERSION_LOST_PERIODS - 1, .wall_ms = 100000};
+    lost_periods_add(&numbers, 200000);
+    assert_int_equal(numbers.lost_periods.count, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +298,9 @@ int main(void)
         cmocka_unit_test(nothing_is_granted_for_the_longest_ttl),
         cmocka_unit_test(a_restore_keeps_the_later_end_of_two_freezes),
         cmocka_unit_test(at_the_limit_of_freezes_a_restore_evicts_the_first_to_end),
+        cmocka_unit_test(a_longer_freeze_keeps_the_actor_of_a_restore_since_feature_version_10),
+        cmocka_unit_test(an_upgrade_gives_the_freeze_of_a_restore_no_wall_clock_end),
+        cmocka_unit_test(no_lost_period_is_stored_before_its_feature_version),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
