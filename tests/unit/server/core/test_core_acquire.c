@@ -258,6 +258,33 @@ static void a_field_over_its_limit_is_named_in_the_refusal(void **state)
     fixture_close(&f);
 }
 
+static void only_a_plain_lock_can_be_left_to_expire(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    const struct command plain = {.kind = COMMAND_ACQUIRE,
+                                  .acquire = {.schedule_id = slice_of("job@h"),
+                                              .holder = slice_of("h"),
+                                              .idempotency_key = slice_of("k"),
+                                              .has_ttl = true,
+                                              .ttl_ms = MINUTE_MS,
+                                              .lets_expire = true}};
+    struct command command = plain;
+    command.acquire.is_endless = true;
+    expect_field(&f, &command, "release");
+    command = plain;
+    command.acquire.is_provisional = true;
+    expect_field(&f, &command, "release");
+    command = plain;
+    command.acquire.has_constraints = true;
+    command.acquire.constraints = (struct constraints){.job = slice_of("job"), .parallel = 1};
+    expect_field(&f, &command, "release");
+    expect_code(fixture_apply(&f, &plain), OUTCOME_DONE);
+    assert_true(f.outcome.grant.lets_expire);
+    fixture_close(&f);
+}
+
 static void an_unknown_schedule_has_nothing_to_show(void **state)
 {
     (void)state;
@@ -312,6 +339,7 @@ int main(void)
         cmocka_unit_test(a_field_over_its_limit_is_named_in_the_refusal),
         cmocka_unit_test(an_unknown_schedule_has_nothing_to_show),
         cmocka_unit_test(a_view_shows_holder_and_last_run),
+        cmocka_unit_test(only_a_plain_lock_can_be_left_to_expire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -319,6 +319,27 @@ static void hostile_numbers_are_refused(void **state)
     lock_table_close(table);
 }
 
+static void a_lost_period_needs_two_valid_times_in_order(void **state)
+{
+    (void)state;
+    const struct {
+        struct lost_period period;
+        enum error expected;
+    } cases[] = {{{.saved_wall_ms = 5, .restored_wall_ms = 5}, ERROR_NONE},
+                 {{.saved_wall_ms = 6, .restored_wall_ms = 5}, ERROR_CORRUPT},
+                 {{.saved_wall_ms = INT64_MIN, .restored_wall_ms = 5}, ERROR_CORRUPT},
+                 {{.saved_wall_ms = 5, .restored_wall_ms = INT64_MAX}, ERROR_CORRUPT}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct table_image numbers = {.next_token = 1,
+                                            .next_member_id = 1,
+                                            .rules_version = RULES_VERSION_LOST_PERIODS,
+                                            .lost_periods = {.list = {cases[i].period}, .count = 1}};
+        struct lock_table *table = lock_table_open();
+        assert_int_equal(lock_table_load_table(table, &numbers), cases[i].expected);
+        lock_table_close(table);
+    }
+}
+
 static void a_duplicate_schedule_is_refused(void **state)
 {
     (void)state;
@@ -389,6 +410,7 @@ int main(void)
         cmocka_unit_test(a_duplicate_schedule_is_refused),
         cmocka_unit_test(schedules_load_in_any_order),
         cmocka_unit_test(a_loaded_table_behaves_like_the_original),
+        cmocka_unit_test(a_lost_period_needs_two_valid_times_in_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* Snapshots with agents, drains, halts and other fields of feature versions 5 to 7 that no command would produce are refused. */
+/* Snapshots with agents, drains, halts and other fields of feature versions 5 to 8 that no command would produce are
+ * refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,6 +8,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "core/model/wall_end.h"
 #include "core/store/table.h"
 #include "firings.h"
 #include "specimen.h"
@@ -447,6 +449,69 @@ static void removals_and_planned_pauses_are_bounded(void **state)
     expect_bounded(FLEET_PLANNED_PAUSE, table->state_bytes, LIMIT_STATE_BYTES);
 }
 
+/* ---- feature version 8 ---- */
+
+static void the_wall_clock_end_of_a_drain_needs_feature_version_8_and_a_ttl(void **state)
+{
+    (void)state;
+    load_until(FLEET_DRAIN);
+    drain.end_wall_ms = 5;
+    table->numbers.rules_version = 7;
+    assert_false(load(FLEET_DRAIN));
+    table->numbers.rules_version = 8;
+    assert_true(load(FLEET_DRAIN));
+    expect_refused(FLEET_DRAIN, (drain.ttl_ms = 0, drain.deadline_ms = SCHEDULE_NEVER_MS, drain.end_wall_ms = 5));
+    drain.end_wall_ms = WALL_END_NONE;
+    assert_true(load(FLEET_DRAIN));
+}
+
+static void rejection_prefixes_need_feature_version_8_and_show_in_the_digest(void **state)
+{
+    (void)state;
+    const struct slice prefixes[] = {NOTHING, TEXT("db.*"), TEXT("db.*web.*")};
+    struct digest128 digests[sizeof prefixes / sizeof prefixes[0]];
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
+        load_until(FLEET_AGENT);
+        agent.rejection = TEXT("why");
+        agent.rejection_prefixes = prefixes[i];
+        if (i > 0) {
+            table->numbers.rules_version = 7;
+            assert_false(load(FLEET_AGENT));
+        }
+        table->numbers.rules_version = 8;
+        assert_true(load(FLEET_AGENT));
+        assert_int_equal(lock_table_load_end(table), ERROR_NONE);
+        digests[i] = lock_table_digest(table);
+        for (size_t j = 0; j < i; j++) {
+            assert_false(digest128_equal(&digests[i], &digests[j]));
+        }
+    }
+}
+
+/* Whether an agent loads whose rejection has `n` prefixes of `len` bytes each. */
+static bool loads_with_prefixes(size_t n, size_t len)
+{
+    static uint8_t text[(LIMIT_TOKEN_PREFIXES + 1) * (LIMIT_NAME_BYTES + 2)];
+    for (size_t i = 0; i < n * (len + 1); i++) {
+        text[i] = i % (len + 1) == len ? '*' : 'x';
+    }
+    load_until(FLEET_AGENT);
+    agent.rejection = TEXT("why");
+    agent.rejection_prefixes = (struct slice){.base = text, .len = n * (len + 1)};
+    return load(FLEET_AGENT);
+}
+
+static void rejection_prefixes_are_bounded(void **state)
+{
+    (void)state;
+    assert_true(loads_with_prefixes(1, 1));
+    assert_true(loads_with_prefixes(LIMIT_TOKEN_PREFIXES, LIMIT_NAME_BYTES));
+    assert_false(loads_with_prefixes(0, 1));
+    assert_false(loads_with_prefixes(LIMIT_TOKEN_PREFIXES + 1, 1));
+    assert_false(loads_with_prefixes(1, 0));
+    assert_false(loads_with_prefixes(1, LIMIT_NAME_BYTES + 1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -462,6 +527,9 @@ int main(void)
         cmocka_unit_test(new_facts_of_an_agent_need_feature_version_7_and_show_in_the_digest),
         cmocka_unit_test(unsound_nodes_are_refused),
         cmocka_unit_test(removals_and_planned_pauses_are_bounded),
+        cmocka_unit_test(the_wall_clock_end_of_a_drain_needs_feature_version_8_and_a_ttl),
+        cmocka_unit_test(rejection_prefixes_need_feature_version_8_and_show_in_the_digest),
+        cmocka_unit_test(rejection_prefixes_are_bounded),
     };
     int n_failed = cmocka_run_group_tests(tests, NULL, NULL);
     lock_table_close(table);

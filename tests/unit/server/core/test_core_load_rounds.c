@@ -69,7 +69,8 @@ SINCE_VERSION_7(CHANGE_DEFINE)
 
 #define SINCE_VERSION_8(X)                                                                                             \
     X(lets_expire, runs[1].lets_expire = true)                                                                         \
-    X(takes_triggers, runs[0].takes_triggers = true)
+    X(takes_triggers, runs[0].takes_triggers = true)                                                                   \
+    X(unreported, (record.is_unreported = true, record.state = FIRING_SUCCEEDED, record.reason = FIRING_REASON_NONE))
 SINCE_VERSION_8(CHANGE_DEFINE)
 
 #define UNSOUND(X)                                                                                                     \
@@ -169,6 +170,22 @@ static void unsound_state_is_refused(void **state)
     expect_hostile(open_member, changes, sizeof changes / sizeof changes[0]);
 }
 
+static void a_provisional_run_cannot_be_left_to_expire(void **state)
+{
+    (void)state;
+    static struct specimen specimen;
+    struct digest128 digest;
+    open_member(&specimen);
+    specimen.runs[0].outcome = RUN_REVOKED; /* a revoked run may have either flag */
+    specimen.runs[0].is_unconfirmed = true;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
+    specimen.runs[0].lets_expire = true;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    specimen.runs[0].is_unconfirmed = false;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
+    specimen_close(&specimen);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -176,6 +193,7 @@ int main(void)
         cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
         cmocka_unit_test(the_state_of_scripts_needs_version_8_and_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
+        cmocka_unit_test(a_provisional_run_cannot_be_left_to_expire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -102,6 +102,17 @@ static void a_batch_is_refused_for_any_of_its_renewals(void **state)
     assert_null(permit_refuse(&permit, &batch));
 }
 
+/* Otherwise an agent could make its rejection appear in the status of another team's jobs. */
+static void a_heartbeat_reports_a_rejection_only_within_the_prefixes(void **state)
+{
+    (void)state;
+    struct command command = {.kind = COMMAND_HEARTBEAT, .heartbeat = {.prefixes = slice_of("app.*web*")}};
+    command.heartbeat.report.rejection_prefixes = slice_of("app.x*web*");
+    assert_true(is_allowed(PERMIT_LOCK, &command));
+    command.heartbeat.report.rejection_prefixes = slice_of("app.x*db*web*");
+    assert_false(is_allowed(PERMIT_LOCK, &command));
+}
+
 static enum outcome_code renew_as(struct fixture *f, uint64_t token, const char *holder)
 {
     const struct command command = {
@@ -158,6 +169,7 @@ int main(void)
         cmocka_unit_test(a_batch_is_refused_for_any_of_its_renewals),
         cmocka_unit_test(another_holders_run_gives_forbidden_rather_than_lock_lost),
         cmocka_unit_test(a_bound_holder_needs_rules_2),
+        cmocka_unit_test(a_heartbeat_reports_a_rejection_only_within_the_prefixes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
