@@ -1,12 +1,15 @@
-/* What an abandoned grant and a late refusal do to the reason of a firing that never started. */
+/* What an abandoned grant, a late refusal and a paused parent do to the reason of a firing that never started. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <stdio.h>
 
+#include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
+#include "core/store/draft.h"
 #include "firings.h"
 
 #define WINDOW_S 20
@@ -198,6 +201,99 @@ static void under_version_4_every_abandoned_grant_is_could_not_start(void **stat
     fixture_close(&f);
 }
 
+/* ---- paused parents ---- */
+
+static void add_job(struct fixture *f, const char *id, struct slice after)
+{
+    struct command command = firings_put_command(f, "h1", (struct declaration){.definition = every(hourly)});
+    command.put_timetable.schedule_id = slice_of(id);
+    command.put_timetable.has_constraints = true;
+    command.put_timetable.constraints.after = after;
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
+static void a_paused_parent_is_no_reason_for_a_firing_before_its_first(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (int is_newer = 0; is_newer <= 1; is_newer++) {
+        firings_open(&f);
+        add_job(&f, "job", slice_of("parent\n"));
+        expect_code(fixture_put_freeze(&f, "parent", HOUR_MS), OUTCOME_DONE);
+        firings_at(&f, is_newer ? 1 : -1);
+        add_job(&f, "parent", slice_of(NULL));
+        firings_tick_at(&f, 2);
+        expect_ledger(&f, is_newer ? "0 open nobody_asked" : "0 open frozen");
+        fixture_close(&f);
+    }
+}
+
+static void a_cycle_through_the_job_does_not_hide_its_paused_parent(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    add_job(&f, "job", slice_of("cycle\nparent\n"));
+    add_job(&f, "cycle", slice_of("job\n"));
+    add_job(&f, "parent", slice_of(NULL));
+    expect_code(fixture_put_freeze(&f, "parent", HOUR_MS), OUTCOME_DONE);
+    firings_tick_at(&f, 0);
+    expect_ledger(&f, "0 open frozen");
+    expect_text(firings_record(&f, 0).message, "parent was paused");
+    fixture_close(&f);
+}
+
+static void the_search_for_a_paused_ancestor_visits_64_jobs(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (unsigned n_ancestors = 64; n_ancestors <= 65; n_ancestors++) {
+        char id[16] = "job";
+        firings_open(&f);
+        for (unsigned i = 1; i <= n_ancestors; i++) {
+            char after[16];
+            (void)snprintf(after, sizeof after, "up%u\n", i);
+            add_job(&f, id, slice_of(after));
+            (void)snprintf(id, sizeof id, "up%u", i);
+        }
+        add_job(&f, id, slice_of(NULL));
+        expect_code(fixture_put_freeze(&f, id, HOUR_MS), OUTCOME_DONE);
+        firings_tick_at(&f, 0);
+        expect_ledger(&f, n_ancestors == 64 ? "0 open frozen" : "0 open nobody_asked");
+        fixture_close(&f);
+    }
+}
+
+/* One tick may open several firings, and so note a paused parent more than once. */
+static void a_paused_parent_replaces_the_note_only_with_the_reason_and_with_room(void **state)
+{
+    (void)state;
+    static const struct {
+        enum firing_reason before;
+        bool is_full;
+        enum firing_reason after;
+        const char *note;
+    } cases[] = {{FIRING_REASON_NOBODY_ASKED, false, FIRING_REASON_FROZEN, "b was paused"},
+                 {FIRING_REASON_NOBODY_ASKED, true, FIRING_REASON_FROZEN, "a was paused"},
+                 {FIRING_REASON_DECLINED, false, FIRING_REASON_DECLINED, "a was paused"}};
+    struct fixture f;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        firings_open_with(&f, hourly);
+        (void)table_open_draft(f.table, slice_of("job"));
+        struct firing_image first = firing_new(T0_S, (T0_S + WINDOW_S) * 1000LL);
+        struct firing_image second = firing_new(T0_S + 3600, first.window_end_ms + 3600000);
+        second.reason = cases[i].before;
+        firing_note_paused_parent(f.table, &first, slice_of("a"));
+        uint64_t state_bytes = f.table->state_bytes;
+        f.table->state_bytes = cases[i].is_full ? LIMIT_STATE_BYTES : state_bytes;
+        firing_note_paused_parent(f.table, &second, slice_of("b"));
+        f.table->state_bytes = state_bytes;
+        assert_int_equal(second.reason, cases[i].after);
+        expect_text(f.table->draft.image.timetable.note.message, cases[i].note);
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -210,6 +306,10 @@ int main(void)
         cmocka_unit_test(an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window),
         cmocka_unit_test(a_refusal_after_the_window_is_no_reason),
         cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),
+        cmocka_unit_test(a_paused_parent_is_no_reason_for_a_firing_before_its_first),
+        cmocka_unit_test(a_cycle_through_the_job_does_not_hide_its_paused_parent),
+        cmocka_unit_test(the_search_for_a_paused_ancestor_visits_64_jobs),
+        cmocka_unit_test(a_paused_parent_replaces_the_note_only_with_the_reason_and_with_room),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
