@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <stdio.h>
 
 #include "core/ledger/last_request.h"
 #include "core/ledger/reboots.h"
@@ -139,6 +140,137 @@ static void a_reboot_before_1970_is_not_dated(void **state)
     fixture_close(&f);
 }
 
+/* ---- excused misses ---- */
+
+/* With this timetable, a reboot can excuse the miss of the firing at 0, whose window ends at 600 s. */
+static struct declaration every_ten_minutes(void)
+{
+    return (struct declaration){.definition = every((struct timetable_definition){.every_ms = 10 * MINUTE_MS})};
+}
+
+static void add_job(const char *id, struct slice after)
+{
+    struct command command = firings_put_command(&f, "h1", every_ten_minutes());
+    command.put_timetable.schedule_id = slice_of(id);
+    command.put_timetable.has_constraints = true;
+    command.put_timetable.constraints.after = after;
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+}
+
+/* The host reboots from now until `s`. */
+static void reboot_until(const char *host, int64_t s)
+{
+    char id[32];
+    (void)snprintf(id, sizeof id, "os@%s", host);
+    begin_reboot(&f, host, NULL);
+    uint64_t token = f.outcome.grant.token;
+    firings_at(&f, s);
+    expect_code(fixture_release(&f, id, token, RUN_SUCCEEDED), OUTCOME_DONE);
+}
+
+/* h1 asks for the firing at 0. */
+static const struct outcome *ask_for(const char *id)
+{
+    struct command command = firings_acquire_command(&f, (struct firing_ask){0});
+    const struct declaration declaration = every_ten_minutes();
+    command.acquire.schedule_id = slice_of(id);
+    firings_resolve(&declaration.definition, T0_S, &command.acquire.facts);
+    return fixture_apply(&f, &command);
+}
+
+/* Closes the firing at 0, and checks why it was missed. Only the reason `rebooting` may come with an excuse. */
+static void expect_miss(const char *id, enum firing_reason reason)
+{
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    struct firing_view views[2];
+    firings_at(&f, 602);
+    const struct command tick = firings_tick_command_of(&f, slice_of(id), instants_s);
+    expect_code(fixture_apply(&f, &tick), OUTCOME_DONE);
+    assert_int_equal(lock_table_firings(f.table, slice_of(id), 2, views), 2);
+    assert_int_equal(views[1].record.state, FIRING_MISSED);
+    assert_string_equal(firing_reason_name(views[1].record.reason), firing_reason_name(reason));
+    assert_int_equal(views[1].record.is_excused, reason == FIRING_REASON_REBOOTING);
+}
+
+static void a_failed_ancestor_within_four_generations_prevents_the_excuse(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *failed;
+        enum firing_reason reason;
+    } cases[] = {{"d", FIRING_REASON_DEPENDENCY}, {"e", FIRING_REASON_REBOOTING}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        firings_open(&f);
+        uint64_t token = fixture_grant(&f, (struct ask){.id = cases[i].failed, .ttl_ms = MINUTE_MS});
+        expect_code(fixture_release(&f, cases[i].failed, token, RUN_FAILED), OUTCOME_DONE);
+        add_job("job", slice_of("a\nos\nunknown\n")); /* a parent that does not exist has no fault */
+        add_job("a", slice_of("b\n"));
+        add_job("b", slice_of("c\n"));
+        add_job("c", slice_of("d\n"));
+        add_job("d", slice_of("e\n"));
+        reboot_until("h2", 10);
+        (void)table_open_draft(f.table, slice_of("job"));
+        struct firing_image record = firing_new(T0_S, wall_of(600));
+        record.reason = FIRING_REASON_DEPENDENCY;
+        reboots_explain_miss(f.table, &record);
+        assert_int_equal(record.reason, cases[i].reason);
+        fixture_close(&f);
+    }
+}
+
+static void a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_the_window(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *host_before_run;
+        int64_t back_s; /* of h2, which reboots during the run */
+        enum firing_reason reason;
+    } cases[] = {{"h1", 100, FIRING_REASON_REBOOTING},
+                 {"unrelated", 100, FIRING_REASON_PREVIOUS_RUNNING},
+                 {"unrelated", 590, FIRING_REASON_REBOOTING}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        firings_open(&f);
+        beat(&f, (struct beat){.host = "h1"});
+        beat(&f, (struct beat){.host = "h2"});
+        add_job("job", slice_of(NULL));
+        reboot_until(cases[i].host_before_run, -20);
+        (void)fixture_grant(&f, (struct ask){.occurrence = "earlier", .ttl_ms = HOUR_MS});
+        firings_at(&f, 0);
+        expect_code(ask_for("job"), OUTCOME_LOCK_HELD);
+        reboot_until("h2", cases[i].back_s);
+        expect_miss("job", cases[i].reason);
+        fixture_close(&f);
+    }
+}
+
+static void a_later_reboot_is_an_excuse_unless_the_firing_waits_for_a_run_that_it_cannot_prolong(void **state)
+{
+    (void)state;
+    static const struct {
+        bool reboots;
+        bool run_has_ended; /* after it has blocked an early request, but before the firing is due */
+        enum firing_reason reason;
+    } cases[] = {{false, false, FIRING_REASON_PREVIOUS_RUNNING},
+                 {true, false, FIRING_REASON_REBOOTING},
+                 {false, true, FIRING_REASON_REBOOTING}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct constraints constraints = {.parallel = 1, .reboots = cases[i].reboots};
+        firings_open(&f);
+        declare_member(&f, "h1", constraints, every_ten_minutes());
+        declare_member(&f, "h2", constraints, every_ten_minutes());
+        uint64_t token = fixture_grant(&f, (struct ask){.id = "job@h1", .occurrence = "earlier", .ttl_ms = HOUR_MS});
+        firings_at(&f, -1);
+        expect_code(ask_for("job@h1"), OUTCOME_LOCK_HELD);
+        if (cases[i].run_has_ended) {
+            expect_code(fixture_release(&f, "job@h1", token, RUN_SUCCEEDED), OUTCOME_DONE);
+        }
+        firings_at(&f, 0);
+        reboot_until("h2", 100);
+        expect_miss("job@h1", cases[i].reason);
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -149,6 +281,9 @@ int main(void)
         cmocka_unit_test(an_excused_miss_does_not_merge_with_one_that_is_a_problem),
         cmocka_unit_test(the_decline_of_a_trigger_does_not_extend_the_firing_of_the_same_second),
         cmocka_unit_test(a_reboot_before_1970_is_not_dated),
+        cmocka_unit_test(a_failed_ancestor_within_four_generations_prevents_the_excuse),
+        cmocka_unit_test(a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_the_window),
+        cmocka_unit_test(a_later_reboot_is_an_excuse_unless_the_firing_waits_for_a_run_that_it_cannot_prolong),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
