@@ -359,6 +359,20 @@ static void agents_get_that_time_before_the_nodes_agree_on_the_clock(void **stat
     fixture_close(&f);
 }
 
+static void a_new_leader_is_no_outage_if_the_nodes_have_never_agreed_on_the_clock(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    f.wall_is_agreed = false;
+    beat(&f, (struct beat){.host = "h1"});
+    declare(&f, "h1", 0);
+    time_out(&f, "h1");
+    outage(&f, 120);
+    expect_since(&f, "no_host", 90);
+    fixture_close(&f);
+}
+
 /* ---- which schedules are jobs, and the scan ---- */
 
 static void a_deleted_timetable_leaves_no_job_until_it_runs_again(void **state)
@@ -878,6 +892,7 @@ int main(void)
         cmocka_unit_test(an_outage_makes_no_run_stuck),
         cmocka_unit_test(agents_get_time_to_return_after_an_outage),
         cmocka_unit_test(agents_get_that_time_before_the_nodes_agree_on_the_clock),
+        cmocka_unit_test(a_new_leader_is_no_outage_if_the_nodes_have_never_agreed_on_the_clock),
         cmocka_unit_test(a_deleted_timetable_leaves_no_job_until_it_runs_again),
         cmocka_unit_test(a_scan_counts_what_it_covers_and_selects_by_its_filter),
         cmocka_unit_test(a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim),

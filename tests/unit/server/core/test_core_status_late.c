@@ -7,6 +7,8 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "core/store/draft.h"
+#include "core/store/retention.h"
 #include "status_fixture.h"
 
 struct declared {
@@ -73,6 +75,27 @@ static void a_retry_that_no_host_takes_is_a_problem_also_of_a_trigger(void **sta
         firings_at(&f, 20);
         expect_code(fixture_release(&f, "job", f.outcome.grant.token, RUN_FAILED), OUTCOME_DONE);
         expect_failing_from(&f, 20 + 10 + 90, true);
+        fixture_close(&f);
+    }
+}
+
+static void a_host_gets_the_time_for_a_retry_again_after_its_reboot(void **state)
+{
+    (void)state;
+    for (int is_late = 0; is_late <= 1; is_late++) {
+        struct fixture f;
+        firings_open(&f);
+        declare_with(&f, (struct declared){.id = "job", .host = "h1"});
+        tick_all_at(&f, 0);
+        firings_run(&f, 0, RUN_FAILED);
+        begin_reboot(&f, "h1", NULL);
+        firings_at(&f, 200);
+        expect_code(fixture_release(&f, "os@h1", f.outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
+        firings_at(&f, 200 + 89 + is_late);
+        (void)firings_grant(&f, (struct firing_ask){0});
+        job_summary_begin(&summary, f.table, NULL, slice_of("job"));
+        assert_true(finish_summary(&f));
+        assert_int_equal(job.state, is_late ? JOB_FAILING : JOB_NEW);
         fixture_close(&f);
     }
 }
@@ -229,13 +252,41 @@ static void a_skipping_host_is_overdue_until_another_succeeds_whatever_it_ran_ah
     fixture_close(&f);
 }
 
-static void declare_once(struct fixture *f, const char *cron)
+static void a_skip_during_an_earlier_grant_is_a_problem_only_if_that_run_has_started(void **state)
+{
+    (void)state;
+    for (int has_started = 0; has_started <= 1; has_started++) {
+        struct fixture f;
+        open_expecting(&f, 2 * HOUR_MS);
+        tick_all_at(&f, 0);
+        member_run(&f, "h1", RUN_SUCCEEDED);
+        member_run(&f, "h2", RUN_SUCCEEDED);
+        firings_at(&f, 3599);
+        struct command earlier = firings_acquire_command(
+            &f, (struct firing_ask){.holder = "h2", .occurrence = "earlier", .is_provisional = !has_started});
+        earlier.acquire.schedule_id = slice_of("job@h2");
+        expect_code(fixture_apply(&f, &earlier), OUTCOME_DONE);
+        tick_all_at(&f, 3600);
+        (void)member_ask(&f, "h2", FIRING_REASON_SKIPPED);
+        expect_state(&f, has_started ? "failing" : "ok");
+        assert_int_equal(job.cause.kind, has_started ? CAUSE_OVERDUE : CAUSE_NONE);
+        fixture_close(&f);
+    }
+}
+
+static struct command once_command(struct fixture *f, const char *cron)
 {
     struct command command = firings_put_command(f, "h1", (struct declaration){.definition = every(HOURLY)});
     struct timetable_definition *definition = &command.put_timetable.declaration.definition;
     definition->every_ms = 0;
     definition->cron = slice_of(cron);
     command.put_timetable.facts.declared_hash = timetable_instants_hash(definition);
+    return command;
+}
+
+static void declare_once(struct fixture *f, const char *cron)
+{
+    const struct command command = once_command(f, cron);
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);
 }
 
@@ -260,10 +311,78 @@ static void a_pause_makes_a_one_time_job_overdue_until_it_gets_another_time(void
     }
 }
 
+/* Opens an `@at` job whose hosts wait a minute for a pause to end, and returns the request that a pause has refused at
+ * 0 s. The pause is over at 10 s. */
+static struct command open_paused_once(struct fixture *f, bool is_rolling)
+{
+    const struct slice id = slice_of(is_rolling ? "job@h1" : "job");
+    firings_open(f);
+    struct command put = once_command(f, "@at 2027-01-15T08:00:00Z");
+    put.put_timetable.schedule_id = id;
+    put.put_timetable.declaration.info = asks_for_a_minute;
+    put.put_timetable.declaration.has_expected_every = true;
+    put.put_timetable.has_constraints = is_rolling;
+    put.put_timetable.constraints =
+        (struct constraints){.job = slice_of(is_rolling ? "job" : NULL), .parallel = is_rolling};
+    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
+    tick_all_at(f, 0);
+    expect_code(fixture_put_freeze(f, "job", 10000), OUTCOME_DONE);
+    struct command ask = firings_acquire_command(f, (struct firing_ask){.occurrence = "2027-01-15T08:00:00Z"});
+    ask.acquire.schedule_id = id;
+    expect_code(fixture_apply(f, &ask), OUTCOME_FROZEN);
+    return ask;
+}
+
+static int64_t overdue_since_at(struct fixture *f, int64_t s)
+{
+    entry_at(f, s);
+    (void)look(f);
+    return job.overdue.since_wall_ms;
+}
+
+static void a_paused_one_time_job_is_overdue_once_its_hosts_stop_waiting_unless_it_is_rolling(void **state)
+{
+    (void)state;
+    for (int is_rolling = 0; is_rolling <= 1; is_rolling++) {
+        struct fixture f;
+        (void)open_paused_once(&f, is_rolling);
+        assert_int_equal(overdue_since_at(&f, 89), 0);
+        assert_int_equal(overdue_since_at(&f, 90), is_rolling ? 0 : wall_of(0));
+        fixture_close(&f);
+    }
+}
+
+static void a_one_time_job_is_not_overdue_while_a_host_starts_it_after_the_pause(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct command ask = open_paused_once(&f, false);
+    assert_int_equal(overdue_since_at(&f, 90), wall_of(0));
+    ask.acquire.is_provisional = true;
+    expect_code(fixture_apply(&f, &ask), OUTCOME_DONE);
+    assert_int_equal(overdue_since_at(&f, 91), 0);
+    fixture_close(&f);
+}
+
+/* No command leaves an attempt in an open record with the reason `frozen`, but a snapshot with such a record loads. */
+static void a_pause_has_not_cost_a_one_time_job_a_firing_that_has_an_attempt(void **state)
+{
+    (void)state;
+    struct fixture f;
+    (void)open_paused_once(&f, false);
+    struct table_handle *handle = table_open_draft(f.table, slice_of("job"));
+    f.table->draft.firings[0].attempts = 1;
+    table_keep(f.table, handle, &f.table->draft);
+    lock_table_close(table_copy(f.table));
+    assert_int_equal(overdue_since_at(&f, 90), 0);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_retry_that_no_host_takes_is_a_problem_also_of_a_trigger),
+        cmocka_unit_test(a_host_gets_the_time_for_a_retry_again_after_its_reboot),
         cmocka_unit_test(a_declined_firing_is_lost_unless_its_job_has_parents),
         cmocka_unit_test(only_triggers_and_jobs_with_stages_wait_out_a_cooldown),
         cmocka_unit_test(a_firing_without_its_stage_shows_as_missed_once_it_is_lost),
@@ -271,7 +390,11 @@ int main(void)
         cmocka_unit_test(a_forgotten_host_is_not_overdue),
         cmocka_unit_test(an_overdue_job_shows_its_own_pause_before_that_of_its_host),
         cmocka_unit_test(a_skipping_host_is_overdue_until_another_succeeds_whatever_it_ran_ahead),
+        cmocka_unit_test(a_skip_during_an_earlier_grant_is_a_problem_only_if_that_run_has_started),
         cmocka_unit_test(a_pause_makes_a_one_time_job_overdue_until_it_gets_another_time),
+        cmocka_unit_test(a_paused_one_time_job_is_overdue_once_its_hosts_stop_waiting_unless_it_is_rolling),
+        cmocka_unit_test(a_one_time_job_is_not_overdue_while_a_host_starts_it_after_the_pause),
+        cmocka_unit_test(a_pause_has_not_cost_a_one_time_job_a_firing_that_has_an_attempt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
