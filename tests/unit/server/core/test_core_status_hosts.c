@@ -218,6 +218,36 @@ static void a_retry_does_not_take_the_place_of_an_earlier_retry(void **state)
     fixture_close(&f);
 }
 
+/* ---- hosts without a timetable ---- */
+
+static const char *scan_jobs(struct fixture *f, bool only_timetabled)
+{
+    return scan_all(f, &(struct status_scan){.only_timetabled = only_timetabled, .filter.states = JOB_STATES_ALL});
+}
+
+static void a_rolling_job_is_timetabled_if_a_host_or_the_plain_job_has_a_timetable(void **state)
+{
+    (void)state;
+    for (int is_plain = 0; is_plain <= 1; is_plain++) {
+        struct fixture f;
+        firings_open(&f);
+        struct command command = firings_acquire_command(&f, (struct firing_ask){.is_bare = true});
+        command.acquire.schedule_id = slice_of("job@h1");
+        command.acquire.has_constraints = true;
+        command.acquire.constraints = (struct constraints){.job = slice_of("job"), .parallel = 1};
+        expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+        assert_string_equal(scan_jobs(&f, false), "job ");
+        assert_string_equal(scan_jobs(&f, true), "");
+        if (is_plain) {
+            declare(&f, "h2", 0);
+        } else {
+            join(&f, "h2", false);
+        }
+        assert_string_equal(scan_jobs(&f, true), "job ");
+        fixture_close(&f);
+    }
+}
+
 /* ---- notes ---- */
 
 /* The host reports a job definition whose hash repeats `digit`. The digit 0 stands for no definition. */
@@ -343,6 +373,7 @@ int main(void)
         cmocka_unit_test(a_host_that_waited_for_a_stage_is_not_blamed),
         cmocka_unit_test(the_failed_hosts_are_bounded),
         cmocka_unit_test(a_retry_does_not_take_the_place_of_an_earlier_retry),
+        cmocka_unit_test(a_rolling_job_is_timetabled_if_a_host_or_the_plain_job_has_a_timetable),
         cmocka_unit_test(a_definition_differs_from_the_majority_of_live_hosts_that_report_one),
         cmocka_unit_test(the_first_firing_that_any_host_has_closed_early_is_noted),
         cmocka_unit_test(a_trigger_is_not_noted_as_closed_early_when_the_clock_goes_back),
