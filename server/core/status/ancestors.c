@@ -44,6 +44,26 @@ static bool job_holds_lock(struct lock_table *table, struct slice job)
     return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != NULL;
 }
 
+static bool schedule_runs_firing_since(struct lock_table *table, struct slice id, int64_t instant_s)
+{
+    struct schedule_draft *draft = &table->draft;
+    (void)table_open_draft(table, id);
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= instant_s; i++) {
+        if (draft->firings[i].state == FIRING_RUNNING) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the job is running its firing at `instant_s`, or a newer one. Of a rolling job's hosts, the one with the
+ * oldest grant decides. */
+static bool job_runs_firing_since(struct lock_table *table, struct slice job, int64_t instant_s)
+{
+    const struct pool_mark *grant = pool_first(table, pool_of(POOL_GRANT, job), 0);
+    return schedule_runs_firing_since(table, grant != NULL ? grant->entry->id : job, instant_s);
+}
+
 /* Finds out whether `job` is waiting to run. For a rolling job, the result is that of the first undrained host that is
  * waiting, among at most STEP_SCHEDULES hosts. */
 static struct pending_run job_find_pending_run(struct derivation *derivation, const struct ancestor *job)
@@ -52,16 +72,13 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
         return schedule_find_pending_run(derivation, job->id);
     }
     struct pending_run pending = {0};
-    bool is_running = false;
     bool may_be_waiting = false;
     struct pool_cursor at = pool_seek(derivation->table, pool_of(POOL_UNDRAINED, job->id), 0);
     const struct pool_mark *mark;
     for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
         pending = schedule_find_pending_run(derivation, mark->entry->id);
-        is_running |= pending.is_running;
         may_be_waiting |= pending.may_be_waiting;
     }
-    pending.is_running = is_running;
     pending.may_be_waiting = may_be_waiting;
     return pending;
 }
@@ -203,8 +220,8 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_pending = holds_lock || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     /* A job's parents only delay its start, so they don't matter to a run that has begun. */
-    bool needs_start = !pending.is_running || pending.is_waiting;
-    parent->unvisited = is_permitted && needs_start ? parents_of(table, job->id) : slice_of(NULL);
+    bool has_begun = job_runs_firing_since(table, job->id, instant_s);
+    parent->unvisited = is_permitted && !has_begun ? parents_of(table, job->id) : slice_of(NULL);
     return true;
 }
 
