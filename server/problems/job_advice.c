@@ -553,18 +553,16 @@ static bool missed_child_awaits_ancestor(const struct job_status *job)
 
 /* Advises looking at an ancestor that can't be triggered, because it is already pending or lacks a host. Triggering the
  * child is only the alternative: no `trigger --wait` for the ancestor comes first, so the window of the child's trigger
- * could close before the ancestor succeeds. If that ancestor has its hosts, the ancestors that can start now get their
- * triggers first. */
+ * could close before the ancestor succeeds. The ancestors that can start now get their triggers first. */
 static void advise_awaiting_ancestor(struct advice *advice, const struct job_status *job)
 {
-    const struct ancestor *awaited = awaited_ancestor(job);
     const struct ancestors *ancestors = &job->cause.ancestors;
     for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        if (!awaited->lacks_host && ancestor_needs_trigger(ancestor) && !ancestor->has_awaited_ancestor) {
+        if (ancestor_needs_trigger(ancestor) && !ancestor->has_awaited_ancestor) {
             advice_add(advice, trigger_of_ancestor(ancestor));
         }
     }
-    add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited->id});
+    add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited_ancestor(job)->id});
     advice_set_alternative(advice, "To let it wait for its parents, at the risk of another miss",
                            trigger_of_child(job));
 }

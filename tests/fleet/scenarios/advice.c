@@ -312,6 +312,19 @@ SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_runs)
     expect_json(http("GET /status/post"), advice);
 }
 
+SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_lacks_a_host)
+{
+    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 1h, stage: %d, shell: work 1s},"
+                               "       {job: dump, " NIGHTLY ", shell: dump},"
+                               "       {job: mail, after: [roll, dump], window: 30m, shell: work 1s}]";
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    agent_start("a", format(yaml, 1));
+    agent_start("b", format(yaml, 2));
+    machine_power_off(host("a"));
+    advance_to("03:40");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history roll']}");
+}
+
 /* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
 SCENARIO(a_late_retry_without_a_window_is_not_triggered)
 {
