@@ -153,7 +153,7 @@ static int64_t reboot_end_ms(const struct lock_table *table, enum scope scope, s
  * outage affects `span`. */
 static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
 {
-    if (scope == SCOPE_NONE || pools_are_empty(table)) {
+    if (pools_are_empty(table)) {
         return 0;
     }
     int64_t outage_ms = outage_end_ms(table, span);

@@ -46,13 +46,7 @@ static bool pause_has_outlasted_wait(struct derivation *derivation, const struct
         slice_is_present(firing_view_of(draft, record).message)) {
         return false;
     }
-    int64_t wall_ms = reboots_postpone_loss(derivation->table, record, record->planned_s * 1000 + (int64_t)within_ms);
-    if (wall_ms == REBOOT_UNENDED_MS) {
-        /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
-        derivation->until_ms = 0;
-        return false;
-    }
-    return return_is_overdue(derivation, wall_ms + STATUS_START_MS);
+    return return_is_overdue(derivation, record->planned_s * 1000 + (int64_t)within_ms + STATUS_START_MS);
 }
 
 /* Returns the instant of an `@at` job's firing if a pause has kept it from running, or else 0. Such a job has no later
