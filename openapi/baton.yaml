@@ -214,7 +214,6 @@ info:
 
     | Addition | In an older cluster |
     |---|---|
-    | After a restore, the result of a firing since the backup is reported as unknown | After a restore of its backup, the firing is reported as missed or failed. |
     | A freeze that replaces the freeze of a restore keeps the actor `batond` | It has the request's actor, and no longer blocks forced triggers. |
     | A firing that an earlier run has blocked keeps the reason `previous_running` if no reboot delayed that run | Any reboot at about that time can change the reason to `rebooting`. |
     | A firing that was lost before a freeze began keeps its reason | A request during the freeze changes the reason to `frozen`. |
