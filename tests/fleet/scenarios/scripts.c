@@ -153,6 +153,9 @@ static void follow_advice_for_line(void)
 {
     const char *option = strstr(cause_of("backup"), "--occurrence ");
     expect(option != NULL);
+    if (option == NULL) {
+        return;
+    }
     const char *name = option + strlen("--occurrence ");
     int n_before = (int)execution_count("work");
     baton_ok(RUN_LINE " --occurrence %.*s -- work 1s", (int)strcspn(name, " "), name);
