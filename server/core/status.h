@@ -452,7 +452,7 @@ struct ancestor_query {
 };
 /* Finds up to STATUS_ANCESTORS jobs that keep a child job from starting: the parents that the child has to wait for,
  * the parents that these have to wait for, and so on. The search does not continue beyond a job that the permit doesn't
- * cover, or that is running the firing that its child needs, or a newer one. */
+ * cover, or that has no firing waiting and is running the firing that its child needs, or a newer one. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */

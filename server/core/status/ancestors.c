@@ -49,7 +49,8 @@ static bool schedule_runs_firing_since(struct lock_table *table, struct slice id
     struct schedule_draft *draft = &table->draft;
     (void)table_open_draft(table, id);
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= instant_s; i++) {
-        if (draft->firings[i].state == FIRING_RUNNING) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->state == FIRING_RUNNING && (record->rerun_of_s == 0 || record->rerun_of_s >= instant_s)) {
             return true;
         }
     }
@@ -220,8 +221,8 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_pending = holds_lock || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     /* A job's parents only delay its start, so they don't matter to a run that has begun. */
-    bool has_begun = job_runs_firing_since(table, job->id, instant_s);
-    parent->unvisited = is_permitted && !has_begun ? parents_of(table, job->id) : slice_of(NULL);
+    bool needs_start = pending.is_waiting || !job_runs_firing_since(table, job->id, instant_s);
+    parent->unvisited = is_permitted && needs_start ? parents_of(table, job->id) : slice_of(NULL);
     return true;
 }
 

@@ -119,7 +119,7 @@ static void a_parent_that_has_succeeded_is_left_out(void **state)
     fixture_close(&f);
 }
 
-static void the_search_ends_at_a_running_parent_even_if_a_newer_firing_waits(void **state)
+static void the_search_ends_at_a_running_parent_unless_it_has_to_start_again(void **state)
 {
     (void)state;
     struct fixture f;
@@ -129,11 +129,46 @@ static void the_search_ends_at_a_running_parent_even_if_a_newer_firing_waits(voi
     add_job(&f, "job", slice_of("a\n"));
     assert_true(find_job(&f).is_pending);
     trigger(&f, "job");
-    assert_true(find_job(&f).is_pending);
+    const struct ancestors found = find(&f, NULL, "job\n");
+    assert_int_equal(found.count, 2);
+    expect_text(found.list[0].id, "a");
     fixture_close(&f);
 }
 
-static void the_search_ends_at_a_rolling_parent_that_runs_on_any_host(void **state)
+static int64_t second_instant_s(void *arg, const struct timetable_definition *definition, int64_t at_s)
+{
+    return last_instant_s(arg, definition, at_s) + HOUR_MS / 1000;
+}
+
+/* The child needs the second of two firings, which have both failed. */
+static void a_rerun_ends_the_search_only_if_it_repeats_the_firing_that_the_child_needs(void **state)
+{
+    (void)state;
+    for (int is_needed = 0; is_needed <= 1; is_needed++) {
+        struct fixture f;
+        firings_open_with(&f, HOURLY);
+        for (int64_t at_s = 0; at_s <= 3600; at_s += 3600) {
+            firings_tick_at(&f, at_s);
+            firings_run(&f, at_s, RUN_FAILED);
+        }
+        const struct trigger_command rerun = {slice_of("job"), slice_of("key"),
+                                              .rerun_of_s = T0_S + (is_needed ? 3600 : 0)};
+        expect_code(fixture_apply(&f, &(struct command){COMMAND_TRIGGER, .trigger = rerun}), OUTCOME_DONE);
+        char name[FIRING_NAME_BYTES];
+        (void)firing_name(&f.outcome.firing->record, name);
+        struct command acquire = firings_acquire_command(&f, (struct firing_ask){.occurrence = name});
+        acquire.acquire.knows_reruns = true;
+        expect_code(fixture_apply(&f, &acquire), OUTCOME_DONE);
+        add_job(&f, "job", slice_of("a\n"));
+
+        const struct ancestor_query query = {
+            .after = slice_of("job\n"), .now = now_of(&f), .last_instant_s = second_instant_s};
+        assert_int_equal(status_find_ancestors(f.table, &query).count, is_needed ? 1 : 2);
+        fixture_close(&f);
+    }
+}
+
+static void the_search_ends_at_a_rolling_parent_that_runs_on_one_host(void **state)
 {
     (void)state;
     struct fixture f;
@@ -331,6 +366,7 @@ static void open_with_early_hosts(struct fixture *f, unsigned n, struct constrai
     }
 }
 
+/* The searches read at most STEP_SCHEDULES hosts, to limit the time of one request. They miss a fact that only a later host shows. */
 static void the_searches_for_a_waiting_and_a_paused_host_are_bounded(void **state)
 {
     (void)state;
@@ -386,8 +422,9 @@ int main(void)
         cmocka_unit_test(a_job_outside_the_permit_does_not_show_its_parents),
         cmocka_unit_test(only_a_rolling_parent_that_has_fired_has_a_round),
         cmocka_unit_test(a_parent_that_has_succeeded_is_left_out),
-        cmocka_unit_test(the_search_ends_at_a_running_parent_even_if_a_newer_firing_waits),
-        cmocka_unit_test(the_search_ends_at_a_rolling_parent_that_runs_on_any_host),
+        cmocka_unit_test(the_search_ends_at_a_running_parent_unless_it_has_to_start_again),
+        cmocka_unit_test(a_rerun_ends_the_search_only_if_it_repeats_the_firing_that_the_child_needs),
+        cmocka_unit_test(the_search_ends_at_a_rolling_parent_that_runs_on_one_host),
         cmocka_unit_test(a_parent_that_was_locked_by_hand_still_needs_its_parents),
         cmocka_unit_test(a_parent_whose_next_attempt_is_late_is_pending),
         cmocka_unit_test(hosts_that_wait_in_a_halted_round_are_not_pending),
