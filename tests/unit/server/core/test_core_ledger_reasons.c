@@ -212,7 +212,7 @@ static void add_job(struct fixture *f, const char *id, struct slice after)
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);
 }
 
-static void a_paused_parent_is_no_reason_for_a_firing_before_its_first(void **state)
+static void a_paused_parent_does_not_explain_a_firing_from_before_the_parent_existed(void **state)
 {
     (void)state;
     struct fixture f;
@@ -265,7 +265,7 @@ static void the_search_for_a_paused_ancestor_visits_64_jobs(void **state)
 }
 
 /* One tick may open several firings, and so note a paused parent more than once. */
-static void a_paused_parent_replaces_the_note_only_with_the_reason_and_with_room(void **state)
+static void a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_state_has_room(void **state)
 {
     (void)state;
     static const struct {
@@ -306,10 +306,10 @@ int main(void)
         cmocka_unit_test(an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window),
         cmocka_unit_test(a_refusal_after_the_window_is_no_reason),
         cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),
-        cmocka_unit_test(a_paused_parent_is_no_reason_for_a_firing_before_its_first),
+        cmocka_unit_test(a_paused_parent_does_not_explain_a_firing_from_before_the_parent_existed),
         cmocka_unit_test(a_cycle_through_the_job_does_not_hide_its_paused_parent),
         cmocka_unit_test(the_search_for_a_paused_ancestor_visits_64_jobs),
-        cmocka_unit_test(a_paused_parent_replaces_the_note_only_with_the_reason_and_with_room),
+        cmocka_unit_test(a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_state_has_room),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -243,7 +243,7 @@ static void a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_th
     }
 }
 
-static void a_later_reboot_is_an_excuse_unless_the_firing_waits_for_a_run_that_it_cannot_prolong(void **state)
+static void a_later_reboot_is_an_excuse_only_if_the_job_reboots_or_its_earlier_run_has_ended(void **state)
 {
     (void)state;
     static const struct {
@@ -283,7 +283,7 @@ int main(void)
         cmocka_unit_test(a_reboot_before_1970_is_not_dated),
         cmocka_unit_test(a_failed_ancestor_within_four_generations_prevents_the_excuse),
         cmocka_unit_test(a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_the_window),
-        cmocka_unit_test(a_later_reboot_is_an_excuse_unless_the_firing_waits_for_a_run_that_it_cannot_prolong),
+        cmocka_unit_test(a_later_reboot_is_an_excuse_only_if_the_job_reboots_or_its_earlier_run_has_ended),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -91,7 +91,7 @@ static void a_host_gets_the_time_for_a_retry_again_after_its_reboot(void **state
         begin_reboot(&f, "h1", NULL);
         firings_at(&f, 200);
         expect_code(fixture_release(&f, "os@h1", f.outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
-        firings_at(&f, 200 + 89 + is_late);
+        firings_at(&f, 200 + STATUS_RETRY_MS / 1000 - 1 + is_late);
         (void)firings_grant(&f, (struct firing_ask){0});
         job_summary_begin(&summary, f.table, NULL, slice_of("job"));
         assert_true(finish_summary(&f));

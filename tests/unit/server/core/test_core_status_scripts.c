@@ -211,7 +211,7 @@ static void only_the_recently_granted_firings_are_searched_for_a_long_lock(void 
 
 /* ---- a script that asks too early ---- */
 
-static void two_requests_are_early_if_both_are_near_the_next_firing_by_a_like_margin(void **state)
+static void two_requests_are_early_if_both_are_near_the_next_firing_by_a_similar_margin(void **state)
 {
     (void)state;
     const struct {
@@ -315,7 +315,7 @@ int main(void)
         cmocka_unit_test(the_shortest_covered_gap_is_noted_although_a_longer_one_is_newer),
         cmocka_unit_test(an_expired_lock_is_not_blamed_once_its_run_is_reported_as_abandoned),
         cmocka_unit_test(only_the_recently_granted_firings_are_searched_for_a_long_lock),
-        cmocka_unit_test(two_requests_are_early_if_both_are_near_the_next_firing_by_a_like_margin),
+        cmocka_unit_test(two_requests_are_early_if_both_are_near_the_next_firing_by_a_similar_margin),
         cmocka_unit_test(a_request_that_names_its_firing_is_not_early),
         cmocka_unit_test(a_grant_after_the_next_firing_is_not_early),
         cmocka_unit_test(an_unplanned_run_between_two_early_requests_does_not_hide_them),
