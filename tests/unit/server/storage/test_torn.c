@@ -302,6 +302,19 @@ static void a_payload_that_looks_like_a_record_is_none(void **state)
     member_check(member);
 }
 
+static void a_record_of_an_unknown_kind_is_none(void **state)
+{
+    const struct member *member = *state;
+    const struct storage_owner *owner = &member->storage->owner;
+    for (unsigned kind = 0; kind <= STORAGE_RECORD_RESTART + 1; kind++) {
+        uint8_t block[LIMIT_BLOCK_BYTES] = {0};
+        struct storage_record record = {.kind = (enum storage_record_kind)kind, .segment = 1};
+        storage_record_seal(&record, block, owner);
+        bool is_known = kind >= STORAGE_RECORD_ENTRIES && kind <= STORAGE_RECORD_RESTART;
+        assert_int_equal(storage_record_parse(&record, block, sizeof block, 1, owner), is_known);
+    }
+}
+
 static void old_records_in_a_recycled_segment_are_ignored(void **state)
 {
     struct member *member = *state;
@@ -367,6 +380,7 @@ int main(void)
         TEST(a_torn_first_record_of_a_segment_is_cut_off_there),
         TEST(the_torn_end_of_a_segment_may_go_on_in_the_next),
         TEST(a_payload_that_looks_like_a_record_is_none),
+        TEST(a_record_of_an_unknown_kind_is_none),
         TEST(old_records_in_a_recycled_segment_are_ignored),
         TEST(a_torn_truncation_brings_the_old_entries_back),
     };
