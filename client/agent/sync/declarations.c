@@ -124,17 +124,35 @@ json_t *sync_saved_jobs(const struct sync *sync, const char *holder)
     return jobs;
 }
 
-/* Appends entries of `timetables` to the list of declarations. With `wants_changed`, it takes those that are new or
- * differ from `sync->timetables`, and otherwise the unchanged ones. */
-static void list_append(struct sync *sync, json_t *timetables, bool wants_changed)
+/* A long list takes seconds to declare. Changed timetables go first, because the ledger doesn't record a firing that is
+ * due before its timetable is declared. Next, the newest firing decides: an agent that has just started requests a late
+ * firing only after its job's declaration, and other hosts are more likely to have run the older ones. */
+static int compare_urgency(const void *one, const void *other)
+{
+    const struct declaration *a = one;
+    const struct declaration *b = other;
+    if (a->is_changed != b->is_changed) {
+        return a->is_changed ? -1 : 1;
+    }
+    if (a->recent_firing_s != b->recent_firing_s) {
+        return a->recent_firing_s > b->recent_firing_s ? -1 : 1;
+    }
+    return (a->position > b->position) - (a->position < b->position);
+}
+
+/* Fills the empty list of declarations from `timetables`, the most urgent first. */
+static void list_fill(struct sync *sync, json_t *timetables)
 {
     for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
         const json_t *entry = json_object_iter_value(at);
         json_t *legacy = json_object_get(entry, "legacy");
-        const struct declaration declaration = {.schedule = json_object_iter_key(at),
-                                                .has_legacy_id = legacy != NULL,
-                                                .body = json_object_get(entry, "body"),
-                                                .details = json_object_get(entry, "details")};
+        struct declaration declaration = {.schedule = json_object_iter_key(at),
+                                          .has_legacy_id = legacy != NULL,
+                                          .recent_firing_s =
+                                              json_integer_value(json_object_get(entry, "recent_firing_s")),
+                                          .position = sync->declarations.count,
+                                          .body = json_object_get(entry, "body"),
+                                          .details = json_object_get(entry, "details")};
         if (declaration.body == NULL) {
             /* A file error keeps this job from being loaded. It may miss firings meanwhile, so its ledger must be read
              * again once it is loaded. */
@@ -142,14 +160,13 @@ static void list_append(struct sync *sync, json_t *timetables, bool wants_change
             continue;
         }
         const json_t *previous = json_object_get(sync->timetables, declaration.schedule);
-        bool is_changed = !json_equal(declaration.body, json_object_get(previous, "body"));
-        if (is_changed == wants_changed) {
-            sync->declarations.list[sync->declarations.count++] = declaration;
-        }
+        declaration.is_changed = !json_equal(declaration.body, json_object_get(previous, "body"));
+        sync->declarations.list[sync->declarations.count++] = declaration;
         if (legacy != NULL) {
             (void)json_object_set(sync->declarations.legacy, result_string(legacy, "id"), legacy);
         }
     }
+    qsort(sync->declarations.list, sync->declarations.count, sizeof *sync->declarations.list, compare_urgency);
 }
 
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables)
@@ -177,10 +194,7 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     (void)json_object_clear(declarations->legacy);
     declarations->needs_lookup = true;
     if (declarations->list != NULL) {
-        /* Changed timetables go first, because a long list takes seconds, and the ledger doesn't record a firing that
-         * is due before its timetable is declared. */
-        list_append(sync, timetables, true);
-        list_append(sync, timetables, false);
+        list_fill(sync, timetables);
     }
     declarations->backoff_until_ms = 0;
     declarations->failures = 0;

@@ -22,6 +22,10 @@ struct declaration {
     json_t *body;
     json_t *details;
     bool has_legacy_id;
+    /* The next three decide the order of the declarations. */
+    bool is_changed; /* the timetable is new, or differs from that of the previous configuration */
+    int64_t recent_firing_s;
+    size_t position;
     uint64_t due_ms;
     uint64_t reread_ms; /* when to read the ledger again, if the schedule is in `incomplete` */
     unsigned rereads;

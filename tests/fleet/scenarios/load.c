@@ -51,6 +51,22 @@ SCENARIO(skipped_firings_cost_one_request_and_no_process)
     expect_int(host("a")->started_processes, 1);
 }
 
+/* A late firing waits until its job is declared, and declaring thousands of jobs takes many seconds. */
+SCENARIO(a_starting_agent_declares_the_jobs_with_the_newest_late_firings_first)
+{
+    advance_to("04:00:30");
+    agent_start("a", format("%s- {schedule: older, cron: '0 4 * * *'}\n- {schedule: newer, cron: '20 0 4 * * *'}\n",
+                            many_jobs("defaults: {shell: work 1s}\njobs:\n", 2)));
+    advance_to("04:01");
+    const char *rest = proxy_log();
+    static const char *const order[] = {"newer", "older", "job-0", "job-1"};
+    for (size_t i = 0; rest != NULL && i < sizeof order / sizeof *order; i++) {
+        rest = strstr(rest, format("PUT /schedules/%s/timetable", order[i]));
+    }
+    expect(rest != NULL);
+    expect_int(execution_count("work"), 2);
+}
+
 /* There are more jobs than the 64 that the agent starts at a time. */
 SCENARIO(jobs_that_start_together_each_run_once)
 {
