@@ -84,6 +84,7 @@ struct request {
     int64_t delay_s;    /* from when the leader computes the facts until it stamps the entry */
     const char *holder; /* "h1" when NULL */
     bool names_firing;  /* it sends the instant of the current firing instead of "@firing" */
+    int64_t ahead_s;    /* how far its clock is ahead, if it names the firing */
     bool is_unplanned;  /* it sends `at_s` itself as the occurrence */
     bool may_overlap;
 };
@@ -91,7 +92,7 @@ struct request {
 /* Requests the lock with release=no. */
 static const struct outcome *ask(struct request request)
 {
-    int64_t firing_s = firing_until(request.at_s);
+    int64_t firing_s = firing_until(request.at_s + request.ahead_s);
     int64_t instant_s = request.is_unplanned ? request.at_s : firing_s;
     char name[INSTANT_TEXT_BYTES];
     instant_render(T0_S + instant_s, name);
@@ -146,6 +147,17 @@ static void a_long_lock_is_noted_although_the_script_names_the_firing(void **sta
     (void)state;
     open_with_crontab(hourly);
     (void)take((struct request){.ttl_s = 2 * HOUR_S, .names_firing = true});
+    expect_covered_gap(HOUR_S);
+    fixture_close(&f);
+}
+
+static void a_long_lock_for_a_firing_that_is_not_due_yet_is_noted_once_it_is_due(void **state)
+{
+    (void)state;
+    open_with_crontab(hourly);
+    (void)take((struct request){.at_s = HOUR_S - 1, .ttl_s = 2 * HOUR_S, .names_firing = true, .ahead_s = 1});
+    expect_covered_gap(0);
+    advance_to(HOUR_S);
     expect_covered_gap(HOUR_S);
     fixture_close(&f);
 }
@@ -311,6 +323,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_long_lock_is_noted_although_the_script_names_the_firing),
+        cmocka_unit_test(a_long_lock_for_a_firing_that_is_not_due_yet_is_noted_once_it_is_due),
         cmocka_unit_test(a_long_lock_that_may_overlap_is_noted_only_after_it_blocked_a_firing),
         cmocka_unit_test(the_shortest_covered_gap_is_noted_although_a_longer_one_is_newer),
         cmocka_unit_test(an_expired_lock_is_not_blamed_once_its_run_is_reported_as_abandoned),
