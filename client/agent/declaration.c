@@ -67,7 +67,7 @@ static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
                                          strcmp(job->legacy_id, job->spec.id) == 0)) == 0;
 }
 
-/* Returns the instant of the job's latest firing if that is recent enough to be on time, or else 0. */
+/* Returns the instant of the job's latest firing if that was within the last minute, or else 0. */
 static int64_t recent_firing_s(const struct agent *agent, const struct config_job *job)
 {
     int64_t now_s = agent->now.wall_ms / 1000;
