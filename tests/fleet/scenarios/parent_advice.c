@@ -1,0 +1,106 @@
+/* Which jobs status advises triggering when a job in `after` has not succeeded. */
+#include "scenario.h"
+
+SCENARIO(a_job_or_parent_that_waits_for_its_group_is_not_triggered)
+{
+    agent_start("a", "jobs: [{job: invoice, cron: '0 3,4 * * *', group: db, shell: work 1s},"
+                     "       {job: mail, after: invoice, shell: fail 1s},"
+                     "       {job: export, cron: '0 3,4 * * *', group: db, shell: fail 1s}]");
+    advance_to("03:50");
+    peer_acquire("scrub", "'constraints': {'group': 'db'}");
+    advance_to("04:02");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history invoice']}");
+    expect_json(http("GET /status/export"), "{'next_commands': ['baton history export']}");
+}
+
+/* The trigger waits for the parent's firing of 03:00, which the success of 04:00 does not replace. */
+SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    program_install("a", "copy", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: dump, cron: '0 * * * *', shell: dump},"
+                     "       {job: copy, " NIGHTLY ", hosts: each, after: dump, window: 40m, shell: copy}]");
+    advance_to("03:50");
+    program_install("a", "dump", SECOND_MS, 0);
+    baton_ok("trigger copy --remaining");
+    advance_to("04:05");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump --wait']}");
+    baton_ok("trigger dump --wait");
+    advance_to("04:07");
+    expect_int(execution_count("copy"), 1);
+    baton_ok("status");
+}
+
+/* `copy` waits for the paused firing of 03:25, which the success of 04:25 does not replace. */
+SCENARIO(a_missed_child_gets_the_trigger_that_its_waiting_parent_needs)
+{
+    agent_start("a", "jobs: [{job: dump, cron: '25 3,4 * * *', shell: work 1s},"
+                     "       {job: copy, cron: '0 4 * * *', after: dump, shell: work 1s},"
+                     "       {job: mail, after: copy, window: 30m, shell: work 1s}]");
+    advance_to("03:20");
+    baton_ok("pause dump --for 20m");
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+    baton_ok("trigger dump --wait");
+    advance_to("04:42");
+    expect_firing("copy", "04:00", "{'state': 'succeeded'}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger mail']}");
+    baton_ok("trigger mail --wait");
+    baton_ok("status");
+}
+
+/* `copy` has started after the first run of `dump`, so it does not wait for the second one, which fails. */
+SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: dump, cron: '25 3,4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 4 * * *', after: dump, shell: work 1h},"
+                     "       {job: mail, after: copy, window: 30m, shell: work 1s}]");
+    advance_to("04:10");
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"),
+                "{'cause': {'parent': {'id': 'copy'}}, 'next_commands': ['baton history copy']}");
+}
+
+/* The run of 03:00 cannot help `mail`, which needs the missed firing of 04:00. */
+SCENARIO(an_older_run_of_a_parent_does_not_hide_the_job_that_it_needs)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 3,4 * * *', after: dump, window: 30m, shell: work 2h},"
+                     "       {job: mail, cron: '0 4 * * *', after: copy, window: 30m, shell: work 1s}]");
+    advance_to("03:10");
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    advance_to("04:40");
+    expect_json(http("GET /status/mail"), "{'cause': {'parent': {'id': 'dump'}},"
+                                          " 'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+}
+
+/* `sync` gets no trigger, which would have to wait for `copy`. */
+SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_runs)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    agent_start("a", "jobs: [{job: dump, cron: '0 4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 4 * * *', shell: work 1h},"
+                     "       {job: sync, after: copy, window: 10m, shell: work 1s},"
+                     "       {job: mail, after: [dump, copy], window: 30m, shell: work 1s},"
+                     "       {job: post, after: [copy, sync, dump], window: 30m, shell: work 1s}]");
+    advance_to("04:40");
+    const char *advice = "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}";
+    expect_json(http("GET /status/mail"), advice);
+    expect_json(http("GET /status/post"), advice);
+}
+
+SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_lacks_a_host)
+{
+    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 1h, stage: %d, shell: work 1s},"
+                               "       {job: dump, " NIGHTLY ", shell: dump},"
+                               "       {job: mail, after: [roll, dump], window: 30m, shell: work 1s}]";
+    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
+    agent_start("a", format(yaml, 1));
+    agent_start("b", format(yaml, 2));
+    machine_power_off(host("a"));
+    advance_to("03:40");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history roll']}");
+}
