@@ -109,8 +109,8 @@ enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
-    bool awaits_parent;   /* an open firing was last refused because of a parent (`dependency`) */
-    bool has_open_firing; /* a firing is open, and an acquire for `@firing` would get it */
+    bool may_await_parent; /* an open firing has a reason that a parent can cause */
+    bool has_open_firing;  /* a firing is open, and an acquire for `@firing` would get it */
     /* The name of the newest open firing, which may be a rerun; empty: none is open. */
     char open_firing[FIRING_NAME_BYTES];
     struct slice job;
@@ -144,7 +144,7 @@ struct job_cause {
     bool is_unlisted;     /* `holder` has agents, but none of them lists the job */
     struct slice message; /* CANNOT_START: the error that `holder` reports */
     /* The jobs that keep this job from starting; there may be none. server/service looks for them if the job is
-     * overdue, has missed a firing with the reason `dependency`, or has `retry.awaits_parent` set. */
+     * overdue, has missed a firing with the reason `dependency`, or has `retry.may_await_parent` set. */
     struct ancestors ancestors;
 };
 

@@ -93,7 +93,7 @@ static bool find_job(struct service *service, const struct job_summary *summary,
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
     }
     if (is_job && (job_missed_for(job, FIRING_REASON_DEPENDENCY) || job_missed_turn(job) ||
-                   job->cause.retry.awaits_parent || job->cause.kind == CAUSE_OVERDUE)) {
+                   job->cause.retry.may_await_parent || job->cause.kind == CAUSE_OVERDUE)) {
         const struct ancestor_query query = {.permit = summary->permit,
                                              .after = job->constraints.after,
                                              .child = job->cause.retry.pending.firing,

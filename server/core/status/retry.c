@@ -67,10 +67,13 @@ static enum retry_state retry_state_of(struct schedule_draft *draft)
     return draft->image.n_grants > 0 ? RETRY_RUNNING : RETRY_NONE;
 }
 
-static bool schedule_awaits_parent(const struct schedule_image *image)
+/* Whether an open firing has a reason that a parent can cause. If a pause has kept the parent from running, the child's
+ * reason is `frozen`, also after that pause has ended. */
+static bool schedule_may_await_parent(const struct schedule_image *image)
 {
     for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
-        if (firing_is_waiting(record) && record->reason == FIRING_REASON_DEPENDENCY) {
+        if (firing_is_waiting(record) &&
+            (record->reason == FIRING_REASON_DEPENDENCY || record->reason == FIRING_REASON_FROZEN)) {
             return true;
         }
     }
@@ -122,7 +125,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     const struct schedule_image *image = &table->draft.image;
     facts.pending = schedule_find_pending_run(derivation, id);
     facts.state = retry_state_of(&table->draft);
-    facts.awaits_parent = schedule_awaits_parent(image);
+    facts.may_await_parent = schedule_may_await_parent(image);
     facts.has_open_firing = schedule_has_open_firing(image);
     name_open_firing(image, facts.open_firing);
     facts.job = schedule_job(image);

@@ -104,3 +104,39 @@ SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_lacks_a_host)
     advance_to("03:40");
     expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history roll']}");
 }
+
+/* `copy` fails at 03:00. A pause from 03:55 to 04:15 then costs `dump` its next firing, for which `copy` waits. */
+static void pause_parent_of_failed_child(const char *scope)
+{
+    program_install("a", "copy", SECOND_MS, 1);
+    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: work 1s},"
+                     "       {job: copy, after: dump, window: 50m, shell: copy}]");
+    advance_to("03:55");
+    program_install("a", "copy", SECOND_MS, 0);
+    baton_ok("pause '%s' --for 20m", scope);
+}
+
+static void expect_trigger_of_parent_to_start_child(void)
+{
+    advance_to("04:20");
+    expect_firing("copy", "04:00", "{'state': 'open', 'pending_reason': 'frozen'}");
+    expect_json(http("GET /status/copy"), "{'state': 'failing', 'next_commands': ['baton trigger dump --wait']}");
+    baton_ok("trigger dump --wait");
+    advance_to("04:22");
+    expect_firing("copy", "04:00", "{'state': 'succeeded'}");
+    baton_ok("status");
+}
+
+SCENARIO(a_waiting_child_shows_the_pause_of_its_parent_and_then_gets_the_parent_triggered)
+{
+    pause_parent_of_failed_child("dump");
+    advance_to("04:10");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton freezes dump']}");
+    expect_trigger_of_parent_to_start_child();
+}
+
+SCENARIO(a_waiting_child_gets_its_parent_triggered_after_a_pause_of_both)
+{
+    pause_parent_of_failed_child("*");
+    expect_trigger_of_parent_to_start_child();
+}
