@@ -86,6 +86,11 @@ struct ancestors {
     size_t count;
 };
 
+static inline bool ancestor_needs_trigger(const struct ancestor *ancestor)
+{
+    return !ancestor->is_pending && !ancestor->lacks_host;
+}
+
 /* A firing of a child job. These fields decide which firings of its parents it waits for. */
 struct waiting_firing {
     int64_t at_s;     /* its instant (a rerun: the original's); 0: assume a trigger opened now */

@@ -487,22 +487,18 @@ static void advise_look_at_halt(struct advice *advice, const struct job_status *
 
 /* ---- jobs that wait for their parents ---- */
 
-static bool ancestor_needs_trigger(const struct ancestor *ancestor)
-{
-    return !ancestor->is_pending && !ancestor->lacks_host;
-}
-
 static struct advised_action trigger_of_ancestor(const struct ancestor *ancestor)
 {
     return (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id, .remaining = ancestor->has_round,
                                    .wait = !ancestor->is_scripted};
 }
 
+/* Adds triggers for the ancestors that need one, unless the trigger could be missed while it waits for a parent. */
 static void add_ancestors(struct advice *advice, const struct job_status *job)
 {
     const struct ancestors *ancestors = &job->cause.ancestors;
     for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        if (ancestor_needs_trigger(ancestor)) {
+        if (ancestor_needs_trigger(ancestor) && !ancestor->has_awaited_ancestor) {
             advice_add(advice, trigger_of_ancestor(ancestor));
         }
     }
@@ -513,8 +509,8 @@ static bool firing_awaits_ancestors(const struct job_status *job)
     return job->cause.retry.may_await_parent && job->cause.retry.pending.is_waiting && job->cause.ancestors.count > 0;
 }
 
-/* Advises triggers only for the ancestors that are not pending and have a host. The job's own open firing starts by
- * itself once the ancestors have succeeded. If none needs a trigger, advises looking at the first one's history. */
+/* Advises triggers only for the ancestors: the job's own open firing starts by itself once they have succeeded. If none
+ * gets a trigger, advises looking at the first one's history. */
 static void advise_for_waiting_child(struct advice *advice, const struct job_status *job)
 {
     size_t n_before = advice_size(advice);
@@ -556,12 +552,7 @@ static bool missed_child_awaits_ancestor(const struct job_status *job)
  * could close before the ancestor succeeds. The ancestors that can start now get their triggers first. */
 static void advise_awaiting_ancestor(struct advice *advice, const struct job_status *job)
 {
-    const struct ancestors *ancestors = &job->cause.ancestors;
-    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        if (ancestor_needs_trigger(ancestor) && !ancestor->has_awaited_ancestor) {
-            advice_add(advice, trigger_of_ancestor(ancestor));
-        }
-    }
+    add_ancestors(advice, job);
     add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited_ancestor(job)->id});
     advice_set_alternative(advice, "To let it wait for its parents, at the risk of another miss",
                            trigger_of_child(job));

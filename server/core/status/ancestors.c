@@ -238,7 +238,7 @@ static const struct ancestor *ancestors_find(const struct ancestors *ancestors, 
 
 static void ancestor_note_parent(struct ancestor *job, const struct ancestor *parent)
 {
-    job->has_awaited_ancestor |= parent->is_pending || parent->lacks_host || parent->has_awaited_ancestor;
+    job->has_awaited_ancestor |= !ancestor_needs_trigger(parent) || parent->has_awaited_ancestor;
 }
 
 /* A depth-first search. STATUS_ANCESTORS limits the length of the path and the number of results together, so the

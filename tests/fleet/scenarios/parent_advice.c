@@ -140,3 +140,19 @@ SCENARIO(a_waiting_child_gets_its_parent_triggered_after_a_pause_of_both)
     pause_parent_of_failed_child("*");
     expect_trigger_of_parent_to_start_child();
 }
+
+/* A trigger for `sync` would be missed again, because its window is shorter than the rest of the run of `copy`. */
+SCENARIO(a_waiting_child_gets_its_parent_triggered_only_when_that_parent_can_start)
+{
+    program_install("a", "mail", SECOND_MS, 1);
+    program_install("a", "copy", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: copy, cron: '0 3,4 * * *', shell: copy},"
+                     "       {job: sync, after: copy, window: 10m, shell: work 1s},"
+                     "       {job: mail, after: sync, window: 55m, shell: mail}]");
+    advance_to("03:55");
+    program_install("a", "copy", 40 * MINUTE_MS, 0);
+    advance_to("04:15");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history copy']}");
+    advance_to("04:45");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger sync --wait']}");
+}
