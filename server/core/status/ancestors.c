@@ -221,7 +221,7 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_pending = holds_lock || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     /* A job's parents only delay its start, so they don't matter to a run that has begun. */
-    bool needs_start = pending.is_waiting || !job_runs_firing_since(table, job->id, instant_s);
+    bool needs_start = pending.is_waiting || !holds_lock || !job_runs_firing_since(table, job->id, instant_s);
     parent->unvisited = is_permitted && needs_start ? parents_of(table, job->id) : slice_of(NULL);
     return true;
 }
