@@ -67,14 +67,6 @@ static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
                                          strcmp(job->legacy_id, job->spec.id) == 0)) == 0;
 }
 
-/* Returns the instant of the job's latest firing if that was within the last minute, or else 0. */
-static int64_t recent_firing_s(const struct agent *agent, const struct config_job *job)
-{
-    int64_t now_s = agent->now.wall_ms / 1000;
-    int64_t latest_s;
-    return timetable_latest(&job->timetable, now_s - FIRING_ON_TIME_MS / 1000, now_s, &latest_s) ? latest_s : 0;
-}
-
 /* Returns the job's entry for the `timetables` of `sync_configure`, or NULL without memory. The entry always has all
  * `details`, even empty ones, so that the service clears a setting that was removed from the file. */
 static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
@@ -88,8 +80,8 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
     }
     json_t *entry = json_pack(
         "{s:o, s:I, s:I, s:{s:I, s:I, s:s%, s:o}}", "body", acquire_body_timetable(&timetable, agent->config->holder),
-        "since_s", (json_int_t)job_state->since_s, "recent_firing_s", (json_int_t)recent_firing_s(agent, job),
-        "details", "expected_every_ms", (json_int_t)job->spec.expected_every_ms, "estimated_duration_ms",
+        "since_s", (json_int_t)job_state->since_s, "late_firing_s", (json_int_t)job_state->late_firing_s, "details",
+        "expected_every_ms", (json_int_t)job->spec.expected_every_ms, "estimated_duration_ms",
         (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
     /* A service that is too old for `details` is sent only `body`. So if the job has constraints, they go into `body`:
      * a service that cannot enforce them then rejects the job instead of ignoring them. */

@@ -70,6 +70,7 @@ void job_state_begin(struct job_state *job_state, const struct moment *now)
         !(job->is_crontab_line && latest_s <= job_state->since_s);
     int64_t late_until_s = (plan_ms(job_state, now) - on_time_ms(job) - 1) / SECOND_MS;
     job_state->new_until_s = MAX(job_state->since_s, job->spec.makes_up ? late_until_s : 0);
+    job_state->late_firing_s = is_due ? latest_s : 0;
     plan_after(job_state, is_due ? latest_s - 1 : now_s);
 }
 

@@ -39,6 +39,7 @@ struct job_state {
     int64_t after_s;
     int64_t next_offset_s;
     int64_t after_offset_s;
+    int64_t late_firing_s; /* the past firing that the first plan included (`job_state_begin`); 0: none */
     /* A wall-clock time before which no lateness is counted. It is set when a step of the clock or new time zone rules
      * make a firing due at once, so that the firing is not dropped as too late. */
     int64_t excused_ms;

@@ -134,8 +134,8 @@ static int compare_urgency(const void *one, const void *other)
     if (a->is_changed != b->is_changed) {
         return a->is_changed ? -1 : 1;
     }
-    if (a->recent_firing_s != b->recent_firing_s) {
-        return a->recent_firing_s > b->recent_firing_s ? -1 : 1;
+    if (a->late_firing_s != b->late_firing_s) {
+        return a->late_firing_s > b->late_firing_s ? -1 : 1;
     }
     return (a->position > b->position) - (a->position < b->position);
 }
@@ -148,8 +148,7 @@ static void list_fill(struct sync *sync, json_t *timetables)
         json_t *legacy = json_object_get(entry, "legacy");
         struct declaration declaration = {.schedule = json_object_iter_key(at),
                                           .has_legacy_id = legacy != NULL,
-                                          .recent_firing_s =
-                                              json_integer_value(json_object_get(entry, "recent_firing_s")),
+                                          .late_firing_s = json_integer_value(json_object_get(entry, "late_firing_s")),
                                           .position = sync->declarations.count,
                                           .body = json_object_get(entry, "body"),
                                           .details = json_object_get(entry, "details")};

@@ -113,7 +113,7 @@ const char *sync_records(const struct sync *sync);
  * `timetables` maps each schedule id to an object with these members:
  * - `body`: the body of the PUT. An entry without it is neither declared nor withdrawn.
  * - `details`: further fields for that body, which a 0.4.0 node rejects.
- * - `recent_firing_s`: the instant of a firing that has just been due, or 0. Jobs with a later one are declared first.
+ * - `late_firing_s`: as in `struct job_state`. Jobs with a newer one are declared first.
  * - `since_s` and `file`: only stored in the state file.
  * - `legacy`, for a crontab line with a legacy id (agent/crontab/crontab.h): an object with that `id`, whether it
  *   `is_used`, and a `prefix` under which to look for it.

@@ -24,7 +24,7 @@ struct declaration {
     bool has_legacy_id;
     /* The next three decide the order of the declarations. */
     bool is_changed; /* the timetable is new, or differs from that of the previous configuration */
-    int64_t recent_firing_s;
+    int64_t late_firing_s;
     size_t position;
     uint64_t due_ms;
     uint64_t reread_ms; /* when to read the ledger again, if the schedule is in `incomplete` */

@@ -55,11 +55,12 @@ SCENARIO(skipped_firings_cost_one_request_and_no_process)
 SCENARIO(a_starting_agent_declares_the_jobs_with_the_newest_late_firings_first)
 {
     advance_to("04:00:30");
-    agent_start("a", format("%s- {schedule: older, cron: '0 4 * * *'}\n- {schedule: newer, cron: '20 0 4 * * *'}\n",
+    agent_start("a", format("%s- {schedule: oldest, cron: '30 3 * * *', misfire: run, window: 1h}\n"
+                            "- {schedule: older, cron: '0 4 * * *'}\n- {schedule: newer, cron: '20 0 4 * * *'}\n",
                             many_jobs("defaults: {shell: work 1s}\njobs:\n", 2)));
     advance_to("04:01");
     const char *rest = proxy_log();
-    static const char *const order[] = {"newer", "older", "job-0", "job-1"};
+    static const char *const order[] = {"newer", "older", "oldest", "job-0", "job-1"};
     for (size_t i = 0; rest != NULL && i < sizeof order / sizeof *order; i++) {
         rest = strstr(rest, format("PUT /schedules/%s/timetable", order[i]));
     }
