@@ -205,6 +205,15 @@ const struct outcome *firings_put(struct fixture *f, const char *holder, struct 
     return fixture_apply(f, &command);
 }
 
+void firings_add_job(struct fixture *f, const char *id, struct timetable_definition given, struct slice after)
+{
+    struct command command = firings_put_command(f, "h1", (struct declaration){.definition = every(given)});
+    command.put_timetable.schedule_id = slice_of(id);
+    command.put_timetable.has_constraints = true;
+    command.put_timetable.constraints.after = after;
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
 const struct outcome *firings_delete(struct fixture *f, const char *holder, bool is_admin)
 {
     return fixture_apply(

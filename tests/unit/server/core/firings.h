@@ -41,6 +41,8 @@ struct firing_ask {
 struct command firings_acquire_command(struct fixture *f, struct firing_ask ask);
 
 const struct outcome *firings_put(struct fixture *f, const char *holder, struct declaration declaration);
+/* Declares the job `id` from "h1", with the parents in `after`. Expects that to succeed. */
+void firings_add_job(struct fixture *f, const char *id, struct timetable_definition given, struct slice after);
 const struct outcome *firings_delete(struct fixture *f, const char *holder, bool is_admin);
 const struct outcome *firings_acquire(struct fixture *f, struct firing_ask ask);
 uint64_t firings_grant(struct fixture *f, struct firing_ask ask);            /* expects a grant; returns its token */

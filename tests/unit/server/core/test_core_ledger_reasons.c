@@ -203,25 +203,16 @@ static void under_version_4_every_abandoned_grant_is_could_not_start(void **stat
 
 /* ---- paused parents ---- */
 
-static void add_job(struct fixture *f, const char *id, struct slice after)
-{
-    struct command command = firings_put_command(f, "h1", (struct declaration){.definition = every(hourly)});
-    command.put_timetable.schedule_id = slice_of(id);
-    command.put_timetable.has_constraints = true;
-    command.put_timetable.constraints.after = after;
-    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
-}
-
 static void a_paused_parent_does_not_explain_a_firing_from_before_the_parent_existed(void **state)
 {
     (void)state;
     struct fixture f;
     for (int is_newer = 0; is_newer <= 1; is_newer++) {
         firings_open(&f);
-        add_job(&f, "job", slice_of("parent\n"));
+        firings_add_job(&f, "job", hourly, slice_of("parent\n"));
         expect_code(fixture_put_freeze(&f, "parent", HOUR_MS), OUTCOME_DONE);
         firings_at(&f, is_newer ? 1 : -1);
-        add_job(&f, "parent", slice_of(NULL));
+        firings_add_job(&f, "parent", hourly, slice_of(NULL));
         firings_tick_at(&f, 2);
         expect_ledger(&f, is_newer ? "0 open nobody_asked" : "0 open frozen");
         fixture_close(&f);
@@ -233,9 +224,9 @@ static void a_cycle_through_the_job_does_not_hide_its_paused_parent(void **state
     (void)state;
     struct fixture f;
     firings_open(&f);
-    add_job(&f, "job", slice_of("cycle\nparent\n"));
-    add_job(&f, "cycle", slice_of("job\n"));
-    add_job(&f, "parent", slice_of(NULL));
+    firings_add_job(&f, "job", hourly, slice_of("cycle\nparent\n"));
+    firings_add_job(&f, "cycle", hourly, slice_of("job\n"));
+    firings_add_job(&f, "parent", hourly, slice_of(NULL));
     expect_code(fixture_put_freeze(&f, "parent", HOUR_MS), OUTCOME_DONE);
     firings_tick_at(&f, 0);
     expect_ledger(&f, "0 open frozen");
@@ -253,10 +244,10 @@ static void the_search_for_a_paused_ancestor_visits_64_jobs(void **state)
         for (unsigned i = 1; i <= n_ancestors; i++) {
             char after[16];
             (void)snprintf(after, sizeof after, "up%u\n", i);
-            add_job(&f, id, slice_of(after));
+            firings_add_job(&f, id, hourly, slice_of(after));
             (void)snprintf(id, sizeof id, "up%u", i);
         }
-        add_job(&f, id, slice_of(NULL));
+        firings_add_job(&f, id, hourly, slice_of(NULL));
         expect_code(fixture_put_freeze(&f, id, HOUR_MS), OUTCOME_DONE);
         firings_tick_at(&f, 0);
         expect_ledger(&f, n_ancestors == 64 ? "0 open frozen" : "0 open nobody_asked");

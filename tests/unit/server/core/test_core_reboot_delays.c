@@ -148,15 +148,6 @@ static struct declaration every_ten_minutes(void)
     return (struct declaration){.definition = every((struct timetable_definition){.every_ms = 10 * MINUTE_MS})};
 }
 
-static void add_job(const char *id, struct slice after)
-{
-    struct command command = firings_put_command(&f, "h1", every_ten_minutes());
-    command.put_timetable.schedule_id = slice_of(id);
-    command.put_timetable.has_constraints = true;
-    command.put_timetable.constraints.after = after;
-    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
-}
-
 /* The host reboots from now until `s`. */
 static void reboot_until(const char *host, int64_t s)
 {
@@ -203,11 +194,12 @@ static void a_failed_ancestor_within_four_generations_prevents_the_excuse(void *
         firings_open(&f);
         uint64_t token = fixture_grant(&f, (struct ask){.id = cases[i].failed, .ttl_ms = MINUTE_MS});
         expect_code(fixture_release(&f, cases[i].failed, token, RUN_FAILED), OUTCOME_DONE);
-        add_job("job", slice_of("a\nos\nunknown\n")); /* a parent that does not exist has no fault */
-        add_job("a", slice_of("b\n"));
-        add_job("b", slice_of("c\n"));
-        add_job("c", slice_of("d\n"));
-        add_job("d", slice_of("e\n"));
+        firings_add_job(&f, "job", every_ten_minutes().definition,
+                        slice_of("a\nos\nunknown\n")); /* a parent that does not exist has no fault */
+        firings_add_job(&f, "a", every_ten_minutes().definition, slice_of("b\n"));
+        firings_add_job(&f, "b", every_ten_minutes().definition, slice_of("c\n"));
+        firings_add_job(&f, "c", every_ten_minutes().definition, slice_of("d\n"));
+        firings_add_job(&f, "d", every_ten_minutes().definition, slice_of("e\n"));
         reboot_until("h2", 10);
         (void)table_open_draft(f.table, slice_of("job"));
         struct firing_image record = firing_new(T0_S, wall_of(600));
@@ -232,7 +224,7 @@ static void a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_th
         firings_open(&f);
         beat(&f, (struct beat){.host = "h1"});
         beat(&f, (struct beat){.host = "h2"});
-        add_job("job", slice_of(NULL));
+        firings_add_job(&f, "job", every_ten_minutes().definition, slice_of(NULL));
         reboot_until(cases[i].host_before_run, -20);
         (void)fixture_grant(&f, (struct ask){.occurrence = "earlier", .ttl_ms = HOUR_MS});
         firings_at(&f, 0);

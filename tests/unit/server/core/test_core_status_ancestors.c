@@ -10,15 +10,6 @@
 #include "core/status/derive.h"
 #include "status_fixture.h"
 
-static void add_job(struct fixture *f, const char *id, struct slice after)
-{
-    struct command command = firings_put_command(f, "h1", (struct declaration){.definition = every(HOURLY)});
-    command.put_timetable.schedule_id = slice_of(id);
-    command.put_timetable.has_constraints = true;
-    command.put_timetable.constraints.after = after;
-    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
-}
-
 static int64_t last_instant_s(void *arg, const struct timetable_definition *definition, int64_t at_s)
 {
     (void)arg, (void)at_s;
@@ -47,8 +38,8 @@ static void a_shared_ancestor_comes_first_and_once(void **state)
     (void)state;
     struct fixture f;
     firings_open(&f);
-    add_job(&f, "a", slice_of("c\n"));
-    add_job(&f, "b", slice_of("c\n"));
+    firings_add_job(&f, "a", HOURLY, slice_of("c\n"));
+    firings_add_job(&f, "b", HOURLY, slice_of("c\n"));
     expect_ids(find(&f, NULL, "a\nb\n"), "cab");
     fixture_close(&f);
 }
@@ -58,8 +49,8 @@ static void a_cycle_names_each_job_once(void **state)
     (void)state;
     struct fixture f;
     firings_open(&f);
-    add_job(&f, "a", slice_of("b\n"));
-    add_job(&f, "b", slice_of("a\n"));
+    firings_add_job(&f, "a", HOURLY, slice_of("b\n"));
+    firings_add_job(&f, "b", HOURLY, slice_of("a\n"));
     expect_ids(find(&f, NULL, "a\n"), "ba");
     fixture_close(&f);
 }
@@ -70,8 +61,8 @@ static void a_job_outside_the_permit_does_not_show_its_parents(void **state)
     struct fixture f;
     const struct slice prefix = slice_of("a");
     firings_open(&f);
-    add_job(&f, "a", slice_of("b\n"));
-    add_job(&f, "b", slice_of("c\n"));
+    firings_add_job(&f, "a", HOURLY, slice_of("b\n"));
+    firings_add_job(&f, "b", HOURLY, slice_of("c\n"));
     expect_ids(find(&f, NULL, "a\n"), "cba");
     expect_ids(find(&f, &(struct permit){.prefixes = &prefix, .n_prefixes = 1}, "a\n"), "ba");
     fixture_close(&f);
@@ -126,7 +117,7 @@ static void the_search_ends_at_a_running_parent_unless_it_has_to_start_again(voi
     firings_open_with(&f, HOURLY);
     firings_tick_at(&f, 0);
     (void)firings_grant(&f, (struct firing_ask){0});
-    add_job(&f, "job", slice_of("a\n"));
+    firings_add_job(&f, "job", HOURLY, slice_of("a\n"));
     assert_true(find_job(&f).is_pending);
     trigger(&f, "job");
     const struct ancestors found = find(&f, NULL, "job\n");
@@ -159,7 +150,7 @@ static void a_rerun_ends_the_search_only_if_it_repeats_the_firing_that_the_child
         struct command acquire = firings_acquire_command(&f, (struct firing_ask){.occurrence = name});
         acquire.acquire.knows_reruns = true;
         expect_code(fixture_apply(&f, &acquire), OUTCOME_DONE);
-        add_job(&f, "job", slice_of("a\n"));
+        firings_add_job(&f, "job", HOURLY, slice_of("a\n"));
 
         const struct ancestor_query query = {
             .after = slice_of("job\n"), .now = now_of(&f), .last_instant_s = second_instant_s};
@@ -191,7 +182,7 @@ static void a_parent_that_was_locked_by_hand_still_needs_its_parents(void **stat
     struct fixture f;
     firings_open(&f);
     (void)fixture_grant(&f, (struct ask){.id = "a", .ttl_ms = MINUTE_MS});
-    add_job(&f, "a", slice_of("b\n"));
+    firings_add_job(&f, "a", HOURLY, slice_of("b\n"));
     const struct ancestors found = find(&f, NULL, "a\n");
     expect_ids(found, "ba");
     assert_false(found.list[0].is_pending);
@@ -228,9 +219,9 @@ static void hosts_that_wait_in_a_halted_round_are_not_pending(void **state)
 /* "a" runs after "b", and "b" and "c" run after "job". The search reaches "job" a second time from "c". */
 static void expect_descendants_to_await(struct fixture *f, bool awaits)
 {
-    add_job(f, "a", slice_of("b\n"));
-    add_job(f, "b", slice_of("job\nunknown\n"));
-    add_job(f, "c", slice_of("job\n"));
+    firings_add_job(f, "a", HOURLY, slice_of("b\n"));
+    firings_add_job(f, "b", HOURLY, slice_of("job\nunknown\n"));
+    firings_add_job(f, "c", HOURLY, slice_of("job\n"));
     const struct ancestors found = find(f, NULL, "a\nc\n");
     const char *const ids[] = {"job", "unknown", "b", "a", "c"};
     assert_int_equal(found.count, 5);

@@ -1,4 +1,4 @@
-/* The facts that decide whether status advises a trigger. tests/fleet/scenarios/advice.c tests the advice. */
+/* The facts that decide whether status advises a trigger. The scenarios in tests/fleet test the advice. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
