@@ -143,9 +143,11 @@ static void a_reboot_before_1970_is_not_dated(void **state)
 /* ---- excused misses ---- */
 
 /* With this timetable, a reboot can excuse the miss of the firing at 0, whose window ends at 600 s. */
+static const struct timetable_definition ten_minutely = {.every_ms = 10 * MINUTE_MS};
+
 static struct declaration every_ten_minutes(void)
 {
-    return (struct declaration){.definition = every((struct timetable_definition){.every_ms = 10 * MINUTE_MS})};
+    return (struct declaration){.definition = every(ten_minutely)};
 }
 
 /* The host reboots from now until `s`. */
@@ -194,12 +196,12 @@ static void a_failed_ancestor_within_four_generations_prevents_the_excuse(void *
         firings_open(&f);
         uint64_t token = fixture_grant(&f, (struct ask){.id = cases[i].failed, .ttl_ms = MINUTE_MS});
         expect_code(fixture_release(&f, cases[i].failed, token, RUN_FAILED), OUTCOME_DONE);
-        firings_add_job(&f, "job", every_ten_minutes().definition,
+        firings_add_job(&f, "job", ten_minutely,
                         slice_of("a\nos\nunknown\n")); /* a parent that does not exist has no fault */
-        firings_add_job(&f, "a", every_ten_minutes().definition, slice_of("b\n"));
-        firings_add_job(&f, "b", every_ten_minutes().definition, slice_of("c\n"));
-        firings_add_job(&f, "c", every_ten_minutes().definition, slice_of("d\n"));
-        firings_add_job(&f, "d", every_ten_minutes().definition, slice_of("e\n"));
+        firings_add_job(&f, "a", ten_minutely, slice_of("b\n"));
+        firings_add_job(&f, "b", ten_minutely, slice_of("c\n"));
+        firings_add_job(&f, "c", ten_minutely, slice_of("d\n"));
+        firings_add_job(&f, "d", ten_minutely, slice_of("e\n"));
         reboot_until("h2", 10);
         (void)table_open_draft(f.table, slice_of("job"));
         struct firing_image record = firing_new(T0_S, wall_of(600));
@@ -224,7 +226,7 @@ static void a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_th
         firings_open(&f);
         beat(&f, (struct beat){.host = "h1"});
         beat(&f, (struct beat){.host = "h2"});
-        firings_add_job(&f, "job", every_ten_minutes().definition, slice_of(NULL));
+        firings_add_job(&f, "job", ten_minutely, slice_of(NULL));
         reboot_until(cases[i].host_before_run, -20);
         (void)fixture_grant(&f, (struct ask){.occurrence = "earlier", .ttl_ms = HOUR_MS});
         firings_at(&f, 0);
