@@ -19,7 +19,7 @@ static struct hold hold_of_ancestors(const struct ancestors *ancestors)
     return (struct hold){0};
 }
 
-struct hold hold_find(const struct job_status *job, const struct retry_facts *runner)
+struct hold hold_find(const struct job_status *job, const struct retry_facts *runner, bool needs_ancestors)
 {
     if (freeze_is_in_force(&job->absent_host_drain)) {
         return (struct hold){&job->absent_host_drain, .job = job->id, .host = job->absent_host.name};
@@ -27,7 +27,7 @@ struct hold hold_find(const struct job_status *job, const struct retry_facts *ru
     if (runner != NULL && freeze_is_in_force(&runner->drain)) {
         return hold_of_runner(runner, &runner->drain);
     }
-    const struct hold inherited = runner != NULL ? hold_of_ancestors(&job->cause.ancestors) : (struct hold){0};
+    const struct hold inherited = needs_ancestors ? hold_of_ancestors(&job->cause.ancestors) : (struct hold){0};
     if (inherited.freeze != NULL && inherited.freeze->is_drain) {
         return inherited;
     }

@@ -18,8 +18,9 @@ struct hold {
 };
 
 /* Finds the pause or drain that keeps the job's problem from ending. `runner` describes the job or host that has to run
- * again, and may be NULL. A drain takes precedence over a pause, because a forced trigger doesn't override a drain. */
-struct hold hold_find(const struct job_status *job, const struct retry_facts *runner);
+ * again, and may be NULL. With `needs_ancestors`, that run waits for the job's parents, so their holds count too. A
+ * drain takes precedence over a pause, because a forced trigger doesn't override a drain. */
+struct hold hold_find(const struct job_status *job, const struct retry_facts *runner, bool needs_ancestors);
 
 /* Adapts a job's advice to its hold. Does nothing if there is no hold.
  *

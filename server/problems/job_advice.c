@@ -569,7 +569,7 @@ static void advise_for_missed_child(struct advice *advice, const struct job_stat
 
 /* ---- results that a restore has lost ---- */
 
-/* The first ancestor that would get a trigger although it may have succeeded, or NULL. */
+/* The first ancestor that needs a trigger although it may have succeeded, or NULL. */
 static const struct ancestor *unknown_ancestor(const struct job_status *job)
 {
     const struct ancestors *ancestors = &job->cause.ancestors;
@@ -851,7 +851,10 @@ static const struct retry_facts *find_runner(const struct job_status *job)
 
 struct hold job_find_hold(const struct job_status *job)
 {
-    return hold_find(job, find_runner(job));
+    const struct retry_facts *runner = find_runner(job);
+    /* The retry of a host that has halted the job doesn't wait for parents. For a missing host, they matter only once
+     * that host is back. */
+    return hold_find(job, runner, runner != NULL && !is_halted(job) && !host_is_missing(job));
 }
 
 struct advice job_advice(const struct job_status *job)
