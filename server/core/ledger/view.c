@@ -28,6 +28,12 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
     return view;
 }
 
+/* Only a parent's pause leaves a message. */
+bool firing_has_paused_parent(const struct schedule_draft *draft, const struct firing_image *record)
+{
+    return record->reason == FIRING_REASON_FROZEN && slice_is_present(firing_view_of(draft, record).message);
+}
+
 struct timetable_plan timetable_plan_of(const struct schedule_draft *draft)
 {
     const struct timetable_image *timetable = &draft->image.timetable;

@@ -6,6 +6,9 @@
 
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record);
 
+/* Whether the firing has the reason `frozen` because of a pause of a job in its `after`, and not of its own job. */
+bool firing_has_paused_parent(const struct schedule_draft *draft, const struct firing_image *record);
+
 /* For both functions, the draft must have a timetable. */
 struct timetable_plan timetable_plan_of(const struct schedule_draft *draft);
 void timetable_view_of(const struct lock_table *table, struct schedule_draft *draft, struct timetable_view *view);

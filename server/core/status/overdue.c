@@ -36,14 +36,14 @@ static bool participant_is_skipping(struct schedule_draft *draft)
 }
 
 /* Whether the hosts have stopped waiting for the end of their job's pause, although the firing is still open. They do
- * that with `if_blocked: skip`. The service closes such a turn of a rolling job by itself. A message means that a job
- * in `after` is paused instead, and hosts keep waiting for that job. */
+ * that with `if_blocked: skip`. The service closes such a turn of a rolling job by itself. Hosts keep waiting for a
+ * paused job in `after`. */
 static bool pause_has_outlasted_wait(struct derivation *derivation, const struct firing_image *record)
 {
     const struct schedule_draft *draft = &derivation->table->draft;
     uint64_t within_ms = draft->image.timetable.info.last_request_within_ms;
     if (within_ms == 0 || !firing_is_waiting(record) || record->attempts > 0 || schedule_has_job(&draft->image) ||
-        slice_is_present(firing_view_of(draft, record).message)) {
+        firing_has_paused_parent(draft, record)) {
         return false;
     }
     return return_is_overdue(derivation, record->planned_s * 1000 + (int64_t)within_ms + STATUS_START_MS);

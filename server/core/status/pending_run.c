@@ -1,5 +1,6 @@
 /* Finds out whether a schedule is running, or is going to run without a new trigger. If so, status should not advise a
  * trigger, which would run the job a second time. */
+#include "core/ledger/view.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
@@ -31,8 +32,10 @@ static bool firing_is_expected(struct derivation *derivation, const struct firin
     if (!firing_is_to_come(record) || firing_lost_wall_ms(derivation, record) != 0) {
         return false;
     }
-    /* After a failed start or a pause, the hosts of a job that is not rolling try again only if it has a `window`. */
-    bool was_paused = record->reason == FIRING_REASON_FROZEN && record->trigger == 0;
+    /* After a failed start or its own pause, the hosts of a job that is not rolling try again only if it has a
+     * `window`. They always wait for a paused parent. */
+    bool was_paused = record->reason == FIRING_REASON_FROZEN && record->trigger == 0 &&
+                      !firing_has_paused_parent(&table->draft, record);
     if ((was_paused || record->reason == FIRING_REASON_COULD_NOT_START) && !schedule_has_job(&table->draft.image)) {
         return firing_start_is_retried(derivation, record);
     }
