@@ -143,9 +143,7 @@ static void open_firings_add(struct table *table, const struct output *output, c
     for (size_t i = 0; i < json_array_size(recent); i++) {
         json_t *record = json_copy(json_array_get(recent, i));
         if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
-            const char *reason =
-                field_flag(record, "awaits_reboot") ? "rebooting" : result_string(record, "pending_reason");
-            json_object_set_new(record, "waits_for", json_string(status_item_describe_wait(reason)));
+            json_object_set_new(record, "waits_for", json_string(status_item_describe_wait(record)));
             if (output->is_terminal) { /* `waits_for` gives the same reason in words */
                 (void)json_object_del(record, "pending_reason");
             }

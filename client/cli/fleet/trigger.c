@@ -108,6 +108,14 @@ static void start_advise(const struct request *request, const json_t *job, const
     }
 }
 
+/* Whether `id` is the JOB@HOST whose failure has caused `halt`. Its trigger doesn't wait for the job's parents. */
+static bool is_retry_of_halt(const char *id, const json_t *halt)
+{
+    char failed[2 * BATON_NAME_MAX + 2];
+    (void)snprintf(failed, sizeof failed, "%s@%s", result_string(halt, "job"), result_string(halt, "host"));
+    return strcmp(id, failed) == 0;
+}
+
 /* Returns whether the trigger has to wait for an obstacle. */
 static bool obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
 {
@@ -141,10 +149,10 @@ static bool obstacles_warn(const struct request *request, const json_t *job, con
     }
     /* A job with `after` waits for other jobs, its parents. For a rerun, their past firings count and not their present
      * state, so there is no warning about them. */
-    if (trigger->firing == NULL) {
-        waits |= parents_warn(request, job);
-    } else {
+    if (trigger->firing != NULL) {
         rerun_warn(job, id);
+    } else if (!is_retry_of_halt(id, halt)) {
+        waits |= parents_warn(request, job);
     }
     return waits || !has_host;
 }

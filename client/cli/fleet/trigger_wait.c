@@ -105,11 +105,12 @@ static bool round_is_decided(const struct request *request, const json_t *round)
 
 static const char *obstacle_text(const json_t *host)
 {
-    if (result_has_string(host, "pending_reason", "frozen")) {
-        return "the job is paused";
-    }
     const char *message = result_nonempty(result_string(host, "message"));
-    return message != NULL ? message : result_string(host, "pending_reason");
+    if (message != NULL) {
+        return message;
+    }
+    return result_has_string(host, "pending_reason", "frozen") ? "the job is paused"
+                                                               : result_string(host, "pending_reason");
 }
 
 /* Prints the firing's progress on standard error if it differs from the previous text in `last`. A terminal gets every
@@ -138,7 +139,7 @@ static void progress_report(const struct output *output, const json_t *firing, c
         if (!output->is_terminal) {
             (void)snprintf(code, sizeof code, " (%s)", reason);
         }
-        (void)snprintf(text, sizeof text, "the trigger waits for %s%s%s%s", status_item_describe_wait(reason), code,
+        (void)snprintf(text, sizeof text, "the trigger waits for %s%s%s%s", status_item_describe_wait(firing), code,
                        message[0] != 0 ? ": " : "", message);
     } else if (output->is_terminal) {
         phrase(output, running, firing, text, sizeof text);
