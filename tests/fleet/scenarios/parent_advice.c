@@ -106,11 +106,12 @@ SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_lacks_a_host)
 }
 
 /* `copy` fails at 03:00. A pause from 03:55 to 04:15 then costs `dump` its next firing, for which `copy` waits. */
-static void pause_parent_of_failed_child(const char *scope)
+static void pause_parent_of_failed_child(const char *scope, const char *keys)
 {
     program_install("a", "copy", SECOND_MS, 1);
-    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: work 1s},"
-                     "       {job: copy, after: dump, window: 50m, shell: copy}]");
+    agent_start("a", format("jobs: [{job: dump, cron: '0 3,4 * * *', shell: work 1s},"
+                            "       {job: copy, after: dump, shell: copy, %s}]",
+                            keys));
     advance_to("03:55");
     program_install("a", "copy", SECOND_MS, 0);
     baton_ok("pause '%s' --for 20m", scope);
@@ -119,26 +120,80 @@ static void pause_parent_of_failed_child(const char *scope)
 static void expect_trigger_of_parent_to_start_child(void)
 {
     advance_to("04:20");
-    expect_firing("copy", "04:00", "{'state': 'open', 'pending_reason': 'frozen'}");
     expect_json(http("GET /status/copy"), "{'state': 'failing', 'next_commands': ['baton trigger dump --wait']}");
     baton_ok("trigger dump --wait");
     advance_to("04:22");
-    expect_firing("copy", "04:00", "{'state': 'succeeded'}");
+    expect_int(execution_count("copy"), 2);
     baton_ok("status");
+}
+
+static void expect_pause_of_parent_and_then_its_trigger(const char *keys)
+{
+    pause_parent_of_failed_child("dump", keys);
+    advance_to("04:10");
+    const json_t *job = http("GET /status/copy");
+    expect_json(job, "{'next_commands': ['baton freezes dump']}");
+    expect_contains(json_text(job, "alternative"), "baton trigger dump --force --wait");
+    expect_trigger_of_parent_to_start_child();
 }
 
 SCENARIO(a_waiting_child_shows_the_pause_of_its_parent_and_then_gets_the_parent_triggered)
 {
-    pause_parent_of_failed_child("dump");
-    advance_to("04:10");
-    expect_json(http("GET /status/copy"), "{'next_commands': ['baton freezes dump']}");
-    expect_trigger_of_parent_to_start_child();
+    expect_pause_of_parent_and_then_its_trigger("window: 50m");
+}
+
+SCENARIO(a_firing_says_that_it_waits_for_its_parent_and_not_for_the_end_of_a_past_pause)
+{
+    pause_parent_of_failed_child("dump", "");
+    advance_to("04:20");
+    expect_contains(output_of(baton("status copy")), "waits for a job that it runs after");
+}
+
+SCENARIO(a_child_without_a_window_also_waits_for_a_parent_that_was_paused)
+{
+    expect_pause_of_parent_and_then_its_trigger("");
+}
+
+SCENARIO(a_rolling_child_also_waits_for_a_parent_that_was_paused)
+{
+    expect_pause_of_parent_and_then_its_trigger("hosts: each, on_error: continue");
 }
 
 SCENARIO(a_waiting_child_gets_its_parent_triggered_after_a_pause_of_both)
 {
-    pause_parent_of_failed_child("*");
+    pause_parent_of_failed_child("*", "window: 50m");
     expect_trigger_of_parent_to_start_child();
+}
+
+/* Without a window, the host gives up a firing that comes due in its own job's pause. */
+SCENARIO(a_child_that_its_own_pause_has_stopped_from_waiting_is_rerun)
+{
+    pause_parent_of_failed_child("*", "");
+    advance_to("04:20");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z']}");
+}
+
+/* The retry of a failed host doesn't wait for the job's parents. */
+SCENARIO(the_pause_of_a_parent_does_not_hold_back_the_retry_of_a_halted_child)
+{
+    static const char yaml[] = "jobs: [{job: dump, cron: '0 3,4 * * *', shell: work 1s},"
+                               "       {job: roll, after: dump, hosts: each, stage: %d, shell: roll}]";
+    program_install("a", "roll", SECOND_MS, 0);
+    program_install("b", "roll", SECOND_MS, 1);
+    agent_start("a", format(yaml, 1));
+    struct agent *failed = agent_start("b", format(yaml, 2));
+    advance_to("03:55");
+    agent_stop(failed);
+    pause_job("dump");
+    advance_to("04:10");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton hosts b']}");
+    agent_launch(failed);
+    advance_to("04:12");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton trigger roll@b']}");
+    program_install("b", "roll", SECOND_MS, 0);
+    expect_lacks(errors_of(baton("trigger roll@b")), "waits");
+    advance_to("04:14");
+    expect_json(http("GET /status/roll"), "{'halt': null}");
 }
 
 /* A trigger for `sync` would be missed again, because its window is shorter than the rest of the run of `copy`. */
