@@ -114,7 +114,7 @@ enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
-    bool may_await_parent; /* an open firing has a reason that a parent can cause */
+    bool may_await_parent; /* `pending.is_waiting` is set, and a parent can be the reason */
     bool has_open_firing;  /* a firing is open, and an acquire for `@firing` would get it */
     /* The name of the newest open firing, which may be a rerun; empty: none is open. */
     char open_firing[FIRING_NAME_BYTES];

@@ -506,7 +506,7 @@ static void add_ancestors(struct advice *advice, const struct job_status *job)
 
 static bool firing_awaits_ancestors(const struct job_status *job)
 {
-    return job->cause.retry.may_await_parent && job->cause.retry.pending.is_waiting && job->cause.ancestors.count > 0;
+    return job->cause.retry.may_await_parent && job->cause.ancestors.count > 0;
 }
 
 /* Advises triggers only for the ancestors: the job's own open firing starts by itself once they have succeeded. If none

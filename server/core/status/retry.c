@@ -125,7 +125,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     const struct schedule_image *image = &table->draft.image;
     facts.pending = schedule_find_pending_run(derivation, id);
     facts.state = retry_state_of(&table->draft);
-    facts.may_await_parent = schedule_may_await_parent(image);
+    facts.may_await_parent = facts.pending.is_waiting && schedule_may_await_parent(image);
     facts.has_open_firing = schedule_has_open_firing(image);
     name_open_firing(image, facts.open_firing);
     facts.job = schedule_job(image);
