@@ -493,43 +493,6 @@ static struct advised_action trigger_of_ancestor(const struct ancestor *ancestor
                                    .wait = !ancestor->is_scripted};
 }
 
-/* Adds triggers for the ancestors that need one, unless the trigger could be missed while it waits for a parent. */
-static void add_ancestors(struct advice *advice, const struct job_status *job)
-{
-    const struct ancestors *ancestors = &job->cause.ancestors;
-    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        if (ancestor_needs_trigger(ancestor) && !ancestor->has_awaited_ancestor) {
-            advice_add(advice, trigger_of_ancestor(ancestor));
-        }
-    }
-}
-
-static bool firing_awaits_ancestors(const struct job_status *job)
-{
-    return job->cause.retry.may_await_parent && job->cause.ancestors.count > 0;
-}
-
-/* Advises triggers only for the ancestors: the job's own open firing starts by itself once they have succeeded. If none
- * gets a trigger, advises looking at the first one's history. */
-static void advise_for_waiting_child(struct advice *advice, const struct job_status *job)
-{
-    size_t n_before = advice_size(advice);
-    add_ancestors(advice, job);
-    if (advice_size(advice) == n_before) {
-        add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = job->cause.ancestors.list[0].id});
-    }
-}
-
-static bool child_was_missed(const struct job_status *job)
-{
-    return job_missed_for(job, FIRING_REASON_DEPENDENCY) || (job_missed_turn(job) && job->cause.ancestors.count > 0);
-}
-
-static struct advised_action trigger_of_child(const struct job_status *job)
-{
-    return round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job);
-}
-
 /* The first ancestor that is pending or lacks a host, or NULL. */
 static const struct ancestor *awaited_ancestor(const struct job_status *job)
 {
@@ -542,6 +505,38 @@ static const struct ancestor *awaited_ancestor(const struct job_status *job)
     return NULL;
 }
 
+/* Adds triggers for the ancestors that need one, unless the trigger could be missed while it waits for a parent. Then
+ * adds a look at the first ancestor that can't be triggered. A child whose firing is still open needs no more: that
+ * firing starts by itself once the ancestors have succeeded. */
+static void advise_for_ancestors(struct advice *advice, const struct job_status *job)
+{
+    const struct ancestors *ancestors = &job->cause.ancestors;
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        if (ancestor_needs_trigger(ancestor) && !ancestor->has_awaited_ancestor) {
+            advice_add(advice, trigger_of_ancestor(ancestor));
+        }
+    }
+    const struct ancestor *awaited = awaited_ancestor(job);
+    if (awaited != NULL) {
+        add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited->id});
+    }
+}
+
+static bool firing_awaits_ancestors(const struct job_status *job)
+{
+    return job->cause.retry.may_await_parent && job->cause.ancestors.count > 0;
+}
+
+static bool child_was_missed(const struct job_status *job)
+{
+    return job_missed_for(job, FIRING_REASON_DEPENDENCY) || (job_missed_turn(job) && job->cause.ancestors.count > 0);
+}
+
+static struct advised_action trigger_of_child(const struct job_status *job)
+{
+    return round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job);
+}
+
 static bool missed_child_awaits_ancestor(const struct job_status *job)
 {
     return child_was_missed(job) && awaited_ancestor(job) != NULL;
@@ -552,8 +547,7 @@ static bool missed_child_awaits_ancestor(const struct job_status *job)
  * could close before the ancestor succeeds. The ancestors that can start now get their triggers first. */
 static void advise_awaiting_ancestor(struct advice *advice, const struct job_status *job)
 {
-    add_ancestors(advice, job);
-    add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited_ancestor(job)->id});
+    advise_for_ancestors(advice, job);
     advice_set_alternative(advice, "To let it wait for its parents, at the risk of another miss",
                            trigger_of_child(job));
 }
@@ -563,7 +557,7 @@ static void advise_awaiting_ancestor(struct advice *advice, const struct job_sta
  * time. */
 static void advise_for_missed_child(struct advice *advice, const struct job_status *job)
 {
-    add_ancestors(advice, job);
+    advise_for_ancestors(advice, job);
     advice_add(advice, trigger_of_child(job));
 }
 
@@ -732,7 +726,7 @@ static void advise_for_overdue(struct advice *advice, const struct job_status *j
         return;
     }
     bool is_for_all = job->cause.n_others > 0 && !round_is_under_way(job);
-    add_ancestors(advice, job);
+    advise_for_ancestors(advice, job);
     advice_add(advice, is_for_all ? action_on_job(ADVISE_TRIGGER, job) : action_on_culprit(ADVISE_TRIGGER, job));
 }
 
@@ -808,7 +802,7 @@ static const struct rule {
     /* Jobs that are already running or waiting to run. The advice never triggers them. */
     {"stage command fails", FAILING, stage_command_fails, advise_look_at_turns},
     {"start is retried", FAILING, start_is_retried, advise_awaiting_start},
-    {"firing waits for a parent", FAILING, firing_awaits_ancestors, advise_for_waiting_child},
+    {"firing waits for a parent", FAILING, firing_awaits_ancestors, advise_for_ancestors},
     {"run is pending", FAILING, job_has_pending_run, advise_awaiting_run},
     {"retry is late", FAILING, retry_is_late, advise_for_late_retry},
 

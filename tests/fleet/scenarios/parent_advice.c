@@ -211,3 +211,14 @@ SCENARIO(a_waiting_child_gets_its_parent_triggered_only_when_that_parent_can_sta
     advance_to("04:45");
     expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger sync --wait']}");
 }
+
+/* The trigger of `dump` alone does not start `mail`. */
+SCENARIO(a_waiting_child_shows_its_running_parent_after_the_trigger_of_another)
+{
+    program_install("a", "dump", SECOND_MS, 1);
+    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
+                     "       {job: copy, cron: '0 4 * * *', shell: work 30m},"
+                     "       {job: mail, cron: '0 3,4 * * *', after: [dump, copy], window: 50m, shell: work 1s}]");
+    advance_to("04:10");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+}
