@@ -345,6 +345,20 @@ static bool finding_is_another(const struct history *history, const struct findi
     return differs && strcmp(before->next, after->next) != 0;
 }
 
+/* Whether a run of the job that was under way at `at_ms` has failed. The advice could not foresee that, and the halt
+ * that follows may keep the advised trigger from starting. */
+static bool job_fails_under_way(const struct job *job, int64_t at_ms)
+{
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct run *run = job->grants[i]->run;
+        if (run->granted_ms <= at_ms && run->unlocked_ms > at_ms && run_is_attempt(run) &&
+            job->grants[i]->succeeded_ms == NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether other runs kept the job or an ancestor from starting a turn that was open in this period. Before the period,
  * that turn may have been waiting for the repair, such as a trigger of its parent. Excuse: crowded-out. */
 static bool job_is_crowded_out(const struct history *history, int index, struct span period)
@@ -417,7 +431,8 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
      * Excuse: not-repaired. */
     bool has_moved_on =
         is_pending_again || (is_new && (was_pending || finding_is_stale(history, finding, entry, probed_ms)));
-    if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
+    bool may_have_another = has_run || (job != NONE && job_fails_under_way(&history->jobs[job], entry->at_ms));
+    if (has_moved_on || (may_have_another && finding_is_another(history, finding, left)) ||
         (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, last_ms}))) {
         return false;
     }

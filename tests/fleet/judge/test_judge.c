@@ -919,6 +919,17 @@ static void advise(struct builder *builder, int from, int to, const char *next)
     add_probes(builder, from, to, "failing", "exit_code")->findings->next = builder_copy_text(builder, next);
 }
 
+/* The advised trigger never starts. That is right only if the turn of a, which was already under way, halts the job. */
+static void earlier_turn_fails_after_advice(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 105, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED);
+    add_event(builder, 80, ENTRY_CALM, NONE, true);
+    add_probes(builder, 90, 106, "failing", "stage");
+    add_advice(builder, 100, VERB_TRIGGER)->trigger = 1;
+    advise(builder, 106, END, "baton trigger job@a");
+}
+
 /* The operator reads the advice at minute 96 and follows it at 100. It is right only if the run was under way at 96. */
 static void run_ends_before_advice_is_followed(struct builder *builder, bool is_broken)
 {
@@ -1450,6 +1461,7 @@ static const struct test_case cases[] = {
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
     CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
+    CASE(earlier_turn_fails_after_advice, "5.advice-does-not-clear", "trigger-lost"),
     CASE(run_ends_before_advice_is_followed, "5.advice-does-not-clear", "changed"),
     CASE(advice_returns_after_pending_run, "5.advice-does-not-clear", "unchanged"),
     CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
