@@ -143,7 +143,10 @@ static void open_firings_add(struct table *table, const struct output *output, c
     for (size_t i = 0; i < json_array_size(recent); i++) {
         json_t *record = json_copy(json_array_get(recent, i));
         if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
-            json_object_set_new(record, "waits_for", json_string(status_item_describe_wait(record)));
+            const char *reason =
+                field_flag(record, "awaits_reboot") ? "rebooting" : result_string(record, "pending_reason");
+            const char *obstacle = status_item_describe_wait(reason, result_string(record, "message"));
+            json_object_set_new(record, "waits_for", json_string(obstacle));
             if (output->is_terminal) { /* `waits_for` gives the same reason in words */
                 (void)json_object_del(record, "pending_reason");
             }

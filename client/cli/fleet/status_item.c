@@ -68,7 +68,7 @@ bool status_item_warn_of_pause(const struct output *output, const json_t *job, c
 
 /* ---- jobs ---- */
 
-const char *status_item_describe_wait(const json_t *firing)
+const char *status_item_describe_wait(const char *reason, const char *message)
 {
     static const char *const phrases[][2] = {
         {"nobody_asked", "a host to ask for it"},
@@ -87,10 +87,9 @@ const char *status_item_describe_wait(const json_t *firing)
         {"stage", "an earlier stage"},
         {"rebooting", "the end of a reboot"},
     };
-    const char *reason = field_flag(firing, "awaits_reboot") ? "rebooting" : result_string(firing, "pending_reason");
     /* `frozen` has a message only if a parent was paused. The firing then waits for a success of that parent, even
      * after the pause. */
-    if (strcmp(reason, "frozen") == 0 && result_string(firing, "message")[0] != 0) {
+    if (strcmp(reason, "frozen") == 0 && message[0] != 0) {
         reason = "dependency";
     }
     for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {

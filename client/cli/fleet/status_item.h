@@ -31,8 +31,9 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
 void status_item_set_commands(struct status_item *item, const struct output *output, const json_t *object,
                               const char *key);
 
-/* Returns a phrase for what a due firing waits for, such as "a slot in its group". */
-const char *status_item_describe_wait(const json_t *firing);
+/* Returns a phrase for what a due firing waits for, such as "a slot in its group". The arguments are the firing's
+ * "pending_reason" and "message". */
+const char *status_item_describe_wait(const char *reason, const char *message);
 
 /* Writes a phrase such as "halted by db-2, where compact failed (exit_code)", or "" if the job is not halted. */
 void status_item_describe_halt(const json_t *job, char *text, size_t size);

@@ -139,8 +139,8 @@ static void progress_report(const struct output *output, const json_t *firing, c
         if (!output->is_terminal) {
             (void)snprintf(code, sizeof code, " (%s)", reason);
         }
-        (void)snprintf(text, sizeof text, "the trigger waits for %s%s%s%s", status_item_describe_wait(firing), code,
-                       message[0] != 0 ? ": " : "", message);
+        (void)snprintf(text, sizeof text, "the trigger waits for %s%s%s%s", status_item_describe_wait(reason, message),
+                       code, message[0] != 0 ? ": " : "", message);
     } else if (output->is_terminal) {
         phrase(output, running, firing, text, sizeof text);
     }
