@@ -345,14 +345,15 @@ static bool finding_is_another(const struct history *history, const struct findi
     return differs && strcmp(before->next, after->next) != 0;
 }
 
-/* Whether a run of the job that was under way at `at_ms` has failed. The advice could not foresee that, and the halt
- * that follows may keep the advised trigger from starting. */
-static bool job_fails_under_way(const struct job *job, int64_t at_ms)
+/* Whether a run that was under way at the start of the period has failed within it, and halted the job. The advice
+ * could not foresee that halt, which may keep the advised trigger from starting. */
+static bool job_is_halted_by_earlier_run(const struct job *job, struct span period)
 {
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct run *run = job->grants[i]->run;
-        if (run->granted_ms <= at_ms && run->unlocked_ms > at_ms && run_is_attempt(run) &&
-            job->grants[i]->succeeded_ms == NEVER) {
+        if (run->granted_ms <= period.from_ms && run->unlocked_ms > period.from_ms &&
+            run->unlocked_ms <= period.to_ms && job->grants[i]->succeeded_ms == NEVER &&
+            spans_contain(job->halted.surely, run->unlocked_ms + EDGE_MS)) {
             return true;
         }
     }
@@ -431,9 +432,10 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
      * Excuse: not-repaired. */
     bool has_moved_on =
         is_pending_again || (is_new && (was_pending || finding_is_stale(history, finding, entry, probed_ms)));
-    bool may_have_another = has_run || (job != NONE && job_fails_under_way(&history->jobs[job], entry->at_ms));
+    const struct span period = {entry->at_ms, last_ms};
+    bool may_have_another = has_run || (job != NONE && job_is_halted_by_earlier_run(&history->jobs[job], period));
     if (has_moved_on || (may_have_another && finding_is_another(history, finding, left)) ||
-        (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, last_ms}))) {
+        (job != NONE && job_is_crowded_out(history, job, period))) {
         return false;
     }
     struct breach breach = breach_make_for_advice(history, "5.advice-does-not-clear", entry, finding);

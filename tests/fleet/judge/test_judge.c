@@ -923,7 +923,8 @@ static void advise(struct builder *builder, int from, int to, const char *next)
 static void earlier_turn_fails_after_advice(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
-    add_run(builder, JOB, A, 60, 105, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED);
+    builder->job->stops_on_error = !is_broken;
+    add_run(builder, JOB, A, 60, 105, COMMAND_FAILED);
     add_event(builder, 80, ENTRY_CALM, NONE, true);
     add_probes(builder, 90, 106, "failing", "stage");
     add_advice(builder, 100, VERB_TRIGGER)->trigger = 1;
