@@ -217,6 +217,7 @@ info:
     | A freeze that replaces the freeze of a restore keeps the actor `batond` | It has the request's actor, and no longer blocks forced triggers. |
     | A firing that an earlier run has blocked keeps the reason `previous_running` if no reboot delayed that run | Any reboot at about that time can change the reason to `rebooting`. |
     | A firing that was lost before a freeze began keeps its reason | A request during the freeze changes the reason to `frozen`. |
+    | A firing with the reason `frozen` has a `message` only if it was last refused for a freeze of a job in `after` | The first such refusal decides, whether it was for that freeze or for the job's own. |
 
     ### Feature version 9 (release 0.9.0)
 

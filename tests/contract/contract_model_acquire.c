@@ -589,6 +589,20 @@ static bool rewords(const struct contract_schedule *schedule, const char *reason
            note->firing.trigger == firing->trigger && message[0] != '\0' && !model_text_equal(note->message, message);
 }
 
+/* From feature version 10 on, a paused firing has a message only if its last refusal had one, which is the case for a
+ * parent's pause. A newer firing keeps its note. */
+static void follow_pause(struct contract_schedule *schedule, const struct contract_firing *firing, const char *message)
+{
+    const struct contract_firing *noted = &schedule->timetable.note.firing;
+    bool is_newer = noted->planned_s > firing->planned_s ||
+                    (noted->planned_s == firing->planned_s && noted->trigger > firing->trigger);
+    bool has_message = model_ledger_answer(schedule, firing).message[0] != '\0';
+    if (!is_newer && has_message != (message[0] != '\0')) {
+        schedule->timetable.note = (struct contract_firing_answer){0};
+        model_ledger_explain(schedule, firing, message);
+    }
+}
+
 static void record_refusal(struct contract_model *model, const struct terms *terms,
                            const struct contract_answer *answer)
 {
@@ -628,6 +642,10 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         if (model_ledger_skip_closes(schedule, firing) && model_text_equal(answer->notes.blocked_by, "declined")) {
             model_ledger_enter(model, schedule, firing, "missed");
         }
+    }
+    if (is_awaited && model->rules >= 10 && model_text_equal(reason, "frozen") &&
+        model_text_equal(firing->reason, reason)) {
+        follow_pause(schedule, firing, message);
     }
     if (firing != NULL) {
         model_ledger_tidy(model, schedule);

@@ -453,6 +453,24 @@ static bool note_is_outdated(const struct lock_table *table, const struct firing
            slice_is_present(request->message) && differs;
 }
 
+/* A job's own pause and a parent's pause both give the reason `frozen`, and only the second has a message. So if one
+ * follows the other, the note must change although the reason stays. Returns whether it has. The note of a newer firing
+ * is kept, or two waiting firings would take it from each other with every request. */
+static bool note_follow_pause(struct lock_table *table, const struct firing_image *record,
+                              const struct firing_request *request)
+{
+    struct refusal_note *note = &table->draft.image.timetable.note;
+    bool is_of_newer =
+        note->planned_s != record->planned_s ? note->planned_s > record->planned_s : note->trigger > record->trigger;
+    if (table->numbers.rules_version < RULES_VERSION_PAUSE_NOTES || is_of_newer ||
+        firing_has_paused_parent(&table->draft, record) == slice_is_present(request->message)) {
+        return false;
+    }
+    *note = (struct refusal_note){0};
+    keep_note(table, record, request->message, request->cause);
+    return true;
+}
+
 static enum reason_source source_of_refusal(const struct lock_table *table, const struct firing_request *request,
                                             enum firing_reason reason)
 {
@@ -501,6 +519,9 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
                                      : note_is_outdated(table, record, request)) {
             keep_note(table, record, request->message, request->cause);
             has_changed = true;
+        }
+        if (reason == FIRING_REASON_FROZEN && record->reason == reason) {
+            has_changed |= note_follow_pause(table, record, request);
         }
     }
     if (has_changed) {

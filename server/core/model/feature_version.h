@@ -162,6 +162,8 @@
 #define RULES_VERSION_BLOCKING_RUNS      10u
 /* A pause that began after the hosts had stopped requesting a firing does not become the reason for the miss. */
 #define RULES_VERSION_LATE_PAUSES        10u
+/* A firing with the reason `frozen` has a message only if its last refusal was for a parent's pause. */
+#define RULES_VERSION_PAUSE_NOTES        10u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -33,7 +33,7 @@ static bool firing_is_expected(struct derivation *derivation, const struct firin
         return false;
     }
     /* After a failed start or its own pause, the hosts of a job that is not rolling try again only if it has a
-     * `window`. They always wait for a paused parent. */
+     * `window`. They need none to wait for a paused parent. */
     bool was_paused = record->reason == FIRING_REASON_FROZEN && record->trigger == 0 &&
                       !firing_has_paused_parent(&table->draft, record);
     if ((was_paused || record->reason == FIRING_REASON_COULD_NOT_START) && !schedule_has_job(&table->draft.image)) {

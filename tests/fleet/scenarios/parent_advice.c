@@ -142,11 +142,16 @@ SCENARIO(a_waiting_child_shows_the_pause_of_its_parent_and_then_gets_the_parent_
     expect_pause_of_parent_and_then_its_trigger("window: 50m");
 }
 
-SCENARIO(a_firing_says_that_it_waits_for_its_parent_and_not_for_the_end_of_a_past_pause)
+SCENARIO(a_firing_says_whether_it_waits_for_its_own_pause_or_for_its_parent)
 {
-    pause_parent_of_failed_child("dump", "");
+    pause_parent_of_failed_child("*", "window: 50m");
+    advance_to("04:10");
+    expect_contains(output_of(baton("status copy")), "waits for the end of a pause");
     advance_to("04:20");
     expect_contains(output_of(baton("status copy")), "waits for a job that it runs after");
+    pause_job("copy");
+    advance_to("04:25");
+    expect_contains(output_of(baton("status copy")), "waits for the end of a pause");
 }
 
 SCENARIO(a_child_without_a_window_also_waits_for_a_parent_that_was_paused)
@@ -169,6 +174,15 @@ SCENARIO(a_waiting_child_gets_its_parent_triggered_after_a_pause_of_both)
 SCENARIO(a_child_that_its_own_pause_has_stopped_from_waiting_is_rerun)
 {
     pause_parent_of_failed_child("*", "");
+    advance_to("04:20");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z']}");
+}
+
+SCENARIO(a_child_that_is_paused_while_it_waits_for_a_paused_parent_is_rerun)
+{
+    pause_parent_of_failed_child("dump", "");
+    advance_to("04:05");
+    baton_ok("pause copy --for 10m");
     advance_to("04:20");
     expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z']}");
 }

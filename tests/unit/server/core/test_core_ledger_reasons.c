@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "core/ledger/settle.h"
+#include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "firings.h"
@@ -234,6 +235,66 @@ static void a_cycle_through_the_job_does_not_hide_its_paused_parent(void **state
     fixture_close(&f);
 }
 
+#define OWN_PAUSE    NULL
+#define PARENT_PAUSE "parent was paused"
+
+/* Refuses the draft's firing at `position` for a pause. Returns whether the draft has changed. */
+static bool refuse_for_pause(struct fixture *f, size_t position, const char *message)
+{
+    char name[FIRING_NAME_BYTES];
+    const struct occurrence_key key =
+        occurrence_key_of(firing_name(&f->table->draft.firings[position], name), f->table->numbers.rules_version);
+    const struct firing_request request = {.key = &key, .holder = slice_of("h1"), .message = slice_of(message)};
+    return firing_note_refusal(f->table, &request, FIRING_REASON_FROZEN);
+}
+
+static bool has_paused_parent(const struct fixture *f, size_t position)
+{
+    return firing_has_paused_parent(&f->table->draft, &f->table->draft.firings[position]);
+}
+
+static void the_message_of_a_paused_firing_follows_its_last_refusal(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (uint32_t version = RULES_VERSION_PAUSE_NOTES - 1; version <= RULES_VERSION_PAUSE_NOTES; version++) {
+        bool follows = version == RULES_VERSION_PAUSE_NOTES;
+        firings_open_under(&f, version, hourly);
+        firings_tick_at(&f, 0);
+        (void)table_open_draft(f.table, slice_of("job"));
+        assert_true(refuse_for_pause(&f, 0, PARENT_PAUSE));
+        assert_false(refuse_for_pause(&f, 0, PARENT_PAUSE));
+        assert_int_equal(refuse_for_pause(&f, 0, OWN_PAUSE), follows);
+        assert_false(refuse_for_pause(&f, 0, OWN_PAUSE));
+        assert_int_equal(has_paused_parent(&f, 0), !follows);
+        assert_int_equal(refuse_for_pause(&f, 0, PARENT_PAUSE), follows);
+        assert_true(has_paused_parent(&f, 0));
+        fixture_close(&f);
+    }
+}
+
+/* Each change costs a log entry, and the hosts repeat their requests for as long as they wait. */
+static void firings_that_wait_for_a_paused_parent_do_not_take_turns_at_the_message(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, hourly);
+    firings_tick_at(&f, 0);
+    firings_at(&f, 1);
+    expect_code(firings_trigger(&f, "first"), OUTCOME_DONE);
+    expect_code(firings_trigger(&f, "second"), OUTCOME_DONE);
+    (void)table_open_draft(f.table, slice_of("job"));
+    for (size_t i = 0; i < 3; i++) {
+        assert_true(refuse_for_pause(&f, i, PARENT_PAUSE));
+    }
+    assert_true(refuse_for_pause(&f, 0, PARENT_PAUSE));
+    for (size_t i = 0; i < 3; i++) {
+        assert_false(refuse_for_pause(&f, i, PARENT_PAUSE));
+        assert_int_equal(has_paused_parent(&f, i), i == 0);
+    }
+    fixture_close(&f);
+}
+
 static void the_search_for_a_paused_ancestor_visits_64_jobs(void **state)
 {
     (void)state;
@@ -299,6 +360,8 @@ int main(void)
         cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),
         cmocka_unit_test(a_paused_parent_does_not_explain_a_firing_from_before_the_parent_existed),
         cmocka_unit_test(a_cycle_through_the_job_does_not_hide_its_paused_parent),
+        cmocka_unit_test(the_message_of_a_paused_firing_follows_its_last_refusal),
+        cmocka_unit_test(firings_that_wait_for_a_paused_parent_do_not_take_turns_at_the_message),
         cmocka_unit_test(the_search_for_a_paused_ancestor_visits_64_jobs),
         cmocka_unit_test(a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_state_has_room),
     };
