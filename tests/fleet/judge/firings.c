@@ -169,6 +169,9 @@ static void firing_add_grant(struct firing *firing, struct grant *grant)
     turn->unlocked_ms = time_max(turn->unlocked_ms, run->unlocked_ms);
     turn->recorded_ms = time_min(turn->recorded_ms, run->recorded_success_ms);
     turn->succeeded_ms = time_min(turn->succeeded_ms, grant->succeeded_ms);
+    if (grant->succeeded_ms != NEVER) {
+        turn->success_granted_ms = time_max(turn->success_granted_ms, run->granted_ms);
+    }
 }
 
 /* Returns the round that a `trigger --remaining` continues: the newest one for all hosts. Returns NULL if the journal

@@ -133,13 +133,13 @@ static int64_t turn_find_successor(const struct history *history, const struct f
             until_ms = time_min(until_ms, next->turns[turn].granted_ms);
         }
     }
-    /* An older trigger that succeeds makes up for this firing if the firing was due, to the second, when the trigger
-     * started. */
+    /* An older trigger that succeeds makes up for this firing if the firing was due, to the second, when the trigger's
+     * successful attempt started. */
     for (const struct firing *older = job->firings; older < firing; older++) {
         const struct turn *stand_in = &older->turns[turn];
         if (older->id.trigger != 0 && older->rerun_ms == 0 && stand_in->succeeded_ms != NEVER &&
-            stand_in->granted_ms > time_max(firing->due_ms - SECOND_MS, firing->turns[turn].unlocked_ms)) {
-            until_ms = time_min(until_ms, stand_in->granted_ms);
+            stand_in->success_granted_ms > time_max(firing->due_ms - SECOND_MS, firing->turns[turn].unlocked_ms)) {
+            until_ms = time_min(until_ms, stand_in->success_granted_ms);
         }
     }
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < until_ms; i++) {

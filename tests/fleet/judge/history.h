@@ -84,9 +84,10 @@ struct turn {
     bool is_possible; /* false: the host had no part in the firing */
     bool is_owed;     /* the host surely had the job when the firing came due */
     int attempts;
-    int64_t granted_ms;   /* when the first attempt was granted */
-    int64_t unlocked_ms;  /* when the last attempt's lock ended; 0: no attempt */
-    int64_t succeeded_ms; /* when an attempt really succeeded */
+    int64_t granted_ms;         /* when the first attempt was granted */
+    int64_t unlocked_ms;        /* when the last attempt's lock ended; 0: no attempt */
+    int64_t succeeded_ms;       /* when an attempt really succeeded */
+    int64_t success_granted_ms; /* when the last such attempt was granted; 0: none */
     int64_t recorded_ms;
     int64_t cancelled_ms; /* the first `baton stop` within the window */
 };

@@ -701,6 +701,17 @@ static void two_triggers_share_a_run(struct builder *builder, bool is_broken)
     add_probes(builder, 270, END, "ok", "");
 }
 
+/* The trigger's first attempt fails before the planned firing is due. Nobody runs that firing. */
+static void retry_of_trigger_makes_up_for_loss(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = 2;
+    builder->job->window_ms = HOUR_MS;
+    add_action(builder, 50, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_run(builder, JOB, A, 50, 51, COMMAND_FAILED)->firing = (struct firing_id){.trigger = 1};
+    add_run(builder, JOB, A, is_broken ? 59 : 61, 119, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    add_probes(builder, 119, END, "ok", "");
+}
+
 static void all_hosts_decline(struct builder *builder, bool is_broken)
 {
     builder->job->has_only_if = true;
@@ -1435,6 +1446,7 @@ static const struct test_case cases[] = {
     CASE(retry_succeeds_late, "5.problem-not-shown", "late-retry"),
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
     CASE(two_triggers_share_a_run, "5.problem-not-shown", "triggered"),
+    CASE(retry_of_trigger_makes_up_for_loss, "5.problem-not-shown", "lost"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
     CASE(wait_delays_loss, "5.problem-not-shown", "wait"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
