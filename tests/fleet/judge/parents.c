@@ -94,9 +94,30 @@ static bool firing_is_ended_by_pause(const struct history *history, const struct
     return job_has_hold(history, firing->job, HOLD_PAUSE, (struct span){firing->due_ms, until_ms});
 }
 
+static int64_t firing_find_last_start(const struct firing *firing)
+{
+    return firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS;
+}
+
+/* Whether a host was still waiting out a pause of the firing when it became too late to start the firing or `child`. */
+static bool firing_waits_in_pause(const struct history *history, const struct firing *firing,
+                                  const struct firing *child)
+{
+    int64_t at_ms = time_min(firing_find_last_start(firing), firing_find_last_start(child));
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        int turn = firing_find_turn(firing, history->machines[i].host);
+        if (turn_has_machine(history, firing, turn, i) && firing->turns[turn].granted_ms > at_ms &&
+            firing_find_patience(history, firing, i) > at_ms &&
+            spans_touch(history->jobs[firing->job].holds[i][HOLD_PAUSE], at_ms - EDGE_MS, at_ms + EDGE_MS)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether an ancestor's pause or skip excuses the loss of the child's firing. A pause does so if the child came due
- * during it, or at the same time as an ancestor's firing that the pause has ended. A skip excuses every firing that
- * depends on the skipped one. Excuse: passed-on. */
+ * during it, or at the same time as an ancestor's firing that the pause has ended or held back for too long. A skip
+ * excuses every firing that depends on the skipped one. Excuse: passed-on. */
 static bool ancestors_excuse_loss(const struct history *history, const struct firing *child, struct span due)
 {
     for (int i = 0; i < child->spec->parent_count; i++) {
@@ -109,7 +130,8 @@ static bool ancestors_excuse_loss(const struct history *history, const struct fi
         if (firing == NULL) {
             continue;
         }
-        if (firing->due_ms == due.from_ms && firing_is_ended_by_pause(history, firing, child->closes_ms)) {
+        if (firing->due_ms == due.from_ms && (firing_is_ended_by_pause(history, firing, child->closes_ms) ||
+                                              firing_waits_in_pause(history, firing, child))) {
             return true;
         }
         struct span window = {firing->due_ms - EDGE_MS, firing->closes_ms};

@@ -750,6 +750,32 @@ static void pause_ends_wait_of_parent(struct builder *builder, bool is_broken)
     add_probes(builder, 0, END, "ok", "");
 }
 
+/* The parent's round is paused before the turn of host c. The child's window closes at minute 90. */
+static void pause_of_parent_outlasts_child(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    make_rolling(builder->other);
+    builder->job->window_ms = 30 * MINUTE_MS;
+    add_run(builder, OTHER, A, 60, 65, COMMAND_SUCCEEDED);
+    add_run(builder, OTHER, B, 65, 75, COMMAND_SUCCEEDED);
+    add_action(builder, 70, VERB_PAUSE, OTHER, NONE)->until_ms = minute(is_broken ? 80 : 100);
+    add_run(builder, OTHER, C, is_broken ? 80 : 100, 110, COMMAND_SUCCEEDED);
+    add_probes(builder, 0, END, "ok", "");
+}
+
+/* The pause holds nothing back if the parent's last host has started before it. */
+static void parent_runs_on_in_pause(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    make_rolling(builder->other);
+    builder->job->window_ms = 30 * MINUTE_MS;
+    add_run(builder, OTHER, A, 60, 62, COMMAND_SUCCEEDED);
+    add_run(builder, OTHER, B, 62, is_broken ? 65 : 75, COMMAND_SUCCEEDED);
+    add_action(builder, 70, VERB_PAUSE, OTHER, NONE)->until_ms = minute(100);
+    add_run(builder, OTHER, C, is_broken ? 65 : 100, 110, COMMAND_SUCCEEDED);
+    add_probes(builder, 0, END, "ok", "");
+}
+
 static void halt_is_not_shown(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -1451,6 +1477,8 @@ static const struct test_case cases[] = {
     CASE(wait_delays_loss, "5.problem-not-shown", "wait"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
     CASE(pause_ends_wait_of_parent, "5.problem-not-shown", "parent-paused"),
+    CASE(pause_of_parent_outlasts_child, "5.problem-not-shown", "lost"),
+    CASE(parent_runs_on_in_pause, "5.problem-not-shown", "lost"),
     CASE(halt_is_not_shown, "5.problem-not-shown", "halted"),
     CASE(absence_is_not_shown, "5.problem-not-shown", "absent"),
     CASE(overrun_is_not_shown, "5.problem-not-shown", "overrun"),
