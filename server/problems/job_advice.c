@@ -205,6 +205,54 @@ static void add_rerun_after_halt(struct advice *advice, const struct job_status 
     }
 }
 
+/* Returns the advice for a problem that the job has apart from the halt of another job in its group, since the end of
+ * the halt does not clear such a problem. Advice that only shows information is left out, unless the job has to wait
+ * for an ancestor. */
+static struct advice advice_apart_from_halt(const struct job_status *job)
+{
+    struct advice own = {0};
+    if (job->state != JOB_FAILING || slice_equal(job->halt.job, job->id) || job_missed_for(job, FIRING_REASON_HALTED)) {
+        return own;
+    }
+    struct job_status unhalted = *job;
+    unhalted.halt = (struct halt_status){0};
+    own = job_advice(&unhalted);
+    if (advice_only_reads(&own) && job->cause.ancestors.count == 0) {
+        advice_close(&own);
+        return (struct advice){0};
+    }
+    return own;
+}
+
+static bool advice_triggers(const struct advice *advice, struct slice job_id)
+{
+    for (size_t i = 0; i < advice_size(advice); i++) {
+        if (advice_at(advice, i)->verb == ADVISE_TRIGGER && slice_equal(advice_at(advice, i)->job, job_id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds `ending`, which ends the halt, and then the actions for the job's own problem. If those trigger the halted job
+ * as an ancestor, they retry its failed host too, and a separate retry would run that host twice. */
+static void add_end_of_halt(struct advice *advice, const struct job_status *job, struct advised_action ending)
+{
+    struct advice own = advice_apart_from_halt(job);
+    if (ending.verb != ADVISE_TRIGGER || !advice_triggers(&own, job->halt.job)) {
+        advice_add(advice, ending);
+    }
+    if (advice_size(&own) > 0) {
+        advice->n_root_actions = advice_size(advice);
+        advice->bars_triggers = own.bars_triggers;
+    }
+    for (size_t i = 0; i < advice_size(&own); i++) {
+        advice_add(advice, *advice_at(&own, i));
+    }
+    advice_close(&own);
+    add_rerun_after_halt(advice, job);
+}
+
 /* ---- missing hosts ---- */
 
 /* Whether the job's cause names a host that is away, and that absence is what needs repair. A drained host doesn't
@@ -446,10 +494,9 @@ static void advise_retry_of_halt(struct advice *advice, const struct job_status 
         advice_add(advice, trigger_of_remaining(job));
         advice_set_alternative(advice, "To let later rounds go on without a success there", waiver);
     } else {
-        advice_add(advice, action_on_retry(ADVISE_TRIGGER, failed));
+        add_end_of_halt(advice, job, action_on_retry(ADVISE_TRIGGER, failed));
         advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver);
     }
-    add_rerun_after_halt(advice, job);
 }
 
 /* Whether the turn that halts the job was running when the state of a restore was saved, and so may have succeeded. */
@@ -472,11 +519,10 @@ static bool halt_is_safe_to_waive(const struct job_status *job)
 
 static void advise_waiver_of_halt(struct advice *advice, const struct job_status *job)
 {
-    advice_add(advice, waiver_of(job->halt.job, halting_host(job)));
+    add_end_of_halt(advice, job, waiver_of(job->halt.job, halting_host(job)));
     if (slice_equal(job->halt.job, job->id)) {
         advice_set_alternative(advice, "To retry it first", action_on_retry(ADVISE_TRIGGER, halting_host(job)));
     }
-    add_rerun_after_halt(advice, job);
 }
 
 static void advise_look_at_halt(struct advice *advice, const struct job_status *job)

@@ -84,6 +84,14 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
     return pending;
 }
 
+/* Whether a failed host halts the job, and will not run again without a trigger. The first failed host decides. */
+static bool job_halt_needs_retry(struct derivation *derivation, struct slice job)
+{
+    const struct pool_mark *failed = pool_first(derivation->table, pool_of(POOL_HALT, job), 0);
+    return job_is_halted(derivation->table, job) && failed != NULL &&
+           !schedule_find_pending_run(derivation, failed->entry->id).is_waiting;
+}
+
 /* Whether a restore has lost the result of the schedule's last firing that was not excused. */
 static bool schedule_result_is_unknown(struct lock_table *table, struct slice id)
 {
@@ -213,11 +221,11 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     job->is_result_unknown = table->numbers.lost_periods.count > 0 && ancestor_result_is_unknown(table, job);
-    const struct pending_run pending =
-        job_find_pending_run(&(struct derivation){.table = table, .now = query->now}, job);
+    struct derivation derivation = {.table = table, .now = query->now};
+    const struct pending_run pending = job_find_pending_run(&derivation, job);
     /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job
      * pending. */
-    bool needs_retry = job->has_round && job_is_halted(table, job->id);
+    bool needs_retry = job->has_round && job_halt_needs_retry(&derivation, job->id);
     job->is_pending = holds_lock || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     /* A job's parents only delay its start, so they don't matter to a run that has begun. */

@@ -236,3 +236,66 @@ SCENARIO(a_waiting_child_shows_its_running_parent_after_the_trigger_of_another)
     advance_to("04:10");
     expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
 }
+
+/* Host `a` runs `roll` until `mail` has missed its firing. It then fails, which halts the round while `b` waits. */
+static void halt_parent_of_child(const char *parent_keys, const char *child_keys)
+{
+    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, stage: %d, shell: roll, %s},"
+                               "       {job: mail, after: roll, window: 10m, shell: work 1s, %s}]";
+    program_install("a", "roll", 15 * MINUTE_MS, 1);
+    program_install("b", "roll", SECOND_MS, 0);
+    agent_start("a", format(yaml, 1, parent_keys, child_keys));
+    agent_start("b", format(yaml, 2, parent_keys, child_keys));
+    advance_to("03:30");
+    program_install("a", "roll", SECOND_MS, 0);
+}
+
+/* `trigger --remaining` would find no host to trigger, and fail. */
+SCENARIO(a_halted_parent_whose_retry_is_waiting_is_not_triggered)
+{
+    halt_parent_of_child("window: 2h", "attempts: 1");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger roll --remaining --wait',"
+                                          " 'baton trigger mail']}");
+    machine_power_off(host("a"));
+    baton_ok("trigger roll@a");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history roll']}");
+}
+
+SCENARIO(a_parent_that_only_a_missing_host_halts_is_not_triggered)
+{
+    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 2h, shell: work 1s},"
+                               "       {job: mail, after: roll, window: 10m, shell: work 1s}]";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    machine_power_off(host("a"));
+    advance_to("03:30");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history roll']}");
+}
+
+SCENARIO(a_missed_child_in_the_group_of_its_halted_parent_gets_both_triggers)
+{
+    halt_parent_of_child("window: 20m, group: db", "group: db");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger roll --remaining --wait',"
+                                          " 'baton trigger mail']}");
+    expect_lacks(output_of(baton("status")), "trigger roll@a");
+    baton_ok("trigger roll --remaining --wait");
+    baton_ok("trigger mail --wait");
+    baton_ok("status");
+}
+
+SCENARIO(a_failed_job_in_a_halted_group_is_rerun_after_the_retry_that_ends_the_halt)
+{
+    program_install("a", "dump", SECOND_MS, 1);
+    program_install("a", "roll", SECOND_MS, 1);
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", group: db, shell: dump},"
+                     "       {job: roll, cron: '10 3 * * *', hosts: each, group: db, shell: roll}]");
+    advance_to("03:30");
+    program_install("a", "dump", SECOND_MS, 0);
+    program_install("a", "roll", SECOND_MS, 0);
+    expect_json(http("GET /status/dump"),
+                "{'next_commands': ['baton trigger roll@a', 'baton trigger dump --firing 2027-03-01T03:00:00Z']}");
+    baton_ok("trigger roll@a");
+    baton_ok("trigger dump --firing 2027-03-01T03:00:00Z");
+    advance_to("03:33");
+    baton_ok("status");
+}
