@@ -218,6 +218,7 @@ info:
     | A firing that an earlier run has blocked keeps the reason `previous_running` if no reboot delayed that run | Any reboot at about that time can change the reason to `rebooting`. |
     | A firing that was lost before a freeze began keeps its reason | A request during the freeze changes the reason to `frozen`. |
     | A firing with the reason `frozen` has a `message` only if it was last refused for a freeze of a job in `after` | The first such refusal decides, whether it was for that freeze or for the job's own. |
+    | A firing that has waited out a freeze, and is then refused for a drain, gets the reason `drained` | It keeps the reason `frozen`. |
 
     ### Feature version 9 (release 0.9.0)
 

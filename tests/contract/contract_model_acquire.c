@@ -603,6 +603,20 @@ static void follow_pause(struct contract_schedule *schedule, const struct contra
     }
 }
 
+/* Whether the firing has waited out a pause, so that only the drain keeps the host from running it. */
+static bool drain_outlasts_pause(struct contract_model *model, const struct contract_schedule *schedule,
+                                 const struct terms *terms, const char *reason, const struct contract_firing *firing)
+{
+    if (model->rules < 10 || !model_text_equal(reason, "drained") || !model_text_equal(firing->reason, "frozen") ||
+        schedule->rolling.constraints.job[0] != '\0' || model->wall_ms >= firing->window_end_ms ||
+        (firing->trigger == 0 && schedule->timetable.definition.window_ms == 0)) {
+        return false;
+    }
+    struct contract_answer undrained = {0};
+    return model_refuse_for_parents(model, &terms->turn, &undrained) == NULL ||
+           model_text_equal(undrained.notes.blocked_by, "dependency");
+}
+
 static void record_refusal(struct contract_model *model, const struct terms *terms,
                            const struct contract_answer *answer)
 {
@@ -632,6 +646,9 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     if (is_awaited && firing->is_given_up != gives_up) {
         firing->is_given_up = gives_up;
         schedule->timetable.idle_since_s = 0;
+    }
+    if (is_awaited && drain_outlasts_pause(model, schedule, terms, reason, firing)) {
+        firing->reason = reason;
     }
     if (is_awaited &&
         (replaces(model, schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {

@@ -12,7 +12,9 @@
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
 #include "core/ledger/participants.h"
+#include "core/ledger/precedence.h"
 #include "core/model/feature_version.h"
+#include "core/model/ledger.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
@@ -112,6 +114,37 @@ static struct slice message_of_refusal(const struct acquisition *acquisition)
     return outcome_has_blocker(acquisition->code) ? acquire_blocker_view(acquisition).message : slice_of(NULL);
 }
 
+/* Whether an undrained host would not be refused for a parent that was paused or skipped. */
+static bool parents_may_allow(const struct acquisition *acquisition)
+{
+    struct acquisition undrained = *acquisition;
+    return !acquire_refuses_parents(&undrained) || undrained.code == OUTCOME_PARENT_PENDING;
+}
+
+/* Pauses are checked before drains, so a refusal for a drain shows that the job's pause has ended. If the hosts wait
+ * out pauses, that pause no longer explains a miss, and `frozen` would hide the miss from status. For a participant,
+ * neither reason is a problem. Returns whether the record has changed. */
+static bool note_drain_after_pause(const struct acquisition *acquisition)
+{
+    const struct table_image *numbers = &acquisition->table->numbers;
+    struct schedule_draft *draft = acquisition->draft;
+    if (numbers->rules_version < RULES_VERSION_ENDED_PAUSES || acquisition->code != OUTCOME_DRAINED ||
+        schedule_has_job(&draft->image)) {
+        return false;
+    }
+    size_t position = ledger_find(draft, &acquisition->key);
+    if (position == LEDGER_NONE) {
+        return false;
+    }
+    struct firing_image *record = &draft->firings[position];
+    const struct timetable_image *timetable = &draft->image.timetable;
+    bool waits_out_pauses =
+        record->trigger != 0 || (timetable->definition.window_ms != 0 && timetable->info.last_request_within_ms == 0);
+    return waits_out_pauses && firing_is_waiting(record) && numbers->wall_ms < record->window_end_ms &&
+           parents_may_allow(acquisition) &&
+           firing_offer_reason(record, SOURCE_DRAIN_AFTER_PAUSE, FIRING_REASON_DRAINED);
+}
+
 struct traces acquire_leave_traces(const struct acquisition *acquisition)
 {
     struct traces traces = {.is_report = acquisition->has_new_report};
@@ -126,6 +159,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         enum firing_reason reason = reason_of_refusal(acquisition);
         traces.is_mismatch = firing_note_unplanned(acquisition->draft, &request);
         traces.is_refusal = reason != FIRING_REASON_NONE && firing_note_refusal(acquisition->table, &request, reason);
+        traces.is_refusal |= note_drain_after_pause(acquisition);
     }
     return traces;
 }

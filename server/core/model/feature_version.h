@@ -164,6 +164,8 @@
 #define RULES_VERSION_LATE_PAUSES        10u
 /* A firing with the reason `frozen` has a message only if its last refusal was for a parent's pause. */
 #define RULES_VERSION_PAUSE_NOTES        10u
+/* If a firing has waited out a pause and is then refused for a drain, the drain becomes the reason for the miss. */
+#define RULES_VERSION_ENDED_PAUSES       10u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -5,6 +5,7 @@
 #define TWICE          "cron: '0 3,4 * * *'"
 #define PAUSED         "{'state': 'missed', 'reason': 'frozen'}"
 #define PAUSED_SO_FAR  "{'state': 'open', 'pending_reason': 'frozen'}"
+#define DRAINED        "{'state': 'missed', 'reason': 'drained'}"
 #define TIMETABLE      "'timetable': {'cron': '0 * * * *', 'timezone': 'UTC'}"
 
 static const char every_kind[] = "jobs:\n"
@@ -169,6 +170,73 @@ SCENARIO(a_request_during_a_pause_does_not_hide_a_firing_that_was_lost_before)
 SCENARIO_WITH_FEATURE_VERSION(feature_version_9_counts_a_lost_firing_as_paused, 9)
 {
     request_a_lost_firing_during_a_pause();
+    expect_firing("invoice", "03:00", PAUSED_SO_FAR);
+}
+
+static void pause_briefly_during_a_drain(const char *jobs)
+{
+    agent_start("a", jobs);
+    baton_ok("drain a");
+    advance_to("03:10");
+    pause_job("invoice");
+    advance_to("03:15");
+    resume_job("invoice");
+    advance_to("03:35");
+}
+
+SCENARIO(a_pause_that_has_ended_does_not_hide_a_firing_that_a_drain_costs)
+{
+    pause_briefly_during_a_drain(INVOICE("window: 30m, "));
+    baton_ok("undrain a");
+    expect_firing("invoice", "03:00", DRAINED);
+    expect_json(http("GET /status"), "{'problems': [{'name': 'invoice', 'code': 'drained'}]}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(feature_version_9_blames_a_pause_that_ended_during_a_drain, 9)
+{
+    pause_briefly_during_a_drain(INVOICE("window: 30m, "));
+    expect_firing("invoice", "03:00", PAUSED);
+}
+
+SCENARIO(a_pause_that_has_ended_does_not_hide_the_drain_of_a_child)
+{
+    agent_start("b", "jobs: [{job: dump, " NIGHTLY ", shell: work 20m}]");
+    pause_briefly_during_a_drain(INVOICE("window: 30m, after: dump, "));
+    expect_firing("invoice", "03:00", DRAINED);
+}
+
+SCENARIO(a_pause_that_has_ended_does_not_hide_a_trigger_that_a_drain_costs)
+{
+    agent_start("a", INVOICE(""));
+    advance_to("03:05");
+    baton_ok("drain a");
+    baton_ok("trigger invoice");
+    pause_job("invoice");
+    advance_to("03:15");
+    resume_job("invoice");
+    advance_to("04:10");
+    baton_ok("undrain a");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'invoice', 'code': 'drained'}]}");
+}
+
+SCENARIO(a_drained_host_does_not_replace_the_pause_of_a_parent)
+{
+    agent_start("b", "jobs: [{job: dump, " NIGHTLY ", shell: work 1m}]");
+    pause_job("dump");
+    pause_briefly_during_a_drain(INVOICE("window: 30m, after: dump, "));
+    expect_firing("invoice", "03:00", PAUSED);
+}
+
+SCENARIO(a_drained_host_does_not_replace_a_pause_at_which_the_hosts_gave_up)
+{
+    agent_start("a", INVOICE(""));
+    baton_ok("drain office");
+    pause_job("invoice");
+    advance_to("03:10");
+    resume_job("invoice");
+    expect_int(http_status("POST /locks/invoice {'holder': 'office', 'ttl_ms': 60000, 'occurrence': '%s'}",
+                           occurrence_of("03:00")),
+               409);
     expect_firing("invoice", "03:00", PAUSED_SO_FAR);
 }
 
