@@ -1,4 +1,4 @@
-/* What an abandoned grant, a late refusal and a paused parent do to the reason of a firing that never started. */
+/* What an abandoned grant, a late refusal, a drain and a paused parent do to the reason of a firing that never started. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -202,6 +202,35 @@ static void under_version_4_every_abandoned_grant_is_could_not_start(void **stat
     fixture_close(&f);
 }
 
+/* ---- a drain after a pause ---- */
+
+static void a_drain_replaces_a_pause_only_while_the_hosts_wait_for_the_firing(void **state)
+{
+    (void)state;
+    static const struct {
+        uint64_t last_request_within_ms; /* not 0: `if_blocked: skip` */
+        int64_t asks_at_s;
+        const char *ledger;
+    } cases[] = {{0, WINDOW_S - 1, "0 open drained"}, {0, WINDOW_S, "0 open frozen"}, {MINUTE_MS, 1, "0 open frozen"}};
+    const struct put_drain_command drain = {slice_of("h1"), slice_of("ops"), slice_of("why"), 0};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct fixture f;
+        const struct declaration declaration = {.definition = every(hourly),
+                                                .has_expected_every = true,
+                                                .info.last_request_within_ms = cases[i].last_request_within_ms};
+        firings_open(&f);
+        expect_code(firings_put(&f, "h1", declaration), OUTCOME_DONE);
+        expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+        firings_tick_at(&f, 0);
+        expect_code(fixture_delete_freeze(&f, "job"), OUTCOME_DONE);
+        expect_code(fixture_apply(&f, &(struct command){COMMAND_PUT_DRAIN, .put_drain = drain}), OUTCOME_DONE);
+        firings_at(&f, cases[i].asks_at_s);
+        expect_code(firings_acquire(&f, (struct firing_ask){0}), OUTCOME_DRAINED);
+        expect_ledger(&f, cases[i].ledger);
+        fixture_close(&f);
+    }
+}
+
 /* ---- paused parents ---- */
 
 static void a_paused_parent_does_not_explain_a_firing_from_before_the_parent_existed(void **state)
@@ -358,6 +387,7 @@ int main(void)
         cmocka_unit_test(an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window),
         cmocka_unit_test(a_refusal_after_the_window_is_no_reason),
         cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),
+        cmocka_unit_test(a_drain_replaces_a_pause_only_while_the_hosts_wait_for_the_firing),
         cmocka_unit_test(a_paused_parent_does_not_explain_a_firing_from_before_the_parent_existed),
         cmocka_unit_test(a_cycle_through_the_job_does_not_hide_its_paused_parent),
         cmocka_unit_test(the_message_of_a_paused_firing_follows_its_last_refusal),
