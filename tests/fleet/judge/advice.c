@@ -206,24 +206,31 @@ static int64_t action_find_effect(const struct history *history, const struct jo
 }
 
 /* Returns when the grant's firing was due. `grant->firing` is NULL while the hosts' files disagree, but the run still
- * has the planned time. */
-static int64_t grant_find_due(const struct grant *grant)
+ * has the planned time or the trigger's number. */
+static int64_t grant_find_due(const struct history *history, const struct grant *grant)
 {
     if (grant->firing != NULL) {
         return grant->firing->due_ms;
     }
     const struct run *run = grant->run;
+    for (size_t i = history->journal->entry_count; run->firing.trigger != 0 && i-- > 0;) {
+        const struct action *action = entry_find_action(&history->journal->entries[i], VERB_TRIGGER);
+        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger &&
+            action->began_ms <= run->granted_ms) {
+            return action->began_ms;
+        }
+    }
     return run->firing.planned_ms != 0 ? time_min(run->firing.planned_ms, run->granted_ms) : run->granted_ms;
 }
 
 /* Returns when the runs of all firings that were due by `at_ms` have ended. The repair or the advice may unblock such
  * firings. Excuse: where-to-look. */
-static int64_t job_find_backlog_end(const struct job *job, int64_t at_ms)
+static int64_t job_find_backlog_end(const struct history *history, const struct job *job, int64_t at_ms)
 {
     int64_t end_ms = at_ms;
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
-        if (grant_find_due(grant) <= at_ms) {
+        if (grant_find_due(history, grant) <= at_ms) {
             end_ms = time_max(end_ms, grant->run->unlocked_ms);
         }
     }
@@ -395,16 +402,16 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     int64_t effect_ms = action_find_effect(history, entry, finding->next, &has_run);
     if (job != NONE) {
         const int64_t last_due_ms = job_find_last_due(&history->jobs[job], entry->at_ms);
-        effect_ms = time_max(effect_ms, job_find_backlog_end(&history->jobs[job], last_due_ms));
+        effect_ms = time_max(effect_ms, job_find_backlog_end(history, &history->jobs[job], last_due_ms));
     }
     /* While a run of the job or of an ancestor is waiting or under way, the advice only shows it. That run may have ended
      * by the time the operator follows the advice. Excuse: run-pending. */
     int64_t awaited_ms = 0;
     bool was_pending = false;
     if (action->verb == VERB_READ && action->job != NONE) {
-        awaited_ms = job_find_backlog_end(&history->jobs[action->job], entry->at_ms);
-        was_pending =
-            awaited_ms > entry->at_ms || job_find_backlog_end(&history->jobs[action->job], probed_ms) > probed_ms;
+        awaited_ms = job_find_backlog_end(history, &history->jobs[action->job], entry->at_ms);
+        was_pending = awaited_ms > entry->at_ms ||
+                      job_find_backlog_end(history, &history->jobs[action->job], probed_ms) > probed_ms;
     }
     size_t last = probes_search(history, time_add(time_max(effect_ms, awaited_ms), GRACE_MS));
     if (last == history->probe_count) {
@@ -427,7 +434,7 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     int64_t last_ms = history->probes[last].at_ms;
     bool is_new = strcmp(finding->next, left->next) != 0;
     bool is_pending_again =
-        was_pending && has_changed && job_find_backlog_end(&history->jobs[action->job], last_ms) > last_ms;
+        was_pending && has_changed && job_find_backlog_end(history, &history->jobs[action->job], last_ms) > last_ms;
     /* If the operator repaired a fault after reading the status, the old advice is obsolete and is not judged.
      * Excuse: not-repaired. */
     bool has_moved_on =

@@ -1009,6 +1009,21 @@ static void advice_awaits_unsettled_firing(struct builder *builder, bool is_brok
     add_run(builder, JOB, A, 110, 120, COMMAND_SUCCEEDED)->firing.planned_ms = minute(is_broken ? 110 : 95);
 }
 
+/* The job is triggered while the hosts' files disagree. The judge waits for the run only if the trigger was already
+ * open when the advice was followed. */
+static void advice_awaits_unsettled_trigger(struct builder *builder, bool is_broken)
+{
+    static struct job_file edited;
+    edited = builder->file;
+    edited.jobs[JOB].attempts++;
+    add_entry(builder, 80, (struct journal_entry){.kind = ENTRY_AGENT_RELOADED, .machine = B, .file = &edited});
+    advise(builder, 90, 120, "baton history job");
+    add_probes(builder, 120, END, "ok", "");
+    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
+    add_action(builder, is_broken ? 109 : 85, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_run(builder, JOB, A, 110, 120, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+}
+
 static void advice_revokes(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
@@ -1507,6 +1522,7 @@ static const struct test_case cases[] = {
     CASE(advice_returns_after_pending_run, "5.advice-does-not-clear", "unchanged"),
     CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
     CASE(advice_awaits_unsettled_firing, "5.advice-does-not-clear", "unchanged"),
+    CASE(advice_awaits_unsettled_trigger, "5.advice-does-not-clear", "unchanged"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
