@@ -433,6 +433,41 @@ static void blocked_firing_is_skipped(struct builder *builder, bool is_broken)
     add_action(builder, 50, VERB_PAUSE, JOB, NONE)->until_ms = minute(70);
 }
 
+/* With `if_blocked: skip`, a trigger waits for an hour although its window is longer. Only host b is not drained for
+ * good. The planned firing is skipped. */
+static void add_blocked_trigger(struct builder *builder, enum verb verb, bool ends_in_time)
+{
+    builder->job->window_ms = 3 * HOUR_MS;
+    builder->job->skips_if_blocked = true;
+    add_action(builder, 5, VERB_DRAIN, NONE, A);
+    add_action(builder, 5, VERB_DRAIN, NONE, C);
+    add_action(builder, 50, verb, verb == VERB_PAUSE ? JOB : NONE, verb == VERB_PAUSE ? NONE : B)->until_ms =
+        minute(ends_in_time ? 355 : 365);
+    add_action(builder, 300, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+}
+
+static void drain_outlasts_trigger(struct builder *builder, bool is_broken)
+{
+    add_blocked_trigger(builder, VERB_DRAIN, is_broken);
+}
+
+static void pause_outlasts_trigger(struct builder *builder, bool is_broken)
+{
+    add_blocked_trigger(builder, VERB_PAUSE, is_broken);
+}
+
+static void drain_outlasts_triggered_turn(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_blocked_trigger(builder, VERB_DRAIN, is_broken);
+}
+
+static void pause_outlasts_triggered_turn(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_blocked_trigger(builder, VERB_PAUSE, is_broken);
+}
+
 static void min_hold_fills_window(struct builder *builder, bool is_broken)
 {
     add_action(builder, 5, VERB_SET_POLICY, JOB, NONE)->min_hold_ms = 2 * HOUR_MS;
@@ -710,6 +745,12 @@ static void retry_of_trigger_makes_up_for_loss(struct builder *builder, bool is_
     add_run(builder, JOB, A, 50, 51, COMMAND_FAILED)->firing = (struct firing_id){.trigger = 1};
     add_run(builder, JOB, A, is_broken ? 59 : 61, 119, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
     add_probes(builder, 119, END, "ok", "");
+}
+
+static void undrained_host_omits_trigger(struct builder *builder, bool is_broken)
+{
+    drain_outlasts_triggered_turn(builder, is_broken);
+    add_probes(builder, 0, END, "ok", "");
 }
 
 static void all_hosts_decline(struct builder *builder, bool is_broken)
@@ -1457,6 +1498,10 @@ static const struct test_case cases[] = {
     CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
     CASE(blocked_firing_is_skipped, "4.firing-not-started", "waited-for-pause"),
+    CASE(drain_outlasts_trigger, "4.firing-not-started", "triggered"),
+    CASE(pause_outlasts_trigger, "4.firing-not-started", "triggered"),
+    CASE(drain_outlasts_triggered_turn, "4.firing-not-started", "triggered"),
+    CASE(pause_outlasts_triggered_turn, "4.firing-not-started", "triggered"),
     CASE(min_hold_fills_window, "4.firing-not-started", "waited-for-min-hold"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
     CASE(agents_start_after_blackout, "4.firing-not-started", "waited-for-service"),
@@ -1488,6 +1533,7 @@ static const struct test_case cases[] = {
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
     CASE(two_triggers_share_a_run, "5.problem-not-shown", "triggered"),
     CASE(retry_of_trigger_makes_up_for_loss, "5.problem-not-shown", "lost"),
+    CASE(undrained_host_omits_trigger, "5.problem-not-shown", "given-up"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
     CASE(wait_delays_loss, "5.problem-not-shown", "wait"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
