@@ -291,6 +291,7 @@ static void the_message_of_a_paused_firing_follows_its_last_refusal(void **state
         firings_open_under(&f, version, hourly);
         firings_tick_at(&f, 0);
         (void)table_open_draft(f.table, slice_of("job"));
+        assert_false(has_paused_parent(&f, 0));
         assert_true(refuse_for_pause(&f, 0, PARENT_PAUSE));
         assert_false(refuse_for_pause(&f, 0, PARENT_PAUSE));
         assert_int_equal(refuse_for_pause(&f, 0, OWN_PAUSE), follows);
