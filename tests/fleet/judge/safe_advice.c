@@ -89,8 +89,8 @@ static bool command_repeats_waiting_run(const struct history *history, const str
     return false;
 }
 
-/* Whether this attempt has failed, and its firing may still get another. Status can't tell whether a host is waiting
- * for that retry, so it doesn't matter whether the retry ever starts. */
+/* Whether this attempt is its turn's newest and has failed, and its firing may still get another. Status can't tell
+ * whether a host is waiting for that retry, so it doesn't matter whether the retry ever starts. */
 static bool grant_awaits_retry(const struct history *history, const struct grant *grant, int64_t at_ms)
 {
     const struct firing *firing = grant->firing;
@@ -104,12 +104,15 @@ static bool grant_awaits_retry(const struct history *history, const struct grant
     const struct job *job = &history->jobs[firing->job];
     const int turn = firing_find_turn(firing, grant->host);
     int attempts = 0;
+    const struct grant *newest = NULL;
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < at_ms + EDGE_MS; i++) {
         const struct grant *other = job->grants[i];
-        attempts +=
-            other->firing == firing && firing_find_turn(firing, other->host) == turn && run_is_attempt(other->run);
+        if (other->firing == firing && firing_find_turn(firing, other->host) == turn && run_is_attempt(other->run)) {
+            attempts++;
+            newest = other;
+        }
     }
-    return attempts < firing->spec->attempts &&
+    return grant == newest && attempts < firing->spec->attempts &&
            time_min(firing->turns[turn].recorded_ms, firing->turns[turn].cancelled_ms) > at_ms + EDGE_MS &&
            (!firing->spec->is_rolling || spans_cover(job->members[turn].listed.surely, run->granted_ms, at_ms));
 }

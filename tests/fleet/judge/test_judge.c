@@ -1096,6 +1096,16 @@ static void advice_triggers_late_retry(struct builder *builder, bool is_broken)
     advise(builder, 70, 75, "baton trigger job");
 }
 
+/* The first attempt no longer awaits a retry once the second has begun. The second does, after it has failed too. */
+static void advice_triggers_during_retry(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = 0;
+    builder->job->attempts = 3;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_run(builder, JOB, A, 62, is_broken ? 63 : 80, COMMAND_KILLED);
+    advise(builder, 70, 75, "baton trigger job");
+}
+
 static void advice_ends_freeze(struct builder *builder, bool is_broken)
 {
     add_action(builder, 50, VERB_FREEZE, NONE, NONE);
@@ -1573,6 +1583,7 @@ static const struct test_case cases[] = {
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_late_retry, "5.advice-repeats-retry", "next-is-trigger"),
+    CASE(advice_triggers_during_retry, "5.advice-repeats-retry", "next-is-trigger"),
     CASE(advice_ends_freeze, "5.advice-defeats-pause", "next-is-resume"),
     CASE(advice_forces_paused_job, "5.advice-defeats-pause", "next-is-trigger"),
     CASE(advice_undrains_spare_host, "5.advice-defeats-drain", "next-is-undrain"),
