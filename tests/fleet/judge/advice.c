@@ -291,6 +291,34 @@ static struct breach breach_make_for_advice(const struct history *history, const
     return breach;
 }
 
+/* Whether the job is a rolling job whose round needs a host that is away and not drained. */
+static bool job_lacks_host(const struct history *history, const struct job *job, int64_t at_ms)
+{
+    const struct job_spec *spec = job_find_spec(job, at_ms, at_ms);
+    for (int host = 0; spec != NULL && spec->is_rolling && host < history->journal->machine_count; host++) {
+        if (history->machines[host].host == host && spans_contain(job->members[host].listed.surely, at_ms) &&
+            spans_contain(history->hosts[host].away.surely, at_ms) &&
+            !spans_contain(history->hosts[host].drained.surely, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the job `shown` is an ancestor of the job at `index`, and lacks a host. */
+static bool job_awaits_host_of_ancestor(const struct history *history, int index, int shown, int64_t at_ms)
+{
+    const struct job_spec *spec = job_find_spec(&history->jobs[index], at_ms, at_ms);
+    for (int i = 0; spec != NULL && i < spec->parent_count; i++) {
+        const int parent = spec->parents[i];
+        if (parent == shown ? job_lacks_host(history, &history->jobs[parent], at_ms)
+                            : job_awaits_host_of_ancestor(history, parent, shown, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether the problem can only end when a missing host returns. Read-only advice relies on that repair, which a retired
  * host never gets. Excuse: where-to-look, clone-gone. */
 static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
@@ -300,6 +328,10 @@ static bool finding_awaits_host(const struct history *history, const struct find
         return spans_contain(history->hosts[named].away.surely, at_ms);
     }
     int job = history_find_job(history, finding->name);
+    const int shown = history_find_job(history, strrchr(finding->next, ' ') + 1);
+    if (job != NONE && job_awaits_host_of_ancestor(history, job, shown, at_ms)) {
+        return true;
+    }
     const char *member = strrchr(finding->next, '@');
     named = job != NONE && member != NULL ? history_find_host(history, member + 1) : NONE;
     if (named != NONE) { /* true if only a clone that is gone had the job on that host */

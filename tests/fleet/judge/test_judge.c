@@ -1065,6 +1065,32 @@ static void advice_awaits_unsettled_trigger(struct builder *builder, bool is_bro
     add_run(builder, JOB, A, 110, 120, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
 }
 
+/* Host c never returns. The advice may keep showing the parent only if that parent needs c. */
+static void show_parent_without_host(struct builder *builder)
+{
+    make_child(builder);
+    add_event(builder, 50, ENTRY_AGENT_KILLED, C, true);
+    advise(builder, 90, END, "baton history other");
+    struct action *look = add_advice(builder, 100, VERB_READ);
+    look->job = OTHER;
+    look->line = builder_copy_text(builder, "baton history other");
+}
+
+static void advice_shows_parent_that_lacks_host(struct builder *builder, bool is_broken)
+{
+    show_parent_without_host(builder);
+    if (!is_broken) {
+        make_rolling(builder->other);
+    }
+}
+
+static void advice_shows_parent_of_drained_host(struct builder *builder, bool is_broken)
+{
+    show_parent_without_host(builder);
+    make_rolling(builder->other);
+    add_action(builder, 70, VERB_DRAIN, NONE, is_broken ? C : B);
+}
+
 static void advice_revokes(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
@@ -1579,6 +1605,8 @@ static const struct test_case cases[] = {
     CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
     CASE(advice_awaits_unsettled_firing, "5.advice-does-not-clear", "unchanged"),
     CASE(advice_awaits_unsettled_trigger, "5.advice-does-not-clear", "unchanged"),
+    CASE(advice_shows_parent_that_lacks_host, "5.advice-does-not-clear", "child"),
+    CASE(advice_shows_parent_of_drained_host, "5.advice-does-not-clear", "child"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
