@@ -151,10 +151,18 @@ static bool may_be_retry_delay(const struct replica *replica, const struct waite
     return lock_table_plan(replica->table, waiter->command.schedule_id, &plan) && plan.definition.retry_delay_ms > 0;
 }
 
+/* True if pauses occupy the remaining slots of the waiter's job or group. The wait for the hosts of a new job
+ * (core/ledger/rollout.h) has the same code, but leaves the slots free, and doesn't apply to every waiter. */
+static bool is_shared_pause(const struct probe *said)
+{
+    bool has_job_slot = said->free_job_slots > 0 && said->free_job_slots != UINT64_MAX;
+    return said->code == OUTCOME_TURN_PAUSE && !said->is_own_turn_pause && !has_job_slot;
+}
+
 static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, const struct probe *said)
 {
     struct wait_queue *queue = waiter->queue;
-    bool is_shared = said->code == OUTCOME_TURN_PAUSE && !said->is_own_turn_pause;
+    bool is_shared = is_shared_pause(said);
     queue->has_met_turn_pause |= is_shared;
     if (queue->group != NULL) {
         queue->group->has_blocked |= is_shared;

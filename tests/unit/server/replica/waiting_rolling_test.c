@@ -25,11 +25,11 @@ struct round {
     struct ask hosts[MANY];
 };
 
-static int setup(void **state)
+static int setup_under(void **state, uint32_t rules)
 {
     struct round *r = calloc(1, sizeof *r);
     assert_non_null(r);
-    r->leader = firings_begin_under(&r->cluster, 3, RULES_VERSION_ROUNDS, 960);
+    r->leader = firings_begin_under(&r->cluster, 3, rules, 960);
     r->declaration = declaration_every(3600000);
     r->acquire = (struct acquire_command){.occurrence = slice_of(NOON),
                                           .has_ttl = true,
@@ -39,6 +39,16 @@ static int setup(void **state)
                                           .constraints = {.job = slice_of("job"), .parallel = 1, .halts = true}};
     *state = r;
     return 0;
+}
+
+static int setup(void **state)
+{
+    return setup_under(state, RULES_VERSION_ROUNDS);
+}
+
+static int setup_rollout(void **state)
+{
+    return setup_under(state, RULES_VERSION_ROLLOUT);
 }
 
 static int teardown(void **state)
@@ -323,6 +333,37 @@ static void a_release_probes_few_waiters_of_a_later_stage(void **state)
     }
     finish(r, 9, RUN_SUCCEEDED);
     expect_all(r, 10, MANY - 1, OUTCOME_DONE);
+}
+
+static void report_agent(struct round *r, const char *host, const char *jobs)
+{
+    const struct agent_report report = {
+        .version = slice_of("1"), .forget_after_ms = 600000, .jobs = slice_of(jobs), .cannot_start = slice_of("")};
+    apply(r, (struct command){COMMAND_HEARTBEAT,
+                              .heartbeat = {.host = slice_of(host), .agent = slice_of("a"), .report = report}});
+}
+
+/* h0 waits for up to 10 s, because h9 is up and lacks the new job. That wait doesn't apply to plain "job". */
+static void the_rollout_of_a_new_job_holds_back_only_its_turns(void **state)
+{
+    struct round *r = *state;
+    uint64_t began_ms = cluster_now_ms(&r->cluster);
+    report_agent(r, "h0", "job@h0\n");
+    report_agent(r, "h9", "other\n");
+    r->acquire.constraints.staging = STAGING_FIXED;
+    r->acquire.is_provisional = true;
+    enqueue(r, 0, 0);
+    without_ticks(r);
+    r->acquire = (struct acquire_command){.has_ttl = true, .ttl_ms = 600000};
+    start(r, 1);
+    enqueue(r, 2, 2);
+    uint64_t freed_ms = cluster_now_ms(&r->cluster);
+    finish(r, 1, RUN_SUCCEEDED);
+    expect_granted(&r->cluster, &r->hosts[2]);
+    assert_uint_in_range(cluster_now_ms(&r->cluster) - freed_ms, 0, LATE_MS);
+    finish(r, 2, RUN_SUCCEEDED);
+    expect_granted(&r->cluster, &r->hosts[0]);
+    assert_uint_in_range(cluster_now_ms(&r->cluster) - began_ms, 10000 - LATE_MS, 10000 + LATE_MS);
 }
 
 /* ---- what makes room ---- */
@@ -633,6 +674,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_host_that_does_not_ask_holds_the_others_briefly, setup, teardown),
         cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_of_a_later_stage, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),
+        cmocka_unit_test_setup_teardown(the_rollout_of_a_new_job_holds_back_only_its_turns, setup_rollout, teardown),
         cmocka_unit_test_setup_teardown(pauses_that_end_together_free_all_their_slots, setup, teardown),
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),
         cmocka_unit_test_setup_teardown(the_most_careful_member_raises_parallel_and_leaves, setup, teardown),
