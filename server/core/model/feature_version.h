@@ -166,6 +166,8 @@
 #define RULES_VERSION_PAUSE_NOTES        10u
 /* If a firing has waited out a pause and is then refused for a drain, the drain becomes the reason for the miss. */
 #define RULES_VERSION_ENDED_PAUSES       10u
+/* The version of release 1.1.0. Each behaviour that the release adds has a name of its own below, with this value. */
+#define RULES_VERSION_RELEASE_1_1        11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);
