@@ -2903,7 +2903,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old (see `/docs`) for this operation.
+            There is no such job.
 
             Codes: `not_found`.
           headers:
@@ -3056,7 +3056,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old (see `/docs`) for this operation.
+            There is no such job.
 
             Codes: `not_found`.
           headers:
@@ -3209,7 +3209,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, it has no problem or no acknowledgement, or the cluster is too old (see `/docs`) for this operation.
+            There is no such job, or it has no problem or no acknowledgement.
 
             Codes: `not_found`.
           headers:
@@ -3369,7 +3369,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, it has no problem or no acknowledgement, or the cluster is too old (see `/docs`) for this operation.
+            There is no such job, or it has no problem or no acknowledgement.
 
             Codes: `not_found`.
           headers:
@@ -5268,20 +5268,6 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-        '404':
-          description: |-
-            The cluster is too old (see `/docs`) for this operation.
-
-            Codes: `not_found`.
-          headers:
-            Baton-Node:
-              $ref: '#/components/headers/Baton-Node'
-            Baton-Leader:
-              $ref: '#/components/headers/Baton-Leader'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
         '409':
           description: |-
             The cluster does not have this revision of the agent. Send the full form.
@@ -5477,20 +5463,6 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-        '404':
-          description: |-
-            The cluster is too old (see `/docs`) for this operation.
-
-            Codes: `not_found`.
-          headers:
-            Baton-Node:
-              $ref: '#/components/headers/Baton-Node'
-            Baton-Leader:
-              $ref: '#/components/headers/Baton-Leader'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
         '413':
           description: |-
             The body is larger than 64 KiB (batches, heartbeats and notifiers: 512 KiB). The connection is closed.
@@ -5620,7 +5592,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such host or drain, or the cluster is too old (see `/docs`) for this operation.
+            There is no such host or drain.
 
             Codes: `not_found`.
           headers:
@@ -5752,7 +5724,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such host or drain, or the cluster is too old (see `/docs`) for this operation.
+            There is no such host or drain.
 
             Codes: `not_found`.
           headers:
@@ -5917,20 +5889,6 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-        '404':
-          description: |-
-            The cluster is too old (see `/docs`) for this operation.
-
-            Codes: `not_found`.
-          headers:
-            Baton-Node:
-              $ref: '#/components/headers/Baton-Node'
-            Baton-Leader:
-              $ref: '#/components/headers/Baton-Leader'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
         '413':
           description: |-
             The body is larger than 64 KiB (batches, heartbeats and notifiers: 512 KiB). The connection is closed.
@@ -6079,7 +6037,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such host or drain, or the cluster is too old (see `/docs`) for this operation.
+            There is no such host or drain.
 
             Codes: `not_found`.
           headers:
@@ -6229,20 +6187,6 @@ paths:
             The API token's role, prefixes or bound holder don't allow this request. Also returned for a cross-site request, and for a browser that reached this node by a host name that isn't allowed.
 
             Codes: `forbidden`.
-          headers:
-            Baton-Node:
-              $ref: '#/components/headers/Baton-Node'
-            Baton-Leader:
-              $ref: '#/components/headers/Baton-Leader'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-        '404':
-          description: |-
-            The cluster is too old (see `/docs`) for this operation.
-
-            Codes: `not_found`.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'
@@ -6422,7 +6366,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such notifier, or the cluster is too old (see `/docs`) for this operation.
+            There is no such notifier.
 
             Codes: `not_found`.
           headers:
@@ -6617,7 +6561,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old (see `/docs`) for this operation.
+            There is no such job.
 
             Codes: `not_found`.
           headers:
@@ -6758,7 +6702,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '404':
           description: |-
-            There is no such job, or the cluster is too old (see `/docs`) for this operation.
+            There is no such job.
 
             Codes: `not_found`.
           headers:
@@ -6925,20 +6869,6 @@ paths:
             The API token's role, prefixes or bound holder don't allow this request. Also returned for a cross-site request, and for a browser that reached this node by a host name that isn't allowed.
 
             Codes: `forbidden`.
-          headers:
-            Baton-Node:
-              $ref: '#/components/headers/Baton-Node'
-            Baton-Leader:
-              $ref: '#/components/headers/Baton-Leader'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
-        '404':
-          description: |-
-            The cluster is too old (see `/docs`) for this operation.
-
-            Codes: `not_found`.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'
@@ -9775,8 +9705,8 @@ components:
           type: integer
           format: int64
         feature_version:
-          description: 'In `not_ready`: Only if the request needs this feature version (see `/docs`), 5 or later, and a node does not
-            support it yet. The cluster refuses the request until that node is upgraded.'
+          description: 'In `not_ready`: Only during an upgrade, if the request needs this version of the cluster''s replicated behaviour,
+            and a node does not support it yet. The cluster refuses the request until that node is upgraded.'
           type: integer
           format: int64
         idempotency_key:
@@ -9856,8 +9786,8 @@ components:
           type: string
           nullable: true
         calendar:
-          description: Send true if `cron` has a weekday offset or a period with a start. A node that is too old (see `/docs`) for these
-            then rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+          description: States that `cron` has a weekday offset or a period with a start. A node that can't read such an expression then
+            rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
           type: boolean
           nullable: true
         replace:
@@ -11568,7 +11498,7 @@ components:
           items:
             type: string
         details:
-          description: Each of `reasons` and then each of `notes`, as fields. Only an older node (see `/docs`) leaves it out.
+          description: Each of `reasons` and then each of `notes`, as fields.
           type: array
           items:
             $ref: '#/components/schemas/HealthDetail'
@@ -11662,8 +11592,7 @@ components:
           items:
             type: string
         details:
-          description: 'In a health report: Each of `reasons` and then each of `notes`, as fields. Only an older node (see `/docs`)
-            leaves it out.'
+          description: 'In a health report: Each of `reasons` and then each of `notes`, as fields.'
           type: array
           items:
             $ref: '#/components/schemas/HealthDetail'
@@ -13219,8 +13148,8 @@ components:
           items:
             type: string
         missing:
-          description: The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, have yet
-            to report the end of an election, or are too old (see `/docs`) to report their health. Read `/health` of each.
+          description: The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, or have
+            yet to report the end of an election. Read `/health` of each.
           type: array
           items:
             type: string
@@ -13469,8 +13398,8 @@ components:
             or a header. Truncated to 64 bytes.'
           type: string
         feature_version:
-          description: 'In `not_ready`: Only if the request needs this feature version (see `/docs`), 5 or later, and a node does not
-            support it yet. The cluster refuses the request until that node is upgraded.'
+          description: 'In `not_ready`: Only during an upgrade, if the request needs this version of the cluster''s replicated behaviour,
+            and a node does not support it yet. The cluster refuses the request until that node is upgraded.'
           type: integer
           format: int64
         timetable:
@@ -15468,8 +15397,8 @@ components:
           type: string
           nullable: true
         calendar:
-          description: Send true if `cron` has a weekday offset or a period with a start. A node that is too old (see `/docs`) for these
-            then rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+          description: States that `cron` has a weekday offset or a period with a start. A node that can't read such an expression then
+            rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
           type: boolean
           nullable: true
         replace:

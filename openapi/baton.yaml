@@ -200,112 +200,6 @@ info:
     When an API token is removed or reaches its `expires=` time, its event streams and backups are closed. Its waiting acquires
     get 401, or 403 if its rights were only narrowed. A lock that is granted at that moment is released, unless the request had an
     idempotency key.
-
-    ## Older releases
-
-    The rest of this document describes a cluster whose nodes all run this release. The tables below are for a client that must
-    also work with older ones. A node that predates a field or query parameter rejects it as `unknown_field`.
-
-    Most additions take effect only once all nodes are upgraded, and the cluster's **feature version** (the metric
-    `baton_rules_version`) has risen. Each row says what a client sees until then. Rows marked "node" depend only on the release
-    of the node that responds.
-
-    ### Feature version 10 (release 1.0.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | A freeze that replaces the freeze of a restore keeps the actor `batond` | It has the request's actor, and no longer blocks forced triggers. |
-    | A firing that an earlier run has blocked keeps the reason `previous_running` if no reboot delayed that run | Any reboot at about that time can change the reason to `rebooting`. |
-    | A firing that was lost before a freeze began keeps its reason | A request during the freeze changes the reason to `frozen`. |
-    | A firing with the reason `frozen` has a `message` only if it was last refused for a freeze of a job in `after` | The first such refusal decides, whether it was for that freeze or for the job's own. |
-    | A firing that has waited out a freeze, and is then refused for a drain, gets the reason `drained` | It keeps the reason `frozen`. |
-
-    ### Feature version 9 (release 0.9.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | A firing that comes due during a freeze gets the reason `frozen` without a request | The reason is `nobody_asked` or `service_down`. |
-    | A trigger waits for the earlier trigger of a parent that has had no planned firing | It waits for that parent's newest trigger. |
-
-    ### Feature version 8 (release 0.8.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | Acquire: `"release": false` | 503 `not_ready` |
-    | Acquire: `skip_overlap` | `unknown_field` |
-    | Heartbeat: `rejected_prefix` | `unknown_field`, and the response lacks `takes_rejected_prefix`. |
-    | A freeze expires by the wall clock | Time without a leader postpones the end of every freeze. |
-    | Lifting the freeze of a restore leaves a planned pause of `*` in force | The pause does not take its place. |
-    | Forms, and an acquire without `holder` (node) | 400 |
-    | `GET /status`: `timetabled` (node) | `unknown_field` |
-    | `GET /freezes`: `planned` (node) | `unknown_field` |
-    | Responses: `fleetlock` of a timetable (node) | Absent |
-    | Release: `exit_code` decides the outcome if `outcome` is omitted (node) | `exit_code` does not affect the outcome. |
-
-    ### Feature version 7 (release 0.7.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | Acquire: `start_within_ms` | Ignored |
-    | Acquire: `"decline": "stage_failed"` | `invalid_field` from an older node. The status does not show that a host cannot determine its stage. |
-    | Renewal: `sequence`, with `reboot_ttl_ms` and `inhibitor` | `unknown_field` |
-    | Timetable: weekday offsets, and periods with a start | 503 `not_ready`. An older node grants an acquire without its timetable, unless `calendar` is set. |
-    | Freeze: `starts_at` | `unknown_field` |
-    | Heartbeat: `rejected_kind`, `boot_id`, `warnings` | `unknown_field` |
-    | Heartbeat: `clock_error_ms` | Ignored |
-    | A purge includes the hosts of a rolling job | Their schedules stay. |
-    | A new job with stages waits 10 s for its hosts | The job does not wait. |
-    | In a rolling job, a firing is missed if a freeze or drain outlasts `last_request_within_ms` | The firing stays open. |
-    | Responses: `rebooted` of a firing, `takes_host_facts`, `lists_removals` | Absent |
-    | Status: `member_health`, `quiet_since`, and `host`, `alert_after_ms`, `actions` and `alternative_action` of an entry (node) | Absent. The node lists only its own health, and newer nodes list it in `member_health.missing`. |
-    | `GET /report` (node) | 404 |
-    | Responses: `awaits_reboot`, `waits_for`, `start_left_ms`, `cluster_time_ms`, `paused` and `late` of a round, `host` and `rebooting` of a node | Absent |
-    | `details` of the health, `feature_version` of `not_ready` (node) | Absent |
-
-    ### Feature version 6 (release 0.6.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | Constraints: percentages, `max_failures`, `stage`, `reboots` | 503 `not_ready` |
-    | `phase` of a renewal, `remaining` of a trigger, `holder` when ending a halt | 503 |
-    | Release: the reasons `unverified` and `returned` | Ignored |
-    | Timetable: `expected_every_ms`, `first_request_within_ms`, `last_request_within_ms` | Ignored |
-    | Heartbeat: `definitions`, `rejected`, `instance`, `displaced` | `unknown_field`, and the response lacks `takes_details`. |
-    | Acknowledgements | 404 |
-    | Admin actions | Not recorded |
-    | `after` waits until no run of the parent's firing holds a lock | A success is enough. |
-    | A notifier's TTL of 9 s, and the rules for a notifier with a policy | They don't apply. |
-    | `created_at` of `frozen` (node) | Absent from a node of 0.5.0 |
-
-    ### Feature version 5 (release 0.5.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | Status, rounds, heartbeats, hosts, drains, notifiers, stopping a job and ending a halt | 404 |
-    | `constraints` other than `{}`, `decline`, `reruns` | 503 `not_ready` |
-    | Acquire: `overlap` | `unknown_field` |
-    | Release: the reasons `declined`, `skipped` and `hosts_busy` | Ignored |
-    | Trigger: `force`, `rerun_of` | 503 |
-    | Timetable: `@manual`, `@at` | 503 `not_ready` |
-    | Timetable: `estimated_duration_ms`, `description`, `source` | Ignored |
-    | Timetable: `DST=cron` | The timetable does not keep the marker. |
-    | A time zone's letter case is ignored, and a firing is recognized after the zone's rules have moved it | Neither applies. |
-    | An enforced timetable refuses an instant that is over an hour ahead | The instant is accepted. |
-    | `conflicts` of a timetable omits inactive declarers | They are listed. |
-    | `planned_at` of a grant | Absent |
-
-    ### Feature version 4 (release 0.4.0)
-
-    | Addition | In an older cluster |
-    |---|---|
-    | Timetable writes, and the occurrence `@firing` | 503 |
-    | Acquire: `timetable`, `provisional`, `standby` | Ignored, and the response lacks the corresponding fields. |
-    | Release: the outcome `ended` | Treated as `succeeded` |
-    | Release: `exit_code`, `message`, `reason` | Ignored |
-    | A renewal never moves the deadline earlier | A shorter TTL shortens the lock. |
-    | `POST /acquisitions` (node) | 404 |
-
-    The changelog has the remaining additions, and the releases before 0.4.0.
 servers:
   - url: http://{host}:{port}
     description: Any node of the cluster.
@@ -2266,7 +2160,6 @@ paths:
         "400": {$ref: "#/components/responses/BadBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NoFleet"}
         "409": {$ref: "#/components/responses/UnknownRevision"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
@@ -2353,7 +2246,6 @@ paths:
         "400": {$ref: "#/components/responses/BadQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NoFleet"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -2463,7 +2355,6 @@ paths:
         "400": {$ref: "#/components/responses/BadRequestWithBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NoFleet"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -2543,7 +2434,6 @@ paths:
         "400": {$ref: "#/components/responses/BadRequestWithBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NoFleet"}
         "409": {$ref: "#/components/responses/NotifierConflict"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
@@ -2819,7 +2709,6 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NoFleet"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -4002,7 +3891,7 @@ components:
           examples:
             no_freeze: {$ref: "#/components/examples/no_freeze"}
     NoStatus:
-      description: There is no such job, or the cluster is [too old](#older-releases) for this operation.
+      description: There is no such job.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -4019,9 +3908,7 @@ components:
                 code: not_found
                 detail: There is no job with this id. GET /status lists the jobs.
     NoAck:
-      description: >-
-        There is no such job, it has no problem or no acknowledgement, or the cluster is [too old](#older-releases) for this
-        operation.
+      description: There is no such job, or it has no problem or no acknowledgement.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -4037,18 +3924,8 @@ components:
                 status: 404
                 code: not_found
                 detail: The job has no problem to acknowledge.
-    NoFleet:
-      description: The cluster is [too old](#older-releases) for this operation.
-      headers:
-        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
-        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
-      content:
-        application/problem+json:
-          schema: {$ref: "#/components/schemas/NotFound"}
-          examples:
-            no_fleet: {$ref: "#/components/examples/no_fleet"}
     NoHost:
-      description: There is no such host or drain, or the cluster is [too old](#older-releases) for this operation.
+      description: There is no such host or drain.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -4058,7 +3935,7 @@ components:
           examples:
             no_host: {$ref: "#/components/examples/no_host"}
     NoNotifier:
-      description: There is no such notifier, or the cluster is [too old](#older-releases) for this operation.
+      description: There is no such notifier.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -4331,16 +4208,6 @@ components:
         code: invalid_field
         detail: The field ttl_ms must be an integer from 1 to 9007199254740991.
         field: ttl_ms
-    no_fleet:
-      summary: An upgrade is not finished
-      value:
-        type: urn:baton:problem:not_found
-        title: Not found
-        status: 404
-        code: not_found
-        detail: >-
-          This endpoint requires cluster feature version 5: n3 only supports feature version 4; upgrade its batond to one that
-          supports version 5.
     no_host:
       summary: An unknown host
       value:
@@ -5130,9 +4997,8 @@ components:
           maxLength: 256
         calendar: &timetable_request_calendar
           description: >-
-            Send true if `cron` has a weekday offset or a period with a start. A node that is [too old](#older-releases) for these
-            then rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other
-            effect.
+            States that `cron` has a weekday offset or a period with a start. A node that can't read such an expression then
+            rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
           type: [boolean, "null"]
           examples: [true]
         replace: &timetable_request_replace
@@ -7784,8 +7650,8 @@ components:
               items: {type: string, maxLength: 256}
             missing:
               description: >-
-                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, have yet to
-                report the end of an election, or are [too old](#older-releases) to report their health. Read `/health` of each.
+                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, or have yet
+                to report the end of an election. Read `/health` of each.
               type: array
               maxItems: 31
               items: {type: string, maxLength: 256}
@@ -8831,7 +8697,7 @@ components:
           maxItems: 128
           items: {type: string, maxLength: 4096}
         details:
-          description: Each of `reasons` and then each of `notes`, as fields. Only an [older node](#older-releases) leaves it out.
+          description: Each of `reasons` and then each of `notes`, as fields.
           type: array
           maxItems: 256
           items:
@@ -9502,8 +9368,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         feature_version:
           description: >-
-            Only if the request needs this [feature version](#older-releases), 5 or later, and a node does not support it yet. The
-            cluster refuses the request until that node is upgraded.
+            Only during an upgrade, if the request needs this version of the cluster's replicated behaviour, and a node does not
+            support it yet. The cluster refuses the request until that node is upgraded.
           type: integer
           minimum: 5
     Overloaded:

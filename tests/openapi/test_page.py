@@ -101,8 +101,8 @@ def main():
     assert found.seen.count("script") == len(found.values("src")), "an inline script in the page"
     assert "style" not in found.seen and not found.values("style"), "an inline style in the page"
     assert not found.raw_markdown(), f"Markdown that openapi/page_markdown.py doesn't render: {found.raw_markdown()}"
-    dated = [text for text in descriptions({**contract.document, "info": None}) if RELEASE.search(text)]
-    assert not dated, f'only "Older releases" in info.description says which release added something: {dated}'
+    dated = [text for text in descriptions(contract.document) if RELEASE.search(text)]
+    assert not dated, f"only the changelog says which release added something: {dated}"
 
     hostile = Reader(page(Contract(yaml.safe_dump(spoil(contract.document), sort_keys=False))))
     assert hostile.seen == found.seen, "text became markup"
