@@ -20,7 +20,7 @@ packages() {
     # A Node.js of another origin comes with npm, and Debian's npm cannot be installed beside it.
     node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
     harness) echo python3-jsonschema openssl ca-certificates ;;
-    releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
+    releases) echo git ;; # tests/upgrade/build.sh and tests/compat take the last release from the history
     ordinary) echo strace faketime xz-utils "$(packages harness)" ;;
     e2e) # prometheus: promtool. Java: openapi/examples.
         echo prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client \

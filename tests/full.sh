@@ -29,11 +29,6 @@ steps() {
     step rounds e2e build '1,000 rounds of rolling jobs on five hosts under faults' tests/e2e/run.sh "$batond" test_1000_rounds
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step compat-all compat build "the last release's client, API and conformance tests" tests/compat/run.sh --all
-    step compat-0.8.0 compat build 'the same tests of 0.8.0, with its header, drivers and examples' tests/compat/run.sh --release 0.8.0
-    step compat-0.7.0 compat build 'the same tests of 0.7.0, with its header, drivers and examples' tests/compat/run.sh --release 0.7.0
-    step compat-0.6.0 compat build 'the same tests of 0.6.0, with its header, drivers and examples' tests/compat/run.sh --release 0.6.0
-    step compat-0.5.0 compat build 'the same tests of 0.5.0, with its header, drivers and examples' tests/compat/run.sh --release 0.5.0
-    step compat-older compat build 'the same tests of 0.4.0, with its header, drivers and examples' tests/compat/run.sh --release 0.4.0
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
     step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
     step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS=200 tests/e2e/run.sh "$batond" test_flips

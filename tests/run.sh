@@ -3,7 +3,7 @@
 #
 #   tests/run.sh          install packages, build, and test every module and command; needs root only to install
 #   tests/run.sh quick    the fast tests only: needs no root, and installs nothing
-#   tests/run.sh extra    what .ci/run adds: slow tests, root, old releases, other languages, the browser, sanitizers, analysis, packages, docs
+#   tests/run.sh extra    what .ci/run adds: slow tests, root, upgrades, other languages, the browser, sanitizers, analysis, packages, docs
 #   tests/run.sh slow     what tests/full.sh adds from here: more seeds, older models, fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
@@ -47,7 +47,7 @@ steps() {
 
     step unit-long unit build 'the slow unit tests and scenarios, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$' -LE '^older$'
     step model-older unit build 'the reference model with the feature versions before the last release' run_ctest release -L '^older$'
-    step releases releases build 'builds the released versions that tests run' build_releases
+    step releases releases build 'builds the last release, which the upgrade tests run' build_release
     step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
         tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
     step languages languages build 'libbaton, ThemisDB and the Python, Node and Go packages' tests/conformance/run.sh "$batond"
@@ -101,10 +101,9 @@ steps() {
     step quickstart docs build 'the commands that the quickstart prints (root)' tests/docs/quickstart.sh
 }
 
-# Each test would build the release that it needs, but then the compiler would starve the tests beside it. Only long tests run
-# 0.1.0, 0.2.0 and 0.5.0 to 0.7.0.
-build_releases() {
-    awk '/^[0-9]/ && $1 !~ /^0\.[12567]\./ { print $1 }' tests/upgrade/releases | xargs -n 1 tests/upgrade/build.sh
+# Each test would build the release itself, but then the compiler would starve the tests beside it.
+build_release() {
+    tests/upgrade/build.sh "$(awk 'END { print $1 }' tests/upgrade/releases)"
 }
 
 # Only what CI runs with sanitizers. tests/full.sh builds and runs the rest.

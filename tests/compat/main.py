@@ -1,9 +1,8 @@
-"""Runs the tests of a release with that release's own runners, and judges their reports. run.sh describes the arguments."""
+"""Runs the tests of the last release with that release's own runners, and judges their reports. run.sh describes the arguments."""
 
 import argparse
 import collections
 import fcntl
-import os
 import re
 import subprocess
 import sys
@@ -54,8 +53,7 @@ def judge(output: Iterable[str], chosen: list[str], listed: dict[str, bool]) -> 
 
 
 def run(runner: Path, chosen: list[str], options: list[str], listed: dict[str, bool]) -> list[str]:
-    environment = {**os.environ, "PATH": f"{HERE / 'bin'}:{os.environ['PATH']}"}
-    with subprocess.Popen([runner, tree.BATOND, *options, *chosen], cwd=tree.TREE, env=environment, stdout=subprocess.PIPE, text=True) as process:
+    with subprocess.Popen([runner, tree.BATOND, *options, *chosen], cwd=tree.TREE, stdout=subprocess.PIPE, text=True) as process:
         return list(judge(process.stdout, chosen, listed))
 
 
@@ -63,36 +61,33 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser(prog="run.sh", allow_abbrev=False, add_help=False)
     parser.add_argument("--all", action="store_true")
     parser.add_argument("--jobs")
-    parser.add_argument("--release", choices=[version for version in tree.releases() if (HERE / version).is_dir()])
     options, names = parser.parse_known_args()
     if unknown := [name for name in names if name.startswith("--")]:
         parser.error(f"unknown option {unknown[0]}")
-    if not (tree.REPOSITORY / "build/release/server/node/batond").exists():
+    if not (tree.REPOSITORY / "build/release/bin/batond").exists():
         parser.error("no batond is built: cmake --preset release && cmake --build --preset release")
     return options, names
 
 
 def main() -> int:
     options, names = parse()
-    lists = HERE / options.release if options.release else HERE
-    selection, entries = (tomllib.loads((lists / f"{name}.toml").read_text()) for name in ("selection", "expected_failures"))
-    version = options.release or list(tree.releases())[-1]
+    selection, entries = (tomllib.loads((HERE / f"{name}.toml").read_text()) for name in ("selection", "expected_failures"))
+    version, commit = tree.last_release()
     print(f"the tests of {version}, in {tree.TREE}", flush=True)
-    tree.assemble(tree.releases()[version])
-    tree.patch_setup(lists / "setup.patch")
+    tree.assemble(commit)
     suites = {runner: tests_of(runner) for runner in RUNNERS}
     every = [test for tests in suites.values() for test in tests]
     known = matching(every, selection["all"])
 
     changes = expectations.changes_since((tree.REPOSITORY / "CHANGELOG.md").read_text(), version)
     problems = [f"expected_failures.toml: {problem}" for problem in expectations.problems(entries, known, changes)]
-    patterns = [*selection["all"], *selection["alone"], *selection.get("ci", [])]
+    patterns = [*selection["all"], *selection["alone"], *selection["ci"]]
     problems += [f"selection.toml: no test matches {name}" for name in patterns if not matching(every, [name.removeprefix("-")])]
     for problem in problems:
         print(f"FAILED {problem}")
     counts = collections.Counter(FAILED=len(problems))
 
-    chosen = matching(known, names if names or options.all or options.release else selection["ci"])
+    chosen = matching(known, names if names or options.all else selection["ci"])
     if not chosen:
         sys.exit(f"no test matches {' '.join(names)}")
     for runner, tests in suites.items():

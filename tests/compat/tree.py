@@ -12,19 +12,16 @@ from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 TREE = REPOSITORY / "build/compat"
-BATOND = TREE / "build/release/server/node/batond"
+BATOND = TREE / "build/release/bin/batond"
 
 FROM_TODAY = ("client", "deploy", "openapi", "server")
 FROM_RELEASE = ("tests", "docs", "README.md", "openapi/examples", "client/go/*_test.go")
 LINKED = (
     "build/release/bin",
-    "build/release/server/node/batond",
-    "build/release/client/command/baton",
     "build/release/client/lib",
     "build/release/tests/faults",
     "build/tools",
     "build/release/tests/client/baton_carried",
-    "tests/upgrade/build.sh",
 )
 # A pattern for the source, which moves between releases, and the program.
 # C is compiled with the release's header, which tests the ABI. The C++ headers are code, so they are today's.
@@ -36,10 +33,10 @@ PROGRAMS = {
 }
 
 
-def releases() -> dict[str, str]:
-    """The commit of each version, oldest first."""
-    lines = (REPOSITORY / "tests/upgrade/releases").read_text().splitlines()
-    return dict(line.split() for line in lines if line and not line.startswith("#"))
+def last_release() -> tuple[str, str]:
+    """Its version and its commit."""
+    version, commit = (REPOSITORY / "tests/upgrade/releases").read_text().splitlines()[-1].split()
+    return version, commit
 
 
 def remove(path: Path) -> None:
@@ -86,13 +83,6 @@ def compile_programs(commit: str) -> None:
         libraries = [f"-L{library}", f"-Wl,-rpath,{library}", "-lbaton", "-ljansson"]
         if subprocess.run([*compiler, "-D_GNU_SOURCE", "-pthread", "-o", program, source, *libraries], check=False).returncode != 0:
             sys.exit(f"run.sh: {source.relative_to(TREE)} of the release no longer builds with today's libbaton")
-
-
-def patch_setup(patch: Path) -> None:
-    """For tests whose set-up has a race, or relies on a result that has been corrected."""
-    if patch.exists():
-        shutil.copy(REPOSITORY / "tests/compat/cluster_clock.py", TREE / "tests/e2e")
-        subprocess.run(["git", "apply", "--unidiff-zero", f"--directory={TREE.relative_to(REPOSITORY)}", patch], cwd=REPOSITORY, check=True)
 
 
 def assemble(commit: str) -> None:

@@ -1,12 +1,11 @@
 #!/bin/sh
-# Builds the batond of a released version from its commit, and prints its path. From 0.3.0 on, the same folder gets baton,
-# libbaton.so and its headers.
+# Builds batond and baton of a release from its commit, and prints the path of batond. baton is in the same folder.
 #
-#   tests/upgrade/build.sh VERSION    one that tests/upgrade/releases names
+#   tests/upgrade/build.sh VERSION    one that tests/upgrade/releases names, 1.0.0 or later
 #
 # Once for each commit: what is built stays in build/releases/COMMIT. Wants the repository's whole history.
 set -eu
-cd "$(dirname "$(realpath "$0")")/../.." # tests/compat calls it through a link
+cd "$(dirname "$0")/../.."
 
 commit=$(awk -v version="$1" '$1 == version { print $2 }' tests/upgrade/releases)
 [ -n "$commit" ] || {
@@ -28,15 +27,9 @@ if [ ! -x "$program" ]; then
     tar -xf "$home/source.tar" -C "$home/source"
     # Not optimised: it is built more often than it has to be fast.
     cmake -G Ninja -S "$home/source" -B "$home/build" -DBATON_TESTS=OFF -DCMAKE_C_FLAGS=-O0 >&2
-    cmake --build "$home/build" --target batond >&2
-    case $1 in
-    0.[12].*) ;;
-    *)
-        cmake --build "$home/build" --target baton baton_shared >&2
-        cp -P "$home/build/client/command/baton" "$home"/build/client/lib/libbaton.so* "$home"/source/client/baton.h* "$home"
-        ;;
-    esac
-    cp "$home/build/server/node/batond" "$program.new"
+    cmake --build "$home/build" --target batond baton >&2
+    cp "$home/build/bin/baton" "$home"
+    cp "$home/build/bin/batond" "$program.new"
     rm -rf "$home/source" "$home/source.tar" "$home/build"
     mv "$program.new" "$program"
 fi
