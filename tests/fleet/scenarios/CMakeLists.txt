@@ -5,7 +5,6 @@ add_executable(test_fleet_scenarios ${sources} harness/agents.c harness/commands
                harness/proxy.c harness/requests.c harness/webhook.c harness/world.c)
 target_include_directories(test_fleet_scenarios PRIVATE .)
 target_link_libraries(test_fleet_scenarios PRIVATE fleet_system PkgConfig::CMOCKA)
-target_link_options(test_fleet_scenarios PRIVATE -Wl,--wrap=rules_version_newest)
 target_compile_options(test_fleet_scenarios PRIVATE -O0 -U_FORTIFY_SOURCE) # the time goes into the product's code
 if(CMAKE_C_FLAGS MATCHES "--coverage")
     target_compile_definitions(test_fleet_scenarios PRIVATE HAS_COVERAGE)

@@ -200,27 +200,3 @@ SCENARIO(the_placeholder_job_of_an_older_agent_goes_away_without_a_state_file)
 {
     expect_that_a_leftover_placeholder_goes_away(false);
 }
-
-SCENARIO_WITH_FEATURE_VERSION(a_cluster_that_takes_no_rejection_gets_a_placeholder_job, 5)
-{
-    include("a", BROKEN);
-    agent_with_includes("a", "jobs:\n" JOB("backup"));
-    advance_by(5 * SECOND_MS);
-    expect_int(baton("status")->exit_code, 1);
-    expect_contains(output_of(baton("status")), "jobs.d/a.yaml:2: ");
-    include("a", "jobs: []");
-    await_reload();
-    expect_text(timetables(), "backup");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(a_cluster_that_takes_no_prefix_gets_a_placeholder_job_only_if_there_is_no_other, 7)
-{
-    include("a", BROKEN);
-    agent_with_includes("a", "prefix: shop.\n");
-    advance_by(5 * SECOND_MS);
-    expect_contains(rejection_under("shop."), "jobs.d/a.yaml:2: ");
-    include("b", "jobs:\n" JOB("backup"));
-    await_reload();
-    expect_contains(rejection_under("shop."), "jobs.d/a.yaml:2: ");
-    expect_text(timetables(), "shop.backup");
-}

@@ -58,14 +58,6 @@ SCENARIO(a_purge_removes_a_halted_job_with_its_former_hosts)
     expect_contains(baton_ok("runs patch@eu"), "succeeded");
 }
 
-SCENARIO_WITH_FEATURE_VERSION(hosts_are_purged_one_by_one_if_the_service_does_not_find_the_job, 6)
-{
-    run_and_remove_patch(0);
-    expect_int(http_status("DELETE /schedules/patch?purge=true"), 404);
-    baton_ok("schedule rm patch --purge");
-    expect_text(baton_ok("runs patch"), "");
-}
-
 SCENARIO(a_running_job_is_not_purged_and_a_declared_one_returns)
 {
     const char *yaml = "jobs: [{job: patch, cron: '0,20 3 * * *', hosts: each, window: 10m, shell: work 1m}]";

@@ -146,7 +146,7 @@ SCENARIO(a_pause_excuses_no_firing_that_was_due_before_it)
 
 /* Only the drained host requests the firing on time. The other host starts during a later pause, and tries to catch up
  * because the firing may have been waiting for the group. */
-static void request_a_lost_firing_during_a_pause(void)
+SCENARIO(a_request_during_a_pause_does_not_hide_a_firing_that_was_lost_before)
 {
     struct agent *late = agent_start("a", INVOICE("group: db, "));
     agent_start("b", INVOICE("group: db, "));
@@ -159,18 +159,7 @@ static void request_a_lost_firing_during_a_pause(void)
     resume_job("invoice");
     advance_to("03:20");
     expect_no_runs();
-}
-
-SCENARIO(a_request_during_a_pause_does_not_hide_a_firing_that_was_lost_before)
-{
-    request_a_lost_firing_during_a_pause();
     expect_json(http("GET /status"), "{'problems': [{'name': 'invoice', 'code': 'drained'}]}");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(feature_version_9_counts_a_lost_firing_as_paused, 9)
-{
-    request_a_lost_firing_during_a_pause();
-    expect_firing("invoice", "03:00", PAUSED_SO_FAR);
 }
 
 static void pause_briefly_during_a_drain(const char *jobs)
@@ -190,12 +179,6 @@ SCENARIO(a_pause_that_has_ended_does_not_hide_a_firing_that_a_drain_costs)
     baton_ok("undrain a");
     expect_firing("invoice", "03:00", DRAINED);
     expect_json(http("GET /status"), "{'problems': [{'name': 'invoice', 'code': 'drained'}]}");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(feature_version_9_blames_a_pause_that_ended_during_a_drain, 9)
-{
-    pause_briefly_during_a_drain(INVOICE("window: 30m, "));
-    expect_firing("invoice", "03:00", PAUSED);
 }
 
 SCENARIO(a_pause_that_has_ended_does_not_hide_the_drain_of_a_child)
@@ -238,15 +221,6 @@ SCENARIO(a_drained_host_does_not_replace_a_pause_at_which_the_hosts_gave_up)
                            occurrence_of("03:00")),
                409);
     expect_firing("invoice", "03:00", PAUSED_SO_FAR);
-}
-
-SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_a_pause_only_if_a_host_asks, 8)
-{
-    struct agent *agent = agent_start("a", INVOICE(""));
-    pause_job("invoice");
-    agent_stop(agent);
-    advance_to("03:05");
-    expect_firing("invoice", "03:00", "{'pending_reason': 'nobody_asked'}");
 }
 
 /* The service ticks the jobs one by one, so the names put a child both before and after its parent. */
@@ -377,10 +351,4 @@ SCENARIO(a_pause_that_spans_an_outage_explains_the_rounds_of_an_enforced_timetab
     const char *rounds = baton_ok("firings patch");
     expect_contains(rounds, "frozen");
     expect_lacks(rounds, "service");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_an_outage_for_the_enforced_timetable_too, 8)
-{
-    keep_cluster_of_rolling_job_off("0 3 * * *", false);
-    expect_firing("patch", "03:00", "{'pending_reason': 'service_down'}");
 }

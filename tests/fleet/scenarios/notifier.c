@@ -272,20 +272,6 @@ SCENARIO(a_notifier_that_was_stopped_is_a_problem_until_it_is_retired)
 
 #define JOB(name_) "{job: " name_ ", " NIGHTLY ", shell: work 1m}"
 
-SCENARIO_WITH_FEATURE_VERSION(without_removal_notes_only_jobs_that_vanish_together_are_reported, 6)
-{
-    struct agent *agent = agent_start("web-1", "jobs: [" JOB("a") ", " JOB("b") ", " JOB("c") "]");
-    baton_start("alerts", NOTIFY);
-    advance_by(MINUTE_MS);
-    agent_reload(agent, "jobs: [" JOB("a") ", " JOB("b") "]");
-    advance_by(2 * MINUTE_MS);
-    expect_int(webhook_attempts(), 0);
-    agent_reload(agent, "jobs: []");
-    advance_by(2 * MINUTE_MS);
-    expect_text(webhook_changes(), "a deleted, b deleted");
-    expect_contains(json_text(webhook_message("a", "deleted"), "text"), "Job a was removed");
-}
-
 /* Without a `window`, the ledger closes the repaired firing only when the next one comes due. */
 SCENARIO(a_repaired_miss_is_not_announced_again)
 {

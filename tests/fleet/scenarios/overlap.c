@@ -138,15 +138,6 @@ SCENARIO(baton_run_skips_an_overlap_silently)
     expect_contains(errors_of(baton("run poll --overlap never -- true")), "is skip, allow or forbid, not \"never\"");
 }
 
-SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_an_overlap_skip_as_a_miss, 7)
-{
-    struct agent *a = agent_start("a", POLL("window: 6m, shell: work 7m"));
-    advance_to("03:12");
-    expect_runs("poll 03:00 on a at 03:00", "poll 03:10 on a at 03:10");
-    expect_firing("poll", "03:05", "{'state': 'missed', 'reason': 'previous_running'}");
-    expect_int(count_of(warnings_of(a), "counts as missed until all nodes"), 1);
-}
-
 #define HOURLY_POLL(keys) "jobs: [{job: poll, cron: '0 * * * *', overlap: skip, ttl: 1h, shell: poll, " keys "}]"
 
 static void expect_hang_reported(const char *holder)

@@ -33,7 +33,7 @@ SCENARIO(a_triggered_child_waits_for_an_earlier_trigger_of_its_parent)
 }
 
 /* The second run of `canary` starts as soon as the first has succeeded. */
-static void trigger_manual_parent_around_child(void)
+SCENARIO(a_triggered_child_does_not_wait_for_a_later_trigger_of_a_manual_parent)
 {
     agent_start("a", "jobs: [{job: canary, " MANUAL ", shell: work 10m}, {job: patch, " MANUAL
                      ", after: canary, shell: fail 1s}]");
@@ -43,18 +43,7 @@ static void trigger_manual_parent_around_child(void)
     trigger_job("patch");
     trigger_job("canary");
     advance_to("03:30");
-}
-
-SCENARIO(a_triggered_child_does_not_wait_for_a_later_trigger_of_a_manual_parent)
-{
-    trigger_manual_parent_around_child();
     expect_time(execution("fail", 0)->started_ms, "03:10..03:10:10");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(a_triggered_child_waits_for_the_newest_trigger_of_a_manual_parent_under_version_8, 8)
-{
-    trigger_manual_parent_around_child();
-    expect_time(execution("fail", 0)->started_ms, "03:20..03:20:10");
 }
 
 SCENARIO(the_advice_for_an_overdue_child_runs_its_parent_first)

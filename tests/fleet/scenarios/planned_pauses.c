@@ -111,9 +111,3 @@ SCENARIO(a_plan_can_be_cancelled_or_start_in_the_past)
     advance_to("05:01");
     expect_runs("bill 03:00 on a at 03:00", "bill 05:00 on a at 05:00");
 }
-
-SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_refuses_and_pauses_nothing, 6)
-{
-    expect_contains(errors_of(baton("pause '*' --from " AT("03:00") " --for 1h")), "upgrade all nodes");
-    expect(http("GET /freezes/*") == NULL);
-}

@@ -306,7 +306,7 @@ SCENARIO(short_reboots_do_not_excuse_a_firing_that_had_hours)
 }
 
 /* `dump` waits for `load`, which takes 2 minutes. Host a dies meanwhile, and `peer` reboots. */
-static void lose_a_turn_beside_a_reboot(void)
+SCENARIO(another_hosts_reboot_does_not_excuse_the_turn_of_a_host_that_is_down)
 {
     const char *yaml =
         "jobs:\n- {job: dump, every: 10m, hosts: each, on_error: continue, after: load, shell: work 1s}\n";
@@ -322,20 +322,8 @@ static void lose_a_turn_beside_a_reboot(void)
     agent_launch(a);
     advance_to("03:15");
     expect_firing("dump@a", "03:10", SUCCEEDED);
-}
-
-SCENARIO(another_hosts_reboot_does_not_excuse_the_turn_of_a_host_that_is_down)
-{
-    lose_a_turn_beside_a_reboot();
     expect_firing("dump@a", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
     expect_firing("report", "03:00", "{'state': 'open', 'pending_reason': 'dependency'}");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(feature_version_7_excuses_the_turn_of_a_host_that_is_down, 7)
-{
-    lose_a_turn_beside_a_reboot();
-    expect_firing("dump@a", "03:00", EXCUSED);
-    expect_firing("report", "03:00", SUCCEEDED);
 }
 
 SCENARIO(a_reboot_does_not_excuse_a_firing_whose_ancestor_has_failed_or_is_absent)
@@ -382,27 +370,15 @@ SCENARIO(a_long_series_of_reboots_does_not_hide_an_overdue_job)
 }
 
 /* The run of 03:00 starts on time and blocks the firing of 03:10, so the reboot has no part in the miss. */
-static void reboot_during_a_long_run(void)
+SCENARIO(a_reboot_does_not_excuse_a_firing_that_an_earlier_run_blocks)
 {
     start("peer", "jobs: [{job: sweep, every: 10m, shell: work 11m}]");
     advance_to("03:05");
     reboot_peer("patch", "03:06");
     advance_to("03:13");
-}
-
-SCENARIO(a_reboot_does_not_excuse_a_firing_that_an_earlier_run_blocks)
-{
-    reboot_during_a_long_run();
     expect_json(http("GET /status"), "{'problems': [{'name': 'sweep', 'code': 'previous_running'}]}");
     advance_to("03:21");
     expect_firing("sweep", "03:10", "{'state': 'missed', 'reason': 'previous_running'}");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(feature_version_9_excuses_a_firing_that_an_earlier_run_blocks, 9)
-{
-    reboot_during_a_long_run();
-    advance_to("03:21");
-    expect_firing("sweep", "03:10", EXCUSED);
 }
 
 SCENARIO(a_reboot_that_a_blackout_prolongs_does_not_excuse_the_firing_after_a_late_run)
@@ -454,7 +430,7 @@ SCENARIO(a_reboot_excuses_a_firing_that_a_delayed_trigger_blocks)
 }
 
 /* Both jobs run on time at 03:00. So --min-hold alone, and not the reboot, causes the refusals at 03:10. */
-static void cool_down_after_a_reboot(void)
+SCENARIO(a_reboot_does_not_excuse_a_firing_that_min_hold_refuses)
 {
     start("peer",
           "jobs: [{job: one, every: 10m, shell: work 1s}, {job: each, every: 10m, hosts: each, shell: work 1s}]");
@@ -463,23 +439,10 @@ static void cool_down_after_a_reboot(void)
     advance_to("03:05");
     reboot_peer("patch", "03:06");
     advance_to("03:12");
-}
-
-SCENARIO(a_reboot_does_not_excuse_a_firing_that_min_hold_refuses)
-{
-    cool_down_after_a_reboot();
     expect_json(http("GET /status"), "{'problems': [{'code': 'cooling_down'}, {'code': 'cooling_down'}]}");
     advance_to("03:21");
     expect_firing("one", "03:10", "{'state': 'missed', 'reason': 'cooling_down'}");
     expect_firing("each@peer", "03:10", "{'state': 'missed', 'reason': 'cooling_down'}");
-}
-
-SCENARIO_WITH_FEATURE_VERSION(feature_version_8_excuses_a_firing_that_min_hold_refuses, 8)
-{
-    cool_down_after_a_reboot();
-    advance_to("03:21");
-    expect_firing("one", "03:10", EXCUSED);
-    expect_firing("each@peer", "03:10", EXCUSED);
 }
 
 SCENARIO(a_firing_that_min_hold_refuses_to_one_host_waits_for_the_rebooting_one)

@@ -25,20 +25,17 @@
 
 /* ---- main.c ---- */
 
-/* `feature_version` is the newest that the nodes know; 0: that of this build. */
-void scenario_add(const char *file, const char *name, int nodes, uint32_t feature_version, void (*run)(void));
+void scenario_add(const char *file, const char *name, int nodes, void (*run)(void));
 
-#define SCENARIO_WITH(name, nodes, feature_version)                                                                    \
+#define SCENARIO_WITH_NODES(name, nodes)                                                                               \
     static void name(void);                                                                                            \
     __attribute__((constructor)) static void name##_add(void)                                                          \
     {                                                                                                                  \
-        scenario_add(__FILE__, #name, nodes, feature_version, name);                                                   \
+        scenario_add(__FILE__, #name, nodes, name);                                                                    \
     }                                                                                                                  \
     static void name(void)
 
-#define SCENARIO(name)                               SCENARIO_WITH(name, 1, 0)
-#define SCENARIO_WITH_NODES(name, nodes)             SCENARIO_WITH(name, nodes, 0)
-#define SCENARIO_WITH_FEATURE_VERSION(name, version) SCENARIO_WITH(name, 1, version)
+#define SCENARIO(name) SCENARIO_WITH_NODES(name, 1)
 
 /* ---- world.c ---- */
 

@@ -106,17 +106,6 @@ SCENARIO(an_expiry_fails_if_the_job_has_become_rolling_since_the_grant)
     expect_json(lock_of("patch"), "{'last_run': {'outcome': 'expired', 'unreported': null}}");
 }
 
-SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_refuses_a_planned_expiry, 7)
-{
-    const json_t *batch =
-        http("POST /acquisitions {'locks': ["
-             "{'schedule_id': 'x', 'idempotency_key': 'x', 'holder': 'a', 'ttl_ms': 60000, 'release': false},"
-             "{'schedule_id': 'y', 'idempotency_key': 'y', 'holder': 'a', 'ttl_ms': 60000, 'release': true}]}");
-    expect_json(batch,
-                "{'results': [{'code': 'not_ready', 'feature_version': 8}, {'schedule_id': 'y', 'release': null}]}");
-    expect_contains(json_text(json_array_get(json_object_get(batch, "results"), 0), "detail"), "release=no");
-}
-
 /* ---- advice ---- */
 
 SCENARIO(a_failed_script_is_retried_by_a_trigger_and_the_script)

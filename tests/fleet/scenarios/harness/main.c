@@ -33,7 +33,6 @@ static const char usage[] = "usage: test_fleet_scenarios [OPTION...] [NAME...]\n
 struct scenario {
     const char *name;
     int nodes;
-    uint32_t feature_version;
     void (*run)(void);
 };
 
@@ -41,27 +40,19 @@ static struct {
     struct scenario scenarios[SCENARIOS_MAX];
     size_t count;
     uint64_t seed;
-    uint32_t feature_version; /* of the scenario that runs */
     bool is_verbose;
     bool has_failed;
 } runner = {.seed = 1};
 
-void scenario_add(const char *file, const char *name, int nodes, uint32_t feature_version, void (*run)(void))
+void scenario_add(const char *file, const char *name, int nodes, void (*run)(void))
 {
     const char *base = strrchr(file, '/') + 1;
     CHECK(runner.count < SCENARIOS_MAX);
     runner.scenarios[runner.count++] =
-        (struct scenario){format("%.*s.%s", (int)strcspn(base, "."), base, name), nodes, feature_version, run};
+        (struct scenario){format("%.*s.%s", (int)strcspn(base, "."), base, name), nodes, run};
 }
 
 /* ---- in the scenario's process ---- */
-
-uint32_t __wrap_rules_version_newest(void);
-uint32_t __real_rules_version_newest(void);
-uint32_t __wrap_rules_version_newest(void)
-{
-    return runner.feature_version != 0 ? runner.feature_version : __real_rules_version_newest();
-}
 
 void scenario_fail(struct place place, const char *text, ...)
 {
@@ -100,7 +91,6 @@ static _Noreturn void scenario_play(const struct scenario *scenario, const char 
     if (!runner.is_verbose) {
         CHECK(dup2(open("log", O_WRONLY | O_CREAT | O_CLOEXEC, 0600), STDOUT_FILENO) == STDOUT_FILENO);
     }
-    runner.feature_version = scenario->feature_version;
     world_open(scenario->nodes, runner.seed);
     scenario->run();
     agents_stop_all();

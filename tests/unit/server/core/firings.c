@@ -51,7 +51,7 @@ void expect_firing_events(const char *expected)
     heard[0] = 0;
 }
 
-static void open_under(struct fixture *f, uint32_t rules_version)
+void firings_open_version(struct fixture *f, uint32_t rules_version)
 {
     fixture_open(f);
     expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_RULES, .rules = {.version = rules_version}}),
@@ -64,7 +64,7 @@ static void open_under(struct fixture *f, uint32_t rules_version)
 
 void firings_open(struct fixture *f)
 {
-    open_under(f, rules_version_newest());
+    firings_open_version(f, rules_version_newest());
 }
 
 void firings_open_with(struct fixture *f, struct timetable_definition given)
@@ -74,7 +74,7 @@ void firings_open_with(struct fixture *f, struct timetable_definition given)
 
 void firings_open_under(struct fixture *f, uint32_t rules_version, struct timetable_definition given)
 {
-    open_under(f, rules_version);
+    firings_open_version(f, rules_version);
     expect_code(firings_put(f, "h1", (struct declaration){.definition = every(given), .is_admin = true}), OUTCOME_DONE);
     expect_firing_events("timetable");
 }

@@ -11,7 +11,8 @@
 
 void firings_open(struct fixture *f);                                         /* without a timetable */
 void firings_open_with(struct fixture *f, struct timetable_definition given); /* with a timetable that "h1" declares */
-/* Like firings_open_with, under the given feature version. */
+/* Like firings_open and firings_open_with, under the given feature version. */
+void firings_open_version(struct fixture *f, uint32_t rules_version);
 void firings_open_under(struct fixture *f, uint32_t rules_version, struct timetable_definition given);
 void firings_at(struct fixture *f, int64_t s);    /* moves both clocks forward */
 int64_t firings_wall_ms(const struct fixture *f); /* the wall-clock time of the next entry */
