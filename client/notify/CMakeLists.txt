@@ -6,7 +6,6 @@ add_library(baton_notify STATIC
     details.c
     episode.c
     lapses.c
-    legacy.c
     member_health.c
     message.c
     notifier.c

@@ -28,25 +28,14 @@ struct lapses {
     struct event_stream stream;
     int64_t since_ms;
     int64_t newest_ms;
-    /* The current series of removal events, each within TOGETHER_MS of the one before. They move to `events` only once
-     * the series includes more than one job. */
-    json_t *removals;
-    int64_t removed_ms;
-    bool has_several_jobs;
-    json_t *leaving; /* a set of the hosts that have left a rolling job in this series */
-    /* `mutex` protects `events` and `retired`, which the thread fills and lapses_drain empties. */
+    /* Removals of timetables form a *series* while each is within TOGETHER_MS of the one before. */
+    int64_t removed_ms; /* the time of the last removal */
+    json_t *leaving;    /* a set of the hosts that have left a rolling job in this series */
+    /* `mutex` protects `unused` and `retired`, which the thread fills and lapses_drain empties. */
     pthread_mutex_t mutex;
-    json_t *events;
+    json_t *unused;  /* the events of jobs that were deleted as unused */
     json_t *retired; /* maps each host that may be retired to the time of its event */
 };
-
-/* Whether two events are about the same job. All participants JOB@HOST of a rolling job count as one job. */
-static bool is_same_job(const json_t *a, const json_t *b)
-{
-    const char *first = result_string(a, "schedule_id");
-    const char *second = result_string(b, "schedule_id");
-    return strcspn(first, "@") == strcspn(second, "@") && strncmp(first, second, strcspn(first, "@")) == 0;
-}
 
 /* Called when a host leaves a rolling job or is forgotten. If the host has just left another rolling job, it is
  * probably being retired, and is added to `retired`. A later observation looks the host up to confirm that. */
@@ -65,11 +54,9 @@ static const char *participant_host_of(const json_t *event)
     return job_len > 0 && job_len < strlen(id) ? id + job_len + 1 : NULL;
 }
 
-static void lapses_add_removal(struct lapses *lapses, json_t *event)
+static void lapses_add_removal(struct lapses *lapses, const json_t *event)
 {
     if (instant_of(event, "at") - lapses->removed_ms > TOGETHER_MS) {
-        json_array_clear(lapses->removals);
-        lapses->has_several_jobs = false;
         json_object_clear(lapses->leaving);
     }
     lapses->removed_ms = instant_of(event, "at");
@@ -77,12 +64,6 @@ static void lapses_add_removal(struct lapses *lapses, json_t *event)
     if (host != NULL) {
         lapses_check_host(lapses, host, lapses->removed_ms);
         json_object_set_new(lapses->leaving, host, json_null());
-    }
-    json_array_append_new(lapses->removals, event);
-    if (lapses->has_several_jobs || !is_same_job(json_array_get(lapses->removals, 0), event)) {
-        lapses->has_several_jobs = true;
-        json_array_extend(lapses->events, lapses->removals);
-        json_array_clear(lapses->removals);
     }
 }
 
@@ -103,13 +84,13 @@ static bool lapses_on_event(void *context, const char *kind, const char *id, con
     (void)pthread_mutex_lock(&lapses->mutex);
     if (is_of_host) {
         lapses_check_host(lapses, result_string(event, "host"), instant_of(event, "at"));
-        json_decref(event);
     } else if (json_is_true(json_object_get(event, "unused"))) {
-        json_array_append_new(lapses->events, event);
+        json_array_append(lapses->unused, event);
     } else {
         lapses_add_removal(lapses, event);
     }
     (void)pthread_mutex_unlock(&lapses->mutex);
+    json_decref(event);
     return true;
 }
 
@@ -145,10 +126,9 @@ struct lapses *lapses_open(const struct baton *client, const char *prefix, int64
         .stream = {.take = lapses_on_event, .context = lapses},
         .since_ms = since_ms,
         .newest_ms = since_ms,
-        .removals = allocated(json_array()),
         .leaving = allocated(json_object()),
         .mutex = PTHREAD_MUTEX_INITIALIZER,
-        .events = allocated(json_array()),
+        .unused = allocated(json_array()),
         .retired = allocated(json_object()),
     };
     baton_call_cancel_when(lapses->client, lapses->stop_fd, lapses_is_stopping, lapses);
@@ -161,24 +141,18 @@ struct lapses *lapses_open(const struct baton *client, const char *prefix, int64
 void lapses_drain(struct lapses *lapses, struct observation *observation)
 {
     (void)pthread_mutex_lock(&lapses->mutex);
-    for (size_t i = 0; i < json_array_size(lapses->events); i++) {
-        const json_t *event = json_array_get(lapses->events, i);
-        struct subject subject = {.state = STATE_GONE,
-                                  .problem =
-                                      json_is_true(json_object_get(event, "unused")) ? PROBLEM_UNUSED : PROBLEM_DOWN,
-                                  .since_ms = instant_of(event, "at")};
-        if (subject.problem == PROBLEM_UNUSED || !observation->lists_removals) {
-            observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, NULL);
-        }
+    for (size_t i = 0; i < json_array_size(lapses->unused); i++) {
+        const json_t *event = json_array_get(lapses->unused, i);
+        struct subject subject = {.state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = instant_of(event, "at")};
+        observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, NULL);
     }
-    for (void *at = json_object_iter(lapses->retired); observation->lists_removals && at != NULL;
-         at = json_object_iter_next(lapses->retired, at)) {
+    for (void *at = json_object_iter(lapses->retired); at != NULL; at = json_object_iter_next(lapses->retired, at)) {
         struct subject subject = {
             .state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = json_integer_value(json_object_iter_value(at))};
         observation_add(observation, SUBJECT_HOST, json_object_iter_key(at), subject, NULL);
     }
     json_object_clear(lapses->retired);
-    json_array_clear(lapses->events);
+    json_array_clear(lapses->unused);
     (void)pthread_mutex_unlock(&lapses->mutex);
 }
 
@@ -192,8 +166,7 @@ void lapses_close(struct lapses *lapses)
     (void)pthread_join(lapses->thread, NULL);
     baton_close(lapses->client);
     (void)close(lapses->stop_fd);
-    json_decref(lapses->events);
-    json_decref(lapses->removals);
+    json_decref(lapses->unused);
     json_decref(lapses->leaving);
     json_decref(lapses->retired);
     free(lapses->path);

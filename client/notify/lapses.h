@@ -1,8 +1,8 @@
 /* lapses: follows GET /events on a thread, to find the deletions that no list of the service shows afterwards:
  * - Jobs that the service deletes as unused.
- * - From feature version 7 on, hosts that are retired from their rolling jobs.
- * - Before feature version 7, the schedules of several jobs that are removed together. From that version on, the
- *   service has notes for removed jobs (removals.h). */
+ * - Hosts that are retired from their rolling jobs.
+ *
+ * Jobs that are removed from all hosts need no event, because the service has notes for them (removals.h). */
 #ifndef BATON_NOTIFY_LAPSES_H
 #define BATON_NOTIFY_LAPSES_H
 
@@ -15,8 +15,7 @@ struct lapses;
  * `prefix` may be NULL. */
 struct lapses *lapses_open(const struct baton *client, const char *prefix, int64_t since_ms);
 
-/* Adds the deletions collected since the last call to the observation (observation.h), as subjects in STATE_GONE. It
- * drops those that don't apply to the service's feature version, according to the list above. */
+/* Adds the deletions collected since the last call to the observation (observation.h), as subjects in STATE_GONE. */
 void lapses_drain(struct lapses *lapses, struct observation *observation);
 
 /* Stops the thread and frees `lapses`, which may be NULL. */

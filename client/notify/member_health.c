@@ -8,7 +8,6 @@
 #include "lib/call.h"
 #include "lib/client.h"
 #include "lib/result.h"
-#include "notify/legacy.h"
 
 enum { HEALTH_TIMEOUT_MS = 1000 };
 
@@ -97,9 +96,6 @@ void member_health_read(struct reader *reader, const json_t *page, const json_t 
             status_entries_add_health(reader->problems, health, HEALTH_PROBLEMS);
         } else {
             member_keep_problems(reader, name);
-        }
-        if (!reader->observation->has_list) {
-            legacy_add_member(reader->problems, member, health, reader->observation->now_ms);
         }
         json_decref(response);
     }

@@ -1,5 +1,5 @@
-/* member_health: reads GET /health of each member whose health is missing from GET /status, because of an older release
- * or a lost connection. */
+/* member_health: reads GET /health of each member whose health is missing from GET /status, as after a lost
+ * connection. */
 #ifndef BATON_NOTIFY_MEMBER_HEALTH_H
 #define BATON_NOTIFY_MEMBER_HEALTH_H
 

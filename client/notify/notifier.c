@@ -54,7 +54,7 @@ struct notifier {
     struct baton_result failure; /* the last failed request to the service */
     struct delivery deliveries[RECEIVERS];
     struct backlog backlogs[RECEIVERS];
-    struct report report; /* the next report to store, with the time and feature version of the last observation */
+    struct report report; /* the next report to store, with the time of the last observation */
     uint64_t worked_ms;   /* when this notifier or the active one was last seen working; 0: never */
     const char *role;     /* "active" or "standing by", as last logged; NULL: not yet accepted by the service */
     bool follows_gap;
@@ -88,7 +88,7 @@ static void notifier_succeed(struct notifier *notifier, const char *role)
     outage_update(&notifier->outage, true, clock_boot_ms());
 }
 
-static void notifier_fail(struct notifier *notifier, struct baton_result *result)
+static void notifier_fail(struct notifier *notifier, const struct baton_result *result)
 {
     int status = result->http_status;
     notifier->follows_gap = true;
@@ -104,11 +104,6 @@ static void notifier_fail(struct notifier *notifier, struct baton_result *result
         notifier->code = is_taken ? EXIT_USAGE : EXIT_DENIED;
         notifier->is_stopping = true;
         return;
-    }
-    if ((status == 404 || status == 405) && result->code[0] != 0) {
-        (void)snprintf(
-            result->text, sizeof result->text,
-            "the cluster has no job status, which notifications need: waiting until all nodes are upgraded from 0.4.0");
     }
     if (notifier->outage.since_ms == 0 || strcmp(result->code, notifier->failure.code) != 0) {
         log_event(notifier->log, LOG_WARNING, "can't use the service", "error", result->text, NULL);
@@ -322,7 +317,6 @@ static uint64_t notifier_observe(struct notifier *notifier)
         notifier->follows_gap = false;
         notifier->worked_ms = clock_boot_ms();
         notifier->report.at_ms = observation.now_ms;
-        notifier->report.feature_version = observation.has_list ? 6 : 5;
         if (notifier->lapses == NULL) {
             int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
             notifier->lapses = lapses_open(setup->client, setup->prefix, since_ms);

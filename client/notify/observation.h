@@ -84,8 +84,7 @@ struct subject {
     char *culprit;        /* the host that a rolling job's problem is about, or NULL */
     char *root;           /* the key of the subject whose problem has caused this one, or NULL */
     /* Whether the subject's own data shows a present problem, which `details` then describes. The subject stays in
-     * STATE_SILENT until the service's list of problems confirms the problem, unless that list is truncated or
-     * missing. */
+     * STATE_SILENT until the service's list of problems confirms the problem, unless that list is truncated. */
     bool shows_problem;
     bool is_acknowledged;
     bool is_in_use;     /* a job has a timetable, or a host has a job */
@@ -99,13 +98,10 @@ struct subject {
  * and the complete observation lacks that subject, the subject was deleted. */
 struct observation {
     int64_t now_ms; /* the service's time before the first list was read */
-    /* The latest `problem_ms` that any job can have, from the response's `quiet_since`; 0: no job has had a problem, or
-     * the node is too old to report this. */
+    /* The latest `problem_ms` that any job can have, from the response's `quiet_since`; 0: no job has had a problem. */
     int64_t jobs_quiet_ms;
     int64_t hosts_quiet_ms; /* the same for hosts */
-    bool has_list;          /* the response had a list of problems, which a node of 0.5.0 lacks */
-    bool has_whole_list;    /* that list was present and not truncated */
-    bool lists_removals;    /* the service lists removed jobs as notes, which needs feature version 7 */
+    bool has_whole_list;    /* the service's list of problems was not truncated */
     bool follows_gap;       /* just before this observation, a request failed or this notifier was not active */
     json_t *unreturned;     /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     bool has_unreachable_node;

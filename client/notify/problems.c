@@ -5,10 +5,49 @@
 #include <string.h>
 
 #include "lib/result.h"
-#include "notify/legacy.h"
 #include "notify/observation.h"
 
+enum { ALERT_AFTER_MS = 30000, SLOW_ALERT_AFTER_MS = 300000 };
+
 /* ---- the cluster ---- */
+
+static bool is_among(const char *code, const char *const *codes)
+{
+    while (*codes != NULL && strcmp(code, *codes) != 0) {
+        codes++;
+    }
+    return *codes != NULL;
+}
+
+/* Whether the stored record (record.h) identifies a cluster problem with this code by the code alone, without the
+ * node's name. That key must stay the same, or else the problem would be reported again. */
+static bool key_lacks_node(const char *code)
+{
+    static const char *const codes[] = {"member_rolled_back",
+                                        "member_clock",
+                                        "member_timezone",
+                                        "leader_disk",
+                                        "clock_disagreement",
+                                        "timezone_missing",
+                                        NULL};
+    return is_among(code, codes);
+}
+
+/* Returns how long a cluster problem must last before it is reported. GET /status states that time, but GET /health
+ * doesn't (member_health.h), so its problems get the time that the service has for their code. */
+static int64_t cluster_problem_grace_ms(const json_t *problem)
+{
+    static const char *const urgent[] = {"certificate_expiring", "certificate_expired", NULL};
+    static const char *const slow[] = {"stalled_loop", "disk_slow", NULL};
+    const json_t *stated = json_object_get(problem, "alert_after_ms");
+    if (stated != NULL) {
+        return json_integer_value(stated);
+    }
+    if (is_among(result_string(problem, "code"), urgent)) {
+        return 0;
+    }
+    return is_among(result_string(problem, "code"), slow) ? SLOW_ALERT_AFTER_MS : ALERT_AFTER_MS;
+}
 
 static void cluster_problem_add(struct observation *observation, const json_t *problem, const char *own_name)
 {
@@ -17,12 +56,12 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
     if (is_own_silence || json_is_true(json_object_get(problem, "acknowledged"))) {
         return;
     }
-    const char *node = legacy_key_lacks_node(code) ? NULL : result_nonempty(result_string(problem, "name"));
+    const char *node = key_lacks_node(code) ? NULL : result_nonempty(result_string(problem, "name"));
     char name[SUBJECT_KEY_BYTES];
     (void)snprintf(name, sizeof name, "%s%s%s", node != NULL ? node : "", node != NULL ? "/" : "", code);
     struct subject subject = {.state = STATE_BROKEN,
                               .problem = PROBLEM_DOWN,
-                              .grace_ms = legacy_alert_after_ms(problem),
+                              .grace_ms = cluster_problem_grace_ms(problem),
                               .in_a_row = NOT_COUNTED};
     const char *host = result_nonempty(result_string(problem, "host"));
     bool is_unreachable = strcmp(code, "member_unreachable") == 0;
@@ -144,7 +183,7 @@ static void problem_confirm(struct observation *observation, const json_t *probl
 }
 
 /* Marks every subject that shows an unacknowledged problem as broken. This is for when the service's list of problems
- * is truncated or missing, which must not hide a problem. */
+ * is truncated, which must not hide a problem. */
 static void observation_confirm_unlisted(struct observation *observation)
 {
     for (size_t i = 0; i < observation->count; i++) {
@@ -184,7 +223,7 @@ void observation_apply_problems(struct observation *observation, const json_t *p
 static const struct escalation {
     const char *milder;
     const char *worse;
-    bool is_ownerless; /* the key of `worse` names no node (legacy_key_lacks_node) */
+    bool is_ownerless; /* the key of `worse` names no node (key_lacks_node) */
 } escalations[] = {
     {"certificate_expiring", "certificate_expired", false},
     {"disk_low", "disk_reserve", false},

@@ -9,7 +9,6 @@
 #include "base/status_entries.h"
 #include "lib/call.h"
 #include "lib/result.h"
-#include "notify/legacy.h"
 #include "notify/member_health.h"
 #include "notify/removals.h"
 
@@ -185,7 +184,7 @@ static bool reader_may_find_later_problem(const struct reader *reader, const str
 {
     int64_t watermark_ms = reader_watermark_ms(reader, collection);
     int64_t quiet_ms = collection == &jobs ? reader->observation->jobs_quiet_ms : reader->observation->hosts_quiet_ms;
-    return watermark_ms != 0 && (!reader->has_quiet_since || quiet_ms > watermark_ms);
+    return watermark_ms != 0 && quiet_ms > watermark_ms;
 }
 
 /* Reads the items that had a problem after the watermark, and those that have an episode in the record. `broken` is the
@@ -306,16 +305,10 @@ static json_t *read_problems(struct reader *reader)
     struct observation *observation = reader->observation;
     json_t *page = reader_list_broken(reader, &jobs);
     observation->now_ms = instant_of(page, "now");
-    observation->has_list = json_object_get(page, "problems") != NULL;
-    observation->has_whole_list = observation->has_list && !reader->is_truncated;
-    observation->lists_removals = json_is_true(json_object_get(page, "lists_removals"));
+    observation->has_whole_list = !reader->is_truncated;
     const json_t *quiet_since = json_object_get(page, "quiet_since");
-    reader->has_quiet_since = quiet_since != NULL;
     observation->jobs_quiet_ms = instant_of(quiet_since, "jobs");
     observation->hosts_quiet_ms = instant_of(quiet_since, "hosts");
-    if (!observation->has_list) {
-        legacy_add_restore(reader->problems, page);
-    }
     return page;
 }
 

@@ -15,7 +15,6 @@ struct reader {
     json_t *problems;           /* the problems of all pages; valid only during reader_run */
     struct bulk *bulk;          /* valid only while the jobs are being read */
     bool is_truncated;          /* the service truncated its list of problems */
-    bool has_quiet_since;       /* the first page has the field `quiet_since`, which an old node lacks */
     size_t rows;                /* out: the cost of the observation, counted in rows (jobs or hosts) read */
     struct baton_result result; /* out: the error if reader_run fails */
 };

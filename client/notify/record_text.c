@@ -15,8 +15,7 @@
  * Most words are named after fields of struct episode, struct record and struct audience: CLEAR is `clear_ms`.
  *
  * An episode's KEY leaves out the first SHARED bytes, which it has in common with the previous key. Culprits are
- * written only while there is room. 0.5.0 ignores them, and also the report that follows on a line of its own.
- * REMOVED defaults to UNUSED, and 0.6.0 skips it as the culprit of an unknown key. */
+ * written only while there is room. REMOVED defaults to UNUSED. The report (report.h) follows on a line of its own. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,11 +7,14 @@
 
 #define MARK "\nreport "
 
+/* The first number of a report. The service ignores a stored report with a lower one. */
+enum { REPORT_VERSION = 6 };
+
 char *report_append(const char *state, const struct report *report)
 {
     char *text;
-    if (asprintf(&text, "%s" MARK "%" PRId64 " %" PRId64 " %" PRId64 " %s", state, report->feature_version,
-                 report->at_ms, report->undelivered_ms, report->error) < 0) {
+    if (asprintf(&text, "%s" MARK "%d %" PRId64 " %" PRId64 " %s", state, REPORT_VERSION, report->at_ms,
+                 report->undelivered_ms, report->error) < 0) {
         abort();
     }
     return text;
@@ -23,7 +26,7 @@ struct report report_parse(const char *state)
     const char *mark = state != NULL ? strstr(state, MARK) : NULL;
     if (mark != NULL) {
         char *at;
-        report.feature_version = strtoll(mark + strlen(MARK), &at, 10);
+        (void)strtoll(mark + strlen(MARK), &at, 10); /* skips the version */
         report.at_ms = strtoll(at, &at, 10);
         report.undelivered_ms = strtoll(at, &at, 10);
     }

@@ -14,9 +14,6 @@ enum {
 };
 
 struct report {
-    /* 6 if the node that the notifier reads has a list of problems, and 5 for an older node. Below 6, the service
-     * ignores the report, and only standbys use it. */
-    int64_t feature_version;
     int64_t at_ms;          /* when the report was made, by the service's clock; 0: there is no report */
     int64_t undelivered_ms; /* how long a message has been waiting; 0: none is */
     const char *error;      /* why the message is waiting, in one line; report_parse doesn't read it */

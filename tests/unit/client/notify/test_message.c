@@ -171,7 +171,7 @@ static void expect_union(struct message whole, struct message first, struct mess
     json_decref(wanted);
 }
 
-/* Teams workflows that were written for 0.5.0 read the JSON members `text`, `changes` and `omitted`. */
+/* A user's own Teams workflow may read the JSON members `text`, `changes` and `omitted`. */
 static void test_a_workflow_gets_the_card_and_slacks_members(void **state)
 {
     (void)state;

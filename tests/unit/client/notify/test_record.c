@@ -9,7 +9,6 @@
 
 #include "base/clock.h"
 #include "base/status_entries.h"
-#include "notify/legacy.h"
 #include "notify/outage.h"
 #include "notify/receiver.h"
 
@@ -446,13 +445,11 @@ static void test_hosts_and_agents(void **state)
     EXPECT(600, "passed:h");
 }
 
-/* Adds a cluster member that runs release 0.5.0. Takes ownership of `health`. */
-static void old_member(struct world *world, bool is_reachable, json_t *health)
+/* Adds a problem from a member's GET /health, which has no `alert_after_ms`. */
+static void health_problem(struct world *world, const char *node, const char *code)
 {
-    json_t *member = json_pack("{s:O, s:b}", "name", json_object_get(health, "node"), "reachable", is_reachable);
+    json_t *health = json_pack("{s:s, s:[{s:s, s:s}]}", "node", node, "details", "code", code, "text", "Check it.");
     status_entries_add_health(world->problems, health, HEALTH_PROBLEMS);
-    legacy_add_member(world->problems, member, health, START);
-    json_decref(member);
     json_decref(health);
 }
 
@@ -471,9 +468,10 @@ static void test_a_member_must_be_unreachable_for_30_seconds_without_a_gap(void 
 {
     struct world *world = *state;
     for (int at_s = 10; at_s <= 200; at_s += 10) {
-        bool is_reachable = at_s == 40 || at_s >= 150;
-        old_member(world, is_reachable, json_pack("{s:s}", "node", "n1"));
-        old_member(world, true, json_pack("{s:s, s:[s]}", "node", "n2", "reasons", "stalled_loop: once"));
+        if (at_s != 40 && at_s < 150) {
+            json_array_append_new(world->problems, json_pack("{s:s, s:s, s:s, s:i}", "kind", "cluster", "name", "n1",
+                                                             "code", "member_unreachable", "alert_after_ms", 30000));
+        }
         world->next.follows_gap = at_s == 80;
         EXPECT(at_s, at_s == 110   ? "broken:n1/member_unreachable"
                      : at_s == 180 ? "recovered:n1/member_unreachable"
@@ -481,13 +479,17 @@ static void test_a_member_must_be_unreachable_for_30_seconds_without_a_gap(void 
     }
 }
 
-static void test_certificates_and_a_restore_have_no_grace(void **state)
+static void test_the_grace_of_a_problem_from_health_depends_on_its_code(void **state)
 {
+    static const char *const wanted[] = {
+        [0] = "broken:n1/certificate_expiring", [1] = "broken:n1/disk_low", [10] = "broken:n1/stalled_loop"};
     struct world *world = *state;
-    old_member(world, true, json_pack("{s:s, s:o}", "node", "n1", "certificate_expires_at", instant(13 * 86400)));
-    old_member(world, true, json_pack("{s:s, s:o}", "node", "n2", "certificate_expires_at", instant(15 * 86400)));
-    status_entries_add_cluster(world->problems, "", "restored", "It is frozen.");
-    EXPECT(1, "broken:n1/certificate_expiring broken:restored");
+    for (int i = 0; i <= 10; i++) {
+        health_problem(world, "n1", "certificate_expiring");
+        health_problem(world, "n1", "disk_low");
+        health_problem(world, "n1", "stalled_loop");
+        EXPECT(100 + 30 * i, wanted[i] != NULL ? wanted[i] : "");
+    }
 }
 
 static void test_a_fault_that_has_become_a_worse_one_recovers_only_with_it(void **state)
@@ -526,11 +528,11 @@ static void test_a_fault_that_has_become_a_worse_one_recovers_only_with_it(void 
 static void test_a_fault_recovers_while_another_node_has_the_worse_one(void **state)
 {
     struct world *world = *state;
-    status_entries_add_cluster(world->problems, "n1", "certificate_expiring", "Renew it.");
+    health_problem(world, "n1", "certificate_expiring");
     EXPECT(100, "broken:n1/certificate_expiring");
-    status_entries_add_cluster(world->problems, "n2", "certificate_expired", "Renew it.");
+    health_problem(world, "n2", "certificate_expired");
     EXPECT(200, "broken:n2/certificate_expired");
-    status_entries_add_cluster(world->problems, "n2", "certificate_expired", "Renew it.");
+    health_problem(world, "n2", "certificate_expired");
     EXPECT(300, "recovered:n1/certificate_expiring");
 }
 
@@ -560,7 +562,7 @@ static void test_every_truncation_of_a_record_is_rejected(void **state)
     JOB("a", .state = "failing", .problem_s = 1);
     JOB("ab", .state = "stuck");
     observe(world, 10);
-    /* Leaves out the record's optional part, which gives the format of 0.6.0. */
+    /* Leaves out the record's optional part, without which it is still valid. */
     world->record.removed_ms = world->record.unused_ms;
     char *text = record_encode(&world->record);
     for (size_t len = strlen(text); len-- > 0;) {
@@ -624,7 +626,7 @@ int main(void)
         TEST(test_hosts_and_agents),
         TEST(test_the_service_says_how_long_a_problem_must_last),
         TEST(test_a_member_must_be_unreachable_for_30_seconds_without_a_gap),
-        TEST(test_certificates_and_a_restore_have_no_grace),
+        TEST(test_the_grace_of_a_problem_from_health_depends_on_its_code),
         TEST(test_a_fault_that_has_become_a_worse_one_recovers_only_with_it),
         TEST(test_a_fault_recovers_while_another_node_has_the_worse_one),
         TEST(test_more_broken_jobs_than_the_record_holds),
