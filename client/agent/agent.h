@@ -67,14 +67,13 @@ struct agent {
     char refused[CONFIG_WHY_BYTES];   /* the last load's error, for monitoring; "" if it had none */
     char rejection[CONFIG_WHY_BYTES]; /* why the last reload failed, for the heartbeat; otherwise `adopted.stale` */
     json_t *kept_jobs;                /* jobs that an error keeps from loading; see warnings/file_errors.h */
-    enum rejection_support rejection_support;
-    uint64_t instance;        /* identifies this process, so that the service can detect cloned agents */
-    struct web *web;          /* the monitoring server, or NULL */
-    int signals;              /* signalfd */
-    int clock;                /* timerfd that becomes readable when the wall clock is set */
-    int channels;             /* epoll set of the sockets to the `baton run` processes */
-    int checks;               /* epoll set of the running checks */
-    struct pending *children; /* list of the firings that have a `baton run` process */
+    uint64_t instance;                /* identifies this process, so that the service can detect cloned agents */
+    struct web *web;                  /* the monitoring server, or NULL */
+    int signals;                      /* signalfd */
+    int clock;                        /* timerfd that becomes readable when the wall clock is set */
+    int channels;                     /* epoll set of the sockets to the `baton run` processes */
+    int checks;                       /* epoll set of the running checks */
+    struct pending *children;         /* list of the firings that have a `baton run` process */
     struct hook *hooks;
     struct survivor *survivors;
     struct sync *sync;
@@ -178,7 +177,6 @@ void request_compare(const struct agent *agent, struct pending *pending);
 /* declaration.c: declares the jobs and timetables of the active configuration to the service. */
 void agent_declare(struct agent *agent);
 void agent_declare_rejection(struct agent *agent, const char *rejection); /* reports a failed reload */
-void agent_set_rejection_support(struct agent *agent, enum rejection_support support);
 /* Tries to report to the service that the agent could not start, because its configuration is invalid. */
 void agent_declare_failed_start(const struct agent *agent, const char *rejection);
 

@@ -1,7 +1,5 @@
 /* Builds what the agent sends to the service about its configuration: a timetable declaration for each job, and the
- * list of jobs in the heartbeat. The sync module does the sending.
- *
- * The *placeholder* here is a fake job that reports an error in a file to older nodes. */
+ * list of jobs in the heartbeat. The sync module does the sending. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -42,21 +40,21 @@ static json_t *source_render(const struct config_job *job)
     return job->line > 0 ? json_sprintf("%s:%d", path, job->line) : json_string(path);
 }
 
-/* Adds two time limits to `details`, which tell the service when it can stop expecting requests for a firing. 0 means
+/* Adds two time limits to `body`, which tell the service when it can stop expecting requests for a firing. 0 means
  * until the end of the firing's window.
  * - `first_request_within_ms` is how long after the planned time a host may make its first request. It is 0 if the job
  *   catches up on missed firings.
  * - `last_request_within_ms` is how long hosts keep trying after a refusal that they don't wait out. It is 0 if the
  *   job's hosts keep trying for the whole window, even while the job is paused. The service knows which refusals are
  *   always waited out, and from when the limit counts (core/ledger/last_request.c). */
-static bool details_add_request_limits(json_t *details, const struct config_job *job)
+static bool body_add_request_limits(json_t *body, const struct config_job *job)
 {
     const struct firing_rules rules = pending_rules(job);
     json_int_t on_time_ms = FIRING_ON_TIME_MS + (json_int_t)pending_patience_ms(job);
     bool catches_up = config_job_catches_up(job);
     bool waits = wait_table_limit_ms(&rules, WAIT_FOR_PAUSE) == WAIT_FOREVER;
-    return json_object_set_new(details, "first_request_within_ms", json_integer(catches_up ? 0 : on_time_ms)) == 0 &&
-           json_object_set_new(details, "last_request_within_ms", json_integer(waits ? 0 : on_time_ms)) == 0;
+    return json_object_set_new(body, "first_request_within_ms", json_integer(catches_up ? 0 : on_time_ms)) == 0 &&
+           json_object_set_new(body, "last_request_within_ms", json_integer(waits ? 0 : on_time_ms)) == 0;
 }
 
 static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
@@ -67,28 +65,35 @@ static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
                                          strcmp(job->legacy_id, job->spec.id) == 0)) == 0;
 }
 
-/* Returns the job's entry for the `timetables` of `sync_configure`, or NULL without memory. The entry always has all
- * `details`, even empty ones, so that the service clears a setting that was removed from the file. */
-static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
+/* Returns the body of the job's declaration, or NULL without memory. Even empty settings are sent, so that the service
+ * clears a setting that was removed from the file. */
+static json_t *body_render(const struct config_job *job, const char *holder)
 {
-    const struct config_job *job = job_state->job;
     const struct baton_timetable timetable = request_timetable(job);
     const char *description = job->spec.description != NULL ? job->spec.description : "";
     size_t len = strlen(description);
     while (len > 0 && description[len - 1] == '\n') { /* a YAML block scalar ends with a newline */
         len--;
     }
-    json_t *entry = json_pack(
-        "{s:o, s:I, s:I, s:{s:I, s:I, s:s%, s:o}}", "body", acquire_body_timetable(&timetable, agent->config->holder),
-        "since_s", (json_int_t)job_state->since_s, "late_firing_s", (json_int_t)job_state->late_firing_s, "details",
-        "expected_every_ms", (json_int_t)job->spec.expected_every_ms, "estimated_duration_ms",
-        (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
-    /* A service that is too old for `details` is sent only `body`. So if the job has constraints, they go into `body`:
-     * a service that cannot enforce them then rejects the job instead of ignoring them. */
-    json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
-    if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0 ||
-        !details_add_request_limits(json_object_get(entry, "details"), job) ||
-        (job->legacy_id != NULL && job_state->former == NULL && !entry_add_legacy_id(entry, job))) {
+    json_t *body = acquire_body_timetable(&timetable, holder);
+    json_t *settings =
+        json_pack("{s:I, s:I, s:s%, s:o, s:o}", "expected_every_ms", (json_int_t)job->spec.expected_every_ms,
+                  "estimated_duration_ms", (json_int_t)job->spec.estimate_ms, "description", description, len, "source",
+                  source_render(job), "constraints", acquire_body_constraints(&job->spec.constraints));
+    if (json_object_update_new(body, settings) != 0 || !body_add_request_limits(body, job)) {
+        json_decref(body);
+        return NULL;
+    }
+    return body;
+}
+
+/* Returns the job's entry for the `timetables` of `sync_configure`, or NULL without memory. */
+static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
+{
+    const struct config_job *job = job_state->job;
+    json_t *entry = json_pack("{s:o, s:I, s:I}", "body", body_render(job, agent->config->holder), "since_s",
+                              (json_int_t)job_state->since_s, "late_firing_s", (json_int_t)job_state->late_firing_s);
+    if (job->legacy_id != NULL && job_state->former == NULL && !entry_add_legacy_id(entry, job)) {
         json_decref(entry);
         return NULL;
     }
@@ -96,27 +101,11 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
     return entry;
 }
 
-/* Returns the `timetables` entries of the ids that have no job in the configuration: the kept jobs and the placeholder
- * job (see warnings/file_errors.h). Returns NULL without memory. */
-static json_t *unloaded_render(const struct agent *agent)
-{
-    json_t *timetables = json_deep_copy(agent->kept_jobs);
-    char id[BATON_NAME_MAX + 1];
-    if (file_errors_name_placeholder(agent->config, agent->rejection_support, id)) {
-        const struct baton_timetable never = {.cron = "@manual", .timezone = "UTC"};
-        (void)json_object_set_new(timetables, id,
-                                  json_pack("{s:o, s:{s:s}}", "body",
-                                            acquire_body_timetable(&never, agent->config->holder), "details",
-                                            "description", "an error in a job file"));
-    }
-    return timetables;
-}
-
 /* Returns the `timetables` for `sync_configure`, or NULL without memory. Jobs with an error come first, so that they
  * are listed even if the heartbeat has no room for all jobs. */
 static json_t *timetables_render(const struct agent *agent)
 {
-    json_t *timetables = unloaded_render(agent);
+    json_t *timetables = json_deep_copy(agent->kept_jobs);
     for (int pass = 0; pass < 2; pass++) {
         for (int i = 0; i < agent->job_state_count; i++) {
             const struct job_state *job_state = agent->job_states[i];
@@ -135,7 +124,7 @@ static int compare_ids(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Returns the job with this schedule id, or NULL if the id is that of a kept job or of the placeholder. */
+/* Returns the job with this schedule id, or NULL if the id is that of a kept job (warnings/file_errors.h). */
 static const struct config_job *job_of(const struct agent *agent, const char *schedule)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
@@ -185,22 +174,18 @@ static json_t *file_rejection_render(const struct agent *agent, const char *reje
 {
     json_t *fields = rejection_render("file", rejection);
     const char *prefix = file_errors_unlisted_prefix(agent->config);
-    if (prefix != NULL && agent->rejection_support == REJECTIONS_WITH_PREFIX) {
+    if (prefix != NULL) {
         (void)json_object_set_new(fields, "rejected_prefix", json_string(prefix));
     }
     return fields;
-}
-
-static bool has_failed_reload(const struct agent *agent)
-{
-    return agent->rejection[0] != 0 && strcmp(agent->rejection, agent->adopted.stale) != 0;
 }
 
 /* Returns the heartbeat fields for the most serious configuration problem, since a heartbeat has room for only one.
  * `limit` is the message about jobs that did not fit into the heartbeat, or "". */
 static json_t *rejection_choose(const struct agent *agent, const char *limit)
 {
-    if (has_failed_reload(agent)) {
+    bool has_failed_reload = agent->rejection[0] != 0 && strcmp(agent->rejection, agent->adopted.stale) != 0;
+    if (has_failed_reload) {
         return file_rejection_render(agent, agent->rejection);
     }
     if (agent->config->error_count > 0) {
@@ -275,19 +260,6 @@ void agent_declare_rejection(struct agent *agent, const char *rejection)
     sync_amend_heartbeat(agent->sync, file_rejection_render(agent, rejection));
 }
 
-/* Records how far the service supports the heartbeat's fields that report a rejected configuration file. The agent
- * learns this anew after every start, and it rarely changes the heartbeat. So the jobs are declared again only if there
- * is a rejection to report, and `support` may affect that report. */
-void agent_set_rejection_support(struct agent *agent, enum rejection_support support)
-{
-    bool involves_refusal = agent->rejection_support == REJECTIONS_REFUSED || support == REJECTIONS_REFUSED;
-    bool has_rejection = agent->config->error_count > 0 || has_failed_reload(agent);
-    agent->rejection_support = support;
-    if (has_rejection && (involves_refusal || file_errors_unlisted_prefix(agent->config) != NULL)) {
-        agent_declare(agent);
-    }
-}
-
 /* Reports `rejection`, the error that keeps the agent from starting, in a single heartbeat. For that, it reads just the
  * agent's names and endpoints from the invalid configuration. Does nothing if that fails, or if no endpoint is
  * configured. The heartbeat has no list of jobs, so the service keeps the list from the agent's previous run. */
@@ -306,9 +278,7 @@ void agent_declare_failed_start(const struct agent *agent, const char *rejection
                                  BATON_VERSION, "stopping", true);
         (void)json_object_update_new(body, rejection_render("file", rejection));
         const struct baton_call call = {.body = body, .timeout_ms = FAILED_START_MS, .is_one_round = true};
-        json_t *response = NULL;
-        (void)heartbeat_post(client, call, &response, &result);
-        json_decref(response);
+        (void)heartbeat_post(client, call, NULL, &result);
         json_decref(body);
     }
     baton_close(client);

@@ -52,7 +52,7 @@ struct job_state {
     int64_t new_until_s;   /* firings up to this time count only if they are not before `known_since_s` */
     int64_t known_since_s; /* since when the cluster has known this id */
     int64_t changed_ms;    /* when the cron expression or time zone last changed in the service; 0: never */
-    bool is_accepted;      /* the service has accepted a declaration of the timetable, or does not store timetables */
+    bool is_accepted;      /* the service has accepted a declaration of the timetable */
     /* The wait for a response to the latest declaration is over: the service has accepted or refused it, or the agent
      * has given up waiting. */
     bool is_declared;

@@ -13,16 +13,13 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "lib/acquire_body.h"
 #include "lib/client.h"
 #include "lib/deadline.h"
 
 enum {
     HURRY_MS = 1000,
-    RETURN_MS = 5000, /* timeout of one try to return a grant; a stopping agent waits for it */
-    /* A service without the batch route gets single requests for this long. The route is then tried again, in case the
-     * service was upgraded. */
-    UNSUPPORTED_MS = 60000,
+    RETURN_MS = 5000,  /* timeout of one try to return a grant; a stopping agent waits for it */
+    SINGLY_MS = 60000, /* after a proxy has refused the batch route, requests are sent one by one for this long */
     WAITER_STACK_BYTES = 1 << 20,
 };
 
@@ -56,7 +53,7 @@ struct link {
 
     /* Used only by the batch thread. */
     struct baton *client;
-    uint64_t unsupported_until_ms;
+    uint64_t singly_until_ms;
 };
 
 /* Whether a waiter may use `fd`. Waiters may use only the lowest quarter of the descriptor range. The rest is kept for
@@ -138,7 +135,7 @@ static bool is_batch_cancelled(void *context)
     return give_up_ms != 0 && clock_boot_ms() >= give_up_ms;
 }
 
-/* Whether the batch route itself was refused, by a 0.3.0 node or by a proxy that forwards only the paths it knows. */
+/* Whether the batch route itself was refused, as by a proxy that forwards only the paths it knows. */
 static bool is_route_refused(const struct acquire_reply *reply)
 {
     int status = reply->result.http_status;
@@ -155,19 +152,8 @@ static bool is_in_time(const struct link_request *request)
     return deadline_now_ns() < request->item.repeat_until_ns;
 }
 
-/* Whether an acquire that got status 400 in a batch must be sent again as a request of its own. The cause may be an old
- * node that rejects a field that it does not know. The code for single requests handles and explains that case for each
- * acquire separately, so one acquire does not make the rest of the batch fail. */
-static bool needs_single_route(const struct acquire_item *item)
-{
-    return item->reply.result.http_status == 400 &&
-           (item->reply.response == NULL || acquire_body_is_restricted(item->body) ||
-            json_object_get(item->body, "overlap") != NULL || json_object_get(item->body, "skip_overlap") != NULL ||
-            json_object_get(item->body, "start_within_ms") != NULL);
-}
-
-/* Sends the batch as one HTTP request, and sets `has_reply` in each request that got a usable reply. The caller must
- * send the other requests one by one. */
+/* Sends the batch as one HTTP request, and sets `has_reply` in its requests. If the route is refused, the caller must
+ * send them one by one instead. */
 static void send_together(struct link *link, const struct queue *batch)
 {
     struct acquire_item *items[ACQUIRE_BATCH_MAX];
@@ -178,9 +164,9 @@ static void send_together(struct link *link, const struct queue *batch)
     acquire_batch_send(link->client, items, count);
     bool is_served = !is_route_refused(&batch->first->item.reply);
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
-        request->has_reply = is_served && !needs_single_route(&request->item);
+        request->has_reply = is_served;
     }
-    link->unsupported_until_ms = is_served ? 0 : clock_boot_ms() + UNSUPPORTED_MS;
+    link->singly_until_ms = is_served ? 0 : clock_boot_ms() + SINGLY_MS;
 }
 
 /* Sends the batch, as one HTTP request if possible and otherwise one by one. Stops at the first reply that shows an
@@ -188,7 +174,7 @@ static void send_together(struct link *link, const struct queue *batch)
 static const struct acquire_reply *send_batch(struct link *link, const struct queue *batch)
 {
     baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
-    if (clock_boot_ms() >= link->unsupported_until_ms) {
+    if (clock_boot_ms() >= link->singly_until_ms) {
         send_together(link, batch);
     }
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
@@ -239,7 +225,7 @@ static bool take_over(struct link *link, struct queue *batch)
         link->client = link->next_client;
         link->next_client = NULL;
         link->is_reconfigured = false;
-        link->unsupported_until_ms = 0;
+        link->singly_until_ms = 0;
     }
     while (link->queued.first != NULL && batch->count < ACQUIRE_BATCH_MAX &&
            batch->count + link->done.count < link->room) {
@@ -311,20 +297,14 @@ static void *waiter_run(void *context)
     return NULL;
 }
 
-/* Releases an unused grant. `reason=returned` keeps the service from recording a failed start. An older service rejects
- * that parameter with 400 and releases nothing, so the release is then repeated without the parameter. */
+/* Releases an unused grant. `reason=returned` keeps the service from recording a failed start. */
 static enum baton_status return_grant(const struct link_request *request)
 {
-    struct baton_result result;
     char path[BATON_NAME_MAX + 96];
     struct baton_call call = {.method = "DELETE", .path = path, .timeout_ms = RETURN_MS, .may_repeat = true};
     (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=abandoned&reason=returned",
                    request->item.schedule, request->token);
-    if (baton_call(request->waiter, &call, NULL, &result) == BATON_REFUSED && result.http_status == 400) {
-        *strrchr(path, '&') = 0;
-        (void)baton_call(request->waiter, &call, NULL, &result);
-    }
-    return result.status;
+    return baton_call(request->waiter, &call, NULL, NULL);
 }
 
 static void *returner_run(void *context)

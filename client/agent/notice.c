@@ -106,8 +106,6 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
         agent->booted_ms = notice->booted_ms;
         dispatch_compare_clocks(agent);
         dispatch_plan(agent); /* update the plan before any notices of open firings are handled */
-    } else if (notice->kind == SYNC_SUPPORT) {
-        agent_set_rejection_support(agent, notice->rejection_support);
     } else if (notice->kind == SYNC_TURN && !agent->stops) {
         agent_resume_turn(agent, notice->text);
     } else if (notice->kind == SYNC_RESTORED) {

@@ -13,7 +13,6 @@
 #include "agent/config/program.h"
 #include "agent/config/reboot.h"
 #include "agent/warnings/commands.h"
-#include "agent/warnings/file_errors.h"
 #include "agent/warnings/reboot_checks.h"
 #include "lib/result.h"
 #include "run/spec/environment_file.h"
@@ -203,10 +202,6 @@ static json_t *warnings_list(const struct agent *agent)
 json_t *obstacles_report(const struct agent *agent)
 {
     json_t *list = json_array();
-    char placeholder[BATON_NAME_MAX + 1];
-    if (file_errors_name_placeholder(agent->config, agent->rejection_support, placeholder)) {
-        list_add_id(placeholder, agent->config->errors[0].problem, list);
-    }
     list_append(agent, true, list);
     list_append(agent, false, list);
     json_t *kept = agent->kept_jobs;

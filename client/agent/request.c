@@ -257,8 +257,7 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
 }
 
 /* Gives back a grant that the firing will not use. The release uses the configuration that the request was built from,
- * since a reload may have switched to another service. During an outage, the link retries until the grant expires,
- * because a 0.3.0 service keeps even an unconfirmed grant for its whole TTL. */
+ * since a reload may have switched to another service. During an outage, the link retries until the grant expires. */
 void request_return_grant(struct agent *agent, struct pending *pending)
 {
     struct acquire_item *item = &pending->request.item;

@@ -227,7 +227,6 @@ void moved_describe_stale(char *text, size_t size)
     if (first == NULL || (!was_at_work && !is_adopt_at_work())) {
         text[0] = 0;
         if (first != NULL) {
-            /* Before feature version 7, the baton cluster recognizes this kind of report by the text "`baton adopt". */
             (void)snprintf(text, size,
                            "The line that was moved from %.300s:%d %s%s. On that host, `baton adopt` lists the "
                            "differences, and `baton adopt --sync` makes the agent follow cron's files.",

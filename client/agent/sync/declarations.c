@@ -12,19 +12,16 @@
 
 #include "agent/sync/state_file.h"
 #include "agent/sync/sync_private.h"
-#include "lib/acquire.h"
 #include "lib/call.h"
 #include "lib/random.h"
 #include "lib/result.h"
-#include "shared/time/cron.h"
 
 enum {
     RETRY_FIRST_MS = 250, /* the first backoff in an outage; it doubles up to 16 times this value */
-    BLOCKED_MS = 10000,   /* the backoff when no declaration can succeed, as before an upgrade of the service */
+    BLOCKED_MS = 10000,   /* the backoff when no declaration can succeed, as with an invalid token */
     REFUSED_MS = 300000,  /* the delay before a single rejected timetable is tried again */
     DELAYED_MS = 30000,   /* for this long after an outage, a request that timed out may still arrive */
     REREAD_DOUBLINGS = 6, /* how often the delay between two reads of an incomplete ledger doubles */
-    LONE_FAILURES = 4,    /* see is_only_ledger_down; so many tries take longer than an election */
     PATH_BYTES = 5 * BATON_NAME_MAX + 64,
 };
 
@@ -140,6 +137,20 @@ static int compare_urgency(const void *one, const void *other)
     return (a->position > b->position) - (a->position < b->position);
 }
 
+/* Compares two bodies of a declaration, either of which may be NULL. `source` doesn't count, because one new line in a
+ * file changes it for all the jobs below. */
+static bool is_same_timetable(json_t *one, json_t *other)
+{
+    json_t *a = json_copy(one);
+    json_t *b = json_copy(other);
+    (void)json_object_del(a, "source");
+    (void)json_object_del(b, "source");
+    bool is_same = json_equal(a, b);
+    json_decref(a);
+    json_decref(b);
+    return is_same;
+}
+
 /* Fills the empty list of declarations from `timetables`, the most urgent first. */
 static void list_fill(struct sync *sync, json_t *timetables)
 {
@@ -150,8 +161,7 @@ static void list_fill(struct sync *sync, json_t *timetables)
                                           .has_legacy_id = legacy != NULL,
                                           .late_firing_s = json_integer_value(json_object_get(entry, "late_firing_s")),
                                           .position = sync->declarations.count,
-                                          .body = json_object_get(entry, "body"),
-                                          .details = json_object_get(entry, "details")};
+                                          .body = json_object_get(entry, "body")};
         if (declaration.body == NULL) {
             /* A file error keeps this job from being loaded. It may miss firings meanwhile, so its ledger must be read
              * again once it is loaded. */
@@ -159,7 +169,7 @@ static void list_fill(struct sync *sync, json_t *timetables)
             continue;
         }
         const json_t *previous = json_object_get(sync->timetables, declaration.schedule);
-        declaration.is_changed = !json_equal(declaration.body, json_object_get(previous, "body"));
+        declaration.is_changed = !is_same_timetable(declaration.body, json_object_get(previous, "body"));
         sync->declarations.list[sync->declarations.count++] = declaration;
         if (legacy != NULL) {
             (void)json_object_set(sync->declarations.legacy, result_string(legacy, "id"), legacy);
@@ -225,7 +235,6 @@ void declarations_confirm(struct sync *sync)
     sync->declarations.needs_lookup = true;
     for (size_t i = 0; i < sync->declarations.count; i++) {
         sync->declarations.list[i].due_ms = 0;
-        sync->declarations.list[i].is_unmarked = false;
     }
 }
 
@@ -261,7 +270,7 @@ static void answer(struct sync *sync, struct declaration *declaration, int64_t c
     struct sync_notice notice = {.kind = SYNC_DECLARED, .changed_age_ms = changed_age_ms};
     result_clean(notice.schedule, sizeof notice.schedule, declaration->schedule);
     result_clean(notice.text, sizeof notice.text, problem);
-    notice.is_accepted = declaration->is_accepted || sync->declarations.blocked_by == 404;
+    notice.is_accepted = declaration->is_accepted;
     declaration->is_answered = true;
     sync_notify(sync, &notice);
 }
@@ -271,8 +280,7 @@ static void answer(struct sync *sync, struct declaration *declaration, int64_t c
 static void clear_failures(struct declarations *declarations)
 {
     declarations->failures = 0;
-    declarations->lone_failures = 0;
-    declarations->blocked_by = 0;
+    declarations->is_blocked = false;
 }
 
 static void back_off_unavailable(struct sync *sync, const struct baton_result *result)
@@ -291,41 +299,24 @@ static void back_off_unavailable(struct sync *sync, const struct baton_result *r
     declarations->backoff_until_ms = clock_boot_ms() + result->remaining_ms + backoff_ms / 2 + random_below(backoff_ms);
 }
 
-/* Backs off because the service refuses every declaration, and sends one warning for all jobs. Meanwhile the jobs run
- * without a timetable. `cause` is the value for `blocked_by`. */
-static void back_off_blocked(struct sync *sync, int cause, const char *text)
+/* Backs off because every declaration is refused, and sends one warning for all jobs. Meanwhile the jobs run without a
+ * timetable. */
+static void back_off_blocked(struct sync *sync, const struct baton_result *result)
 {
     struct declarations *declarations = &sync->declarations;
-    if (declarations->blocked_by != cause) {
-        sync_warn(sync, "timetables not declared", "", text);
+    if (!declarations->is_blocked) {
+        sync_warn(sync, "timetables not declared", "", result->text);
     }
-    declarations->blocked_by = cause;
-    declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
+    declarations->is_blocked = true;
+    declarations->backoff_until_ms = clock_boot_ms() + result->remaining_ms + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
         /* The loop holds some firings back until it gets the job's SYNC_DECLARED, so send that despite the failure. A
-         * crontab line with a legacy id (see legacy_lookup.c) must keep waiting until the lookup shows which id it has,
-         * unless the service has no ledger and can never show that. */
-        if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
-            struct baton_result result;
-            int64_t cursor_s;
-            if (cause == 404) { /* even without a ledger, the list of past runs shows whether an id is new */
-                (void)history_read(sync, declarations->list[i].schedule, &cursor_s, &result);
-            }
+         * crontab line with a legacy id (see legacy_lookup.c) must keep waiting until the lookup shows which id it
+         * has. */
+        if (!declarations->list[i].is_answered && !declarations->list[i].has_legacy_id) {
             answer(sync, &declarations->list[i], -1, "");
         }
     }
-}
-
-/* Call this after a request about a timetable has met an outage. It probes whether the service still serves locks, and
- * returns true once it has done so LONE_FAILURES times in a row. This happens while the nodes are upgraded one by one:
- * declarations then get 503, although locks work. */
-static bool is_only_ledger_down(struct sync *sync)
-{
-    struct declarations *declarations = &sync->declarations;
-    struct baton_call call = {.method = "GET", .path = "/locks?limit=1", .may_repeat = true, .is_one_round = true};
-    bool serves_locks = baton_call(sync->client, &call, NULL, NULL) == BATON_OK;
-    declarations->lone_failures = serves_locks ? declarations->lone_failures + 1 : 0;
-    return declarations->lone_failures >= LONE_FAILURES;
 }
 
 /* If the request failed for a reason that affects every schedule, makes all declarations and withdrawals back off, and
@@ -333,17 +324,11 @@ static bool is_only_ledger_down(struct sync *sync)
 static bool back_off_if_general(struct sync *sync, const struct baton_result *result)
 {
     int status = result->http_status;
-    if (status == 404 || status == 405) {
-        back_off_blocked(sync, 404,
-                         "the service keeps no history: jobs run, but missed firings aren't recorded, and attempts are "
-                         "the policy's. Upgrade all of its nodes");
-    } else if (result->status == BATON_INVALID || status == 401 || status == 429) {
-        back_off_blocked(sync, 401, result->text);
-        sync->declarations.backoff_until_ms += result->remaining_ms;
+    bool is_refused_by_proxy = status == 404 || status == 405;
+    if (result->status == BATON_INVALID || status == 401 || status == 429 || is_refused_by_proxy) {
+        back_off_blocked(sync, result);
     } else if (result->status != BATON_UNAVAILABLE || status == 507) {
         return false;
-    } else if (is_only_ledger_down(sync)) {
-        back_off_blocked(sync, 404, result->text);
     } else {
         back_off_unavailable(sync, result);
     }
@@ -417,76 +402,27 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
         (void)snprintf(problem, sizeof problem,
                        "\"%.256s\"%s declared a different timetable: give all hosts the same job", first,
                        json_array_size(conflicts) > 1 ? " and others" : "");
-    } else if (declaration->is_unmarked) {
-        (void)snprintf(problem, sizeof problem,
-                       "the service doesn't know " CRON_DST_MARKER ": the job runs, but its history may be wrong when "
-                       "the clocks change. Upgrade all nodes of the service from 0.4.0");
     }
     uint64_t age_ms;
     answer(sync, declaration, result_number(timetable, "changed_age_ms", &age_ms) ? (int64_t)age_ms : -1, problem);
-    declaration->due_ms = declaration->is_unmarked ? clock_boot_ms() + REFUSED_MS : SYNC_NEVER;
+    declaration->due_ms = SYNC_NEVER;
 }
 
-/* Returns a copy of `body` without CRON_DST_MARKER in its cron expression, or NULL if the expression has no marker. */
-static json_t *body_without_marker(const json_t *body)
+/* Declares one timetable, and returns whether the service accepted it. Decrefs the old `*timetable`, and stores the
+ * response there. */
+static bool put_timetable(struct sync *sync, struct declaration *declaration, json_t **timetable,
+                          struct baton_result *result)
 {
-    const char *cron = json_string_value(json_object_get(body, "cron"));
-    const char *marker = cron != NULL ? strstr(cron, CRON_DST_MARKER) : NULL;
-    json_t *copy = marker != NULL ? json_deep_copy(body) : NULL;
-    if (copy != NULL) {
-        const char *rest = marker + strlen(CRON_DST_MARKER);
-        (void)json_object_set_new(copy, "cron", json_sprintf("%.*s%s", (int)(marker - cron), cron, rest));
-    }
-    return copy;
-}
-
-/* Sends `body` in a PUT, and decrefs it. Decrefs the old `*timetable` too, and stores the response there. */
-static void put_body(struct sync *sync, const char *path, json_t *body, json_t **timetable, struct baton_result *result)
-{
-    struct baton_call call = {.method = "PUT", .path = path, .body = body, .may_repeat = true, .is_one_round = true};
-    json_decref(*timetable);
-    (void)baton_call(sync->client, &call, timetable, result);
-    json_decref(body);
-}
-
-static json_t *body_with_details(const struct declaration *declaration, bool has_expected_every)
-{
+    char path[PATH_BYTES];
+    (void)snprintf(path, sizeof path, "/schedules/%s/timetable", declaration->schedule);
     json_t *body = json_copy(declaration->body);
-    (void)json_object_update(body, declaration->details);
-    if (!has_expected_every) {
-        (void)json_object_del(body, "expected_every_ms");
-        (void)json_object_del(body, "first_request_within_ms");
-        (void)json_object_del(body, "last_request_within_ms");
-    }
     if (declaration->is_accepted) {
         (void)json_object_set_new(body, "replace", json_false());
     }
-    return body;
-}
-
-/* Declares one timetable, and returns whether the service accepted it. What an older node rejects is left out. For
- * 0.4.0, that is `details` and the cron expression's CRON_DST_MARKER. For 0.5.0, it is `expected_every_ms` and the two
- * `*_request_within_ms` fields. The timetable is declared again in full once a heartbeat's response shows that the
- * service was upgraded. */
-static bool put_timetable(struct sync *sync, const char *path, struct declaration *declaration, json_t **timetable,
-                          struct baton_result *result)
-{
-    bool may_take_details = sync->news.state != HEARTBEAT_UNSUPPORTED;
-    if (may_take_details) {
-        put_body(sync, path, body_with_details(declaration, !sync->news.lacks_details), timetable, result);
-    }
-    if (may_take_details && result_has_string(*timetable, "field", "expected_every_ms")) {
-        put_body(sync, path, body_with_details(declaration, false), timetable, result);
-    }
-    if (!may_take_details || strcmp(result->code, "unknown_field") == 0) {
-        put_body(sync, path, json_incref(declaration->body), timetable, result);
-    }
-    json_t *unmarked = result->http_status == 400 ? body_without_marker(declaration->body) : NULL;
-    if (unmarked != NULL) {
-        put_body(sync, path, unmarked, timetable, result);
-    }
-    bool is_accepted = result->status == BATON_OK;
-    declaration->is_unmarked = is_accepted && unmarked != NULL;
+    struct baton_call call = {.method = "PUT", .path = path, .body = body, .may_repeat = true, .is_one_round = true};
+    json_decref(*timetable);
+    bool is_accepted = baton_call(sync->client, &call, timetable, result) == BATON_OK;
+    json_decref(body);
     declaration->is_accepted = declaration->is_accepted || is_accepted;
     return is_accepted;
 }
@@ -507,7 +443,7 @@ static void report_rejection(struct sync *sync, struct declaration *declaration,
 {
     char problem[512];
     (void)snprintf(problem, sizeof problem, "%s: %.430s",
-                   acquire_awaits_upgrade(declaration->body, result)
+                   (result->facts & RESULT_AWAITS_UPGRADE) != 0
                        ? "the job does not start until all nodes of the service are upgraded"
                        : "the declaration was rejected",
                    result->text);
@@ -521,25 +457,16 @@ static void declare(struct sync *sync, struct declaration *declaration)
         !read_history(sync, declaration->schedule)) {
         return;
     }
-    char path[PATH_BYTES];
-    (void)snprintf(path, sizeof path, "/schedules/%s/timetable", declaration->schedule);
     struct baton_result result;
-    /* The service has accepted this timetable only without CRON_DST_MARKER. Such a service also rejects the timetable
-     * that each acquire carries, so no acquire would restore it if it were deleted. Check periodically that it exists,
-     * and declare it again only if it doesn't. */
-    if (declaration->is_unmarked && (sync_get(sync, path, NULL, &result) == BATON_OK || result.http_status != 404)) {
-        declaration->due_ms = clock_boot_ms() + REFUSED_MS;
-        return;
-    }
     json_t *timetable = NULL;
-    bool is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
+    bool is_accepted = put_timetable(sync, declaration, &timetable, &result);
     /* A conflict with this host's own name means that a clone of this host declared the timetable in force. The PUT
      * above has replaced the clone in the service's list of declarers. That timetable may thus have no declarer left,
      * in which case a second PUT replaces it. */
     if (is_accepted && is_own_conflict(sync, timetable)) {
-        is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
+        is_accepted = put_timetable(sync, declaration, &timetable, &result);
     }
-    if (is_accepted || acquire_awaits_upgrade(declaration->body, &result) || !back_off_if_general(sync, &result)) {
+    if (is_accepted || (result.facts & RESULT_AWAITS_UPGRADE) != 0 || !back_off_if_general(sync, &result)) {
         clear_failures(&sync->declarations);
         if (is_accepted) {
             take_timetable(sync, declaration, timetable);
@@ -551,8 +478,7 @@ static void declare(struct sync *sync, struct declaration *declaration)
 }
 
 /* Withdraws the declaration [holder, schedule] in `pair`. The request names this agent, so that the service keeps the
- * declaration if another agent of the host has the job. A 0.4.0 node rejects that parameter, and gets the request again
- * without it. */
+ * declaration if another agent of the host has the job. */
 static void delete_timetable(struct sync *sync, const json_t *pair, struct baton_result *result)
 {
     char *holder = baton_call_escape(json_string_value(json_array_get(pair, 0)));
@@ -565,10 +491,7 @@ static void delete_timetable(struct sync *sync, const json_t *pair, struct baton
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable?holder=%s&agent=%s",
                    json_string_value(json_array_get(pair, 1)), holder, sync->listing.agent);
     free(holder);
-    if (baton_call(sync->client, &call, NULL, result) != BATON_OK && result->http_status == 400) {
-        *strrchr(path, '&') = 0;
-        (void)baton_call(sync->client, &call, NULL, result);
-    }
+    (void)baton_call(sync->client, &call, NULL, result);
 }
 
 static void withdraw_first(struct sync *sync)

@@ -200,8 +200,8 @@ uint64_t feed_work(struct sync *sync)
     struct feed *feed = &sync->feed;
     const struct declarations *declarations = &sync->declarations;
     /* The feed is off while the agent has no jobs, and while the service refuses all declarations. The retries in
-     * declarations.c detect when the service accepts them again, for example after an upgrade. */
-    if (declarations->count == 0 || declarations->blocked_by != 0) {
+     * declarations.c detect when the service accepts them again. */
+    if (declarations->count == 0 || declarations->is_blocked) {
         feed_reset(sync);
         return SYNC_NEVER;
     }

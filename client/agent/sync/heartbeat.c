@@ -20,7 +20,6 @@
 #include "base/clock.h"
 #include "lib/call.h"
 #include "lib/client.h"
-#include "lib/legacy_text.h"
 #include "lib/random.h"
 #include "lib/result.h"
 
@@ -41,8 +40,6 @@ struct identity {
     struct baton *client; /* NULL: this identity is unset */
     json_t *body;
     bool is_known;              /* the service has accepted a heartbeat of this identity */
-    bool lacks_details;         /* the service has refused the fields of feature version 6 */
-    bool lacks_host_facts;      /* the service has refused the fields of feature version 7 and later */
     char fallback_revision[32]; /* the fallback's revision while the service refuses `body`; else "" */
 };
 
@@ -116,50 +113,7 @@ enum baton_status heartbeat_post(struct baton *client, struct baton_call call, j
     call.method = "POST";
     call.path = "/heartbeats";
     call.may_repeat = true;
-    if (baton_call(client, &call, response, result) == BATON_OK || strcmp(result->code, "unknown_field") != 0 ||
-        json_object_get(call.body, "rejected_kind") == NULL) {
-        return result->status;
-    }
-    json_t *older = legacy_heartbeat(call.body);
-    call.body = older;
-    json_decref(*response);
-    (void)baton_call(client, &call, response, result);
-    json_decref(older);
-    return result->status;
-}
-
-/* Removes the NULL-terminated `keys` from `body`. Returns false if it had none of them. */
-static bool body_remove(json_t *body, const char *const *keys)
-{
-    size_t size = json_object_size(body);
-    for (; *keys != NULL; keys++) {
-        (void)json_object_del(body, *keys);
-    }
-    return json_object_size(body) < size;
-}
-
-/* Sends one heartbeat. If the service reports an unknown field, repeats it without the fields of feature version 7 and
- * later, and if necessary also without those of version 6. Records in `identity` which fields the service lacks. */
-static enum baton_status post(struct identity *identity, struct baton_call call, json_t **response,
-                              struct baton_result *result)
-{
-    static const char *const host_facts[] = {"boot_id", "warnings", "clock_error_ms", "rejected_prefix", NULL};
-    static const char *const details[] = {"instance", "displaced", "definitions", "rejected", "rejected_kind", NULL};
-    json_t *body = json_copy((json_t *)call.body);
-    call.body = body;
-    while (heartbeat_post(identity->client, call, response, result) != BATON_OK &&
-           strcmp(result->code, "unknown_field") == 0) {
-        if (body_remove(body, host_facts)) {
-            identity->lacks_host_facts = true;
-        } else if (body_remove(body, details)) {
-            identity->lacks_details = true;
-        } else {
-            break;
-        }
-        json_decref(*response);
-    }
-    json_decref(body);
-    return result->status;
+    return baton_call(client, &call, response, result);
 }
 
 /* Returns a new body with only `host`, `agent`, and `key` set to `text`. */
@@ -178,8 +132,9 @@ static bool send_stop(struct identity *identity, uint64_t timeout_ms)
     struct baton_call call = {.body = body, .timeout_ms = timeout_ms};
     struct baton_result result;
     json_t *response = NULL;
-    bool is_sent = !identity->is_known || (json_object_set_new(body, "stopping", json_true()) == 0 &&
-                                           post(identity, call, &response, &result) != BATON_UNAVAILABLE);
+    bool is_sent =
+        !identity->is_known || (json_object_set_new(body, "stopping", json_true()) == 0 &&
+                                heartbeat_post(identity->client, call, &response, &result) != BATON_UNAVAILABLE);
     json_decref(response);
     json_decref(body);
     return is_sent;
@@ -192,7 +147,7 @@ static json_t *send_body(struct heartbeat *heartbeat, json_t *body, struct baton
 {
     struct baton_call call = {.body = body, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
     json_t *response = NULL;
-    if (post(&heartbeat->current, call, &response, result) != BATON_OK) {
+    if (heartbeat_post(heartbeat->current.client, call, &response, result) != BATON_OK) {
         json_decref(response);
         response = NULL;
     }
@@ -213,8 +168,8 @@ static bool is_report_refused(const struct baton_result *result)
 }
 
 /* Sends a heartbeat without jobs, after the full form was refused with the text `refusal`. The first one reports that
- * text, if the service knows the field `rejected`. Later ones use the short form while the text stays the same. The
- * service keeps any earlier list of jobs. Returns the response, or NULL. */
+ * text. Later ones use the short form while the text stays the same. The service keeps any earlier list of jobs.
+ * Returns the response, or NULL. */
 static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
 {
     char text[sizeof heartbeat->reported];
@@ -223,7 +178,7 @@ static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
     result_make_utf8(text);
     bool is_reported = heartbeat->revision[0] != 0 && strcmp(text, heartbeat->reported) == 0;
     json_t *response = is_reported ? send_short(heartbeat, &result) : NULL;
-    if (response == NULL && !heartbeat->current.lacks_details) {
+    if (response == NULL) {
         json_t *body = body_brief(&heartbeat->current, "rejected", text);
         (void)json_object_set_new(body, "rejected_kind", json_string("over_limit"));
         response = send_body(heartbeat, body, &result);
@@ -289,14 +244,6 @@ static void compare_clocks(struct heartbeat *heartbeat, const json_t *response, 
     }
 }
 
-static enum rejection_support rejection_support_of(const struct identity *identity, const json_t *response)
-{
-    if (json_is_true(json_object_get(response, "takes_rejected_prefix"))) {
-        return REJECTIONS_WITH_PREFIX;
-    }
-    return identity->lacks_details ? REJECTIONS_REFUSED : REJECTIONS_WITHOUT_PREFIX;
-}
-
 static void handle_success(struct heartbeat *heartbeat, json_t *response, const struct baton_result *result)
 {
     struct heartbeat_news *news = &heartbeat->news;
@@ -308,18 +255,6 @@ static void handle_success(struct heartbeat *heartbeat, json_t *response, const 
     if (!heartbeat->has_epoch || epoch != heartbeat->epoch || (was_over_limit && !news->is_over_limit)) {
         news->declare_round++;
     }
-    /* The service has been upgraded since it refused these fields. */
-    if (heartbeat->current.lacks_details && json_is_true(json_object_get(response, "takes_details"))) {
-        heartbeat->current.lacks_details = false;
-        heartbeat->is_changed = true;
-        news->declare_round++;
-    }
-    if (heartbeat->current.lacks_host_facts && json_is_true(json_object_get(response, "takes_host_facts"))) {
-        heartbeat->current.lacks_host_facts = false;
-        heartbeat->is_changed = true;
-    }
-    news->lacks_details = heartbeat->current.lacks_details;
-    news->rejection_support = rejection_support_of(&heartbeat->current, response);
     heartbeat->has_epoch = heartbeat->current.is_known = true;
     heartbeat->epoch = epoch;
     result_clean(heartbeat->revision, sizeof heartbeat->revision, result_string(response, "revision"));
@@ -343,8 +278,7 @@ static void handle_failure(struct heartbeat *heartbeat, const struct baton_resul
     if (is_outage(result) && heartbeat->failures < FAILURES_LASTING) {
         return;
     }
-    bool is_unsupported = result->http_status == 404 || result->http_status == 405;
-    news->state = is_unsupported ? HEARTBEAT_UNSUPPORTED : HEARTBEAT_FAILING;
+    news->state = HEARTBEAT_FAILING;
     result_clean(news->text, sizeof news->text, result->text);
 }
 

@@ -13,21 +13,12 @@
 #include "lib/call.h"
 
 /* Whether the service accepts this agent's heartbeats. An outage changes the state only after about a minute. */
-enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPORTED, HEARTBEAT_FAILING };
-
-/* Whether the service knows the heartbeat's fields `rejected` and `rejected_prefix`, in which the agent reports a
- * configuration file that it has rejected. */
-enum rejection_support {
-    REJECTIONS_UNKNOWN,
-    REJECTIONS_REFUSED,        /* neither field: up to feature version 5 */
-    REJECTIONS_WITHOUT_PREFIX, /* only `rejected`: feature versions 6 and 7 */
-    REJECTIONS_WITH_PREFIX,
-};
+enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_FAILING };
 
 struct heartbeat_news {
     bool is_pending; /* the first heartbeat with the newest configuration has not finished yet */
     enum heartbeat_state state;
-    char text[512];     /* the error, while heartbeats are unsupported, failing or over a limit */
+    char text[512];     /* the error, while heartbeats are failing or over a limit */
     bool has_response;  /* the last heartbeat was accepted or refused, and met no outage */
     bool is_over_limit; /* the service accepts the heartbeats, but refuses their list of jobs */
     bool is_drained;
@@ -35,8 +26,6 @@ struct heartbeat_news {
      * by the cluster's wall clock. It is 0 until a response has shown that, and again once the clock is less than 58 s
      * ahead. */
     int64_t booted_ms;
-    bool lacks_details; /* the service has refused the fields of feature version 6 */
-    enum rejection_support rejection_support;
     bool has_namesake;      /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
     bool has_more_triggers; /* there are more triggers than fit into a response */
@@ -65,8 +54,7 @@ void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json
  * once. Takes ownership of `fields`. */
 void heartbeat_amend(struct heartbeat *heartbeat, json_t *fields);
 
-/* Sends the body of `call` as one heartbeat, on the caller's thread. If the body has `rejected_kind` and the service
- * reports an unknown field, the request is repeated without `rejected_kind`. */
+/* Sends the body of `call` as one heartbeat, on the caller's thread. */
 enum baton_status heartbeat_post(struct baton *client, struct baton_call call, json_t **response,
                                  struct baton_result *result);
 

@@ -72,8 +72,7 @@ enum baton_status history_read(struct sync *sync, const char *schedule, int64_t 
     json_t *ledger = NULL;
     enum baton_status status = read_ledger(sync, schedule, cursor_s, &ledger, result);
     const json_t *firings = json_object_get(ledger, "firings");
-    bool lacks_ledger = result->http_status == 404; /* 0.3.0 has no ledger, but does list runs */
-    if ((status == BATON_OK || lacks_ledger) && earliest_s(firings) == INT64_MAX) {
+    if (status == BATON_OK && earliest_s(firings) == INT64_MAX) {
         /* The timetable may have been declared only just now, so it proves nothing about the time before its cursor. */
         json_t *runs = NULL;
         status = get(sync, schedule, "/runs", &runs, result);

@@ -40,16 +40,10 @@ static void find_records(struct sync *sync)
     (void)closedir(directory);
 }
 
-/* Sends the DELETE that releases a lock. The first `plain_len` bytes of `path` are the request without its optional
- * details. 0.3.0 rejects those, so after a 400 the request is repeated without them. */
-static enum baton_status send_release(struct sync *sync, char *path, int plain_len, struct baton_result *result)
+static enum baton_status send_release(struct sync *sync, const char *path, struct baton_result *result)
 {
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
-    if (baton_call(sync->client, &call, NULL, result) == BATON_REFUSED && result->http_status == 400) {
-        path[plain_len] = 0;
-        (void)baton_call(sync->client, &call, NULL, result);
-    }
-    return result->status;
+    return baton_call(sync->client, &call, NULL, result);
 }
 
 /* Why a lock is released. */
@@ -69,9 +63,9 @@ static void report_loss(struct sync *sync, const struct record_lock *lock, const
                         struct baton_result *result)
 {
     char path[BATON_NAME_MAX + 256];
-    int len = snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=failed", lock->schedule, lock->token);
-    (void)snprintf(path + len, sizeof path - (size_t)len, "&reason=%s&message=%s", loss->reason, loss->message);
-    if (send_release(sync, path, len, result) == BATON_OK) {
+    (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=failed&reason=%s&message=%s", lock->schedule,
+                   lock->token, loss->reason, loss->message);
+    if (send_release(sync, path, result) == BATON_OK) {
         sync_warn(sync, "lock released", lock->schedule, loss->warning);
     }
 }
@@ -132,9 +126,9 @@ static bool report_success(struct sync *sync, const struct record_lock *lock, in
     if (!is_awaited) {
         return !refusal_may_pass(result);
     }
-    int len = snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=succeeded", lock->schedule, lock->token);
-    (void)snprintf(path + len, sizeof path - (size_t)len, "&exit_code=%d", exit_code);
-    if (send_release(sync, path, len, result) == BATON_OK || strcmp(result->code, "lock_lost") == 0) {
+    (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=succeeded&exit_code=%d", lock->schedule,
+                   lock->token, exit_code);
+    if (send_release(sync, path, result) == BATON_OK || strcmp(result->code, "lock_lost") == 0) {
         sync_warn(sync, "success reported late", lock->schedule, "");
     }
     return !refusal_may_pass(result);

@@ -21,9 +21,6 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
     if (news->state != old->state && news->state == HEARTBEAT_FAILING) {
         sync_warn(sync, "heartbeats fail: jobs go on, but this agent is missing from baton hosts, or down", "",
                   news->text);
-    } else if (news->state != old->state && news->state == HEARTBEAT_UNSUPPORTED) {
-        inform(sync, "the service takes no heartbeats: upgrade all of its nodes for baton hosts and baton status",
-               news->text);
     } else if (news->state != old->state && old->state != HEARTBEAT_UNKNOWN) {
         inform(sync, "heartbeats accepted", "");
     }
@@ -36,9 +33,6 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
     if (news->booted_ms != old->booted_ms) {
         sync_notify(sync, &(struct sync_notice){.kind = SYNC_CLOCK, .booted_ms = news->booted_ms});
     }
-    if (news->rejection_support != old->rejection_support) {
-        sync_notify(sync, &(struct sync_notice){.kind = SYNC_SUPPORT, .rejection_support = news->rejection_support});
-    }
     if (news->is_drained != old->is_drained) {
         inform(sync, news->is_drained ? "host drained: no job starts until baton undrain" : "host undrained", "");
     }
@@ -50,13 +44,13 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
 
 bool sync_is_placeholder(const char *schedule)
 {
-    return fnmatch("*" SYNC_PLACEHOLDER "????????", schedule, 0) == 0;
+    return fnmatch("*cron.error-????????", schedule, 0) == 0;
 }
 
 /* Handles `jobs`, the ids that the service lists for this host. An agent without a state file needs them to find the
- * timetables to withdraw. Placeholder jobs, which stand for errors in configuration files, are withdrawn at once, or
- * declared again if the agent still has them. The other ids are queued in `sync->former_jobs`, but only if
- * `owns_former_jobs` is set and the agent has a state directory, which means that its state file is missing. */
+ * timetables to withdraw. Placeholder jobs (sync.h) are withdrawn at once. The other ids are queued in
+ * `sync->former_jobs`, but only if `owns_former_jobs` is set and the agent has a state directory, which means that its
+ * state file is missing. */
 static void take_former_jobs(struct sync *sync, const json_t *jobs)
 {
     json_t *placeholders = json_array();

@@ -20,9 +20,8 @@
 
 #define SYNC_RECORDS "locks" /* the subdirectory of the state directory for lock records (run/record/record.h) */
 
-/* Agents up to 0.7.0 report an error in a configuration file as a placeholder job, and later ones do so for older
- * nodes. The placeholder's id ends with this text and 8 hexadecimal digits. */
-#define SYNC_PLACEHOLDER "cron.error-"
+/* Whether `schedule` is a *placeholder*: a fake job with which an older agent reported an error in a configuration
+ * file. The service or a state file may still have one, and the agent then withdraws it. */
 bool sync_is_placeholder(const char *schedule);
 
 enum sync_kind {
@@ -40,7 +39,6 @@ enum sync_kind {
     SYNC_TURN,      /* the lock record named in `text` has a stored turn and no process: see sync_take_turn */
     SYNC_LEGACY_ID, /* whether a crontab line uses `schedule`, its id from an older release: `count` is 1 or 0 */
     SYNC_CLOCK,     /* `booted_ms` has changed: see `struct heartbeat_news` */
-    SYNC_SUPPORT,   /* `rejection_support` has changed */
     SYNC_WARNING,   /* log `message` as a warning, with `text` as the reason */
     SYNC_INFO,      /* like SYNC_WARNING, but at the level info */
 };
@@ -57,11 +55,10 @@ struct sync_notice {
     int64_t planned_s;
     int64_t rerun_of_s;     /* the planned instant of the firing that this one reruns; 0: no rerun */
     int64_t changed_age_ms; /* the time since the expression or time zone changed; -1: never, or unknown */
-    bool is_accepted;       /* the service has accepted the timetable, or keeps no ledger and needs none */
+    bool is_accepted;       /* the service has accepted the timetable */
     bool awaits_reboot;
     bool has_message; /* the ledger record has a `message` beside its reason */
     int64_t booted_ms;
-    enum rejection_support rejection_support;
     uint64_t attempts;
     uint64_t count;
     const char *message; /* a static string */
@@ -112,7 +109,6 @@ const char *sync_records(const struct sync *sync);
  *
  * `timetables` maps each schedule id to an object with these members:
  * - `body`: the body of the PUT. An entry without it is neither declared nor withdrawn.
- * - `details`: further fields for that body, which a 0.4.0 node rejects.
  * - `late_firing_s`: as in `struct job_state`. Jobs with a newer one are declared first.
  * - `since_s` and `file`: only stored in the state file.
  * - `legacy`, for a crontab line with a legacy id (agent/crontab/crontab.h): an object with that `id`, whether it

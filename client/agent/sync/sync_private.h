@@ -18,9 +18,8 @@
 /* One job's timetable, and the progress of declaring it. All times in this header are milliseconds on
  * CLOCK_BOOTTIME. */
 struct declaration {
-    const char *schedule; /* this and the next two are borrowed from `sync->timetables` */
+    const char *schedule; /* this and `body` are borrowed from `sync->timetables` */
     json_t *body;
-    json_t *details;
     bool has_legacy_id;
     /* The next three decide the order of the declarations. */
     bool is_changed; /* the timetable is new, or differs from that of the previous configuration */
@@ -31,7 +30,6 @@ struct declaration {
     unsigned rereads;
     bool is_answered; /* SYNC_DECLARED has been sent to the loop */
     bool is_accepted; /* the service has accepted it, so repetitions are sent with "replace": false */
-    bool is_unmarked; /* the service accepted it only without CRON_DST_MARKER */
 };
 
 struct declarations {
@@ -45,12 +43,9 @@ struct declarations {
     json_t *doubted;           /* schedules that were withdrawn just after an outage */
     uint64_t doubted_until_ms; /* when the `doubted` schedules are withdrawn a second time */
     uint64_t backoff_until_ms;
-    uint64_t save_due_ms;   /* when to repeat a failed write of the state file; else SYNC_NEVER */
-    unsigned failures;      /* consecutive requests that met an outage */
-    unsigned lone_failures; /* consecutive failed requests during which the service still served locks */
-    /* Why all declarations fail, set when the warning is sent. 404: the service can't store timetables. 401: the
-     * credentials are unusable, or a rate limit applies. 0: there is no such failure. */
-    int blocked_by;
+    uint64_t save_due_ms; /* when to repeat a failed write of the state file; else SYNC_NEVER */
+    unsigned failures;    /* consecutive requests that met an outage */
+    bool is_blocked;      /* all declarations are refused, and the warning about that has been sent */
 };
 
 struct feed {
@@ -137,8 +132,7 @@ void declarations_repeat(struct sync *sync); /* declares all timetables again, w
 void declarations_confirm(struct sync *sync);
 void declarations_resume(struct sync *sync); /* like declarations_confirm, but reads the open firings again first */
 /* These two do the work that is due, and return the time at which to call them again. declarations_work sends the
- * requests for at most one job per call, except when it looks up legacy ids or finds that the service keeps no
- * ledger. */
+ * requests for at most one job per call, except when it looks up legacy ids. */
 uint64_t declarations_work(struct sync *sync);
 uint64_t declarations_retry_save(struct sync *sync);
 

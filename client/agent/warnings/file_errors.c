@@ -2,11 +2,10 @@
 #include "agent/warnings/file_errors.h"
 
 #include <fnmatch.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/crontab/crontab.h"
+#include "agent/sync/sync.h"
 
 /* ---- kept jobs ---- */
 
@@ -101,21 +100,4 @@ const char *file_errors_unlisted_prefix(const struct config *config)
         }
     }
     return NULL;
-}
-
-/* Older nodes can't always show a file error as a problem of the host. For them, the agent reports the error as a
- * placeholder job that can't start, as the agents of their release do. */
-bool file_errors_name_placeholder(const struct config *config, enum rejection_support support,
-                                  char id[BATON_NAME_MAX + 1])
-{
-    if (config->error_count == 0) {
-        return false;
-    }
-    const struct config_error *first = &config->errors[0];
-    const char *unlisted = file_errors_unlisted_prefix(config);
-    const char *prefix = unlisted != NULL ? unlisted : first->prefix;
-    bool is_needed = support == REJECTIONS_REFUSED || (support == REJECTIONS_WITHOUT_PREFIX && unlisted != NULL);
-    return is_needed &&
-           snprintf(id, BATON_NAME_MAX + 1, "%s" SYNC_PLACEHOLDER "%08" PRIx32, prefix != NULL ? prefix : "",
-                    (uint32_t)crontab_hash(CRONTAB_HASH_START, first->problem)) <= BATON_NAME_MAX;
 }

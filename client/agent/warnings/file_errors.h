@@ -11,7 +11,6 @@
 #include <jansson.h>
 
 #include "agent/config/config.h"
-#include "agent/sync/sync.h"
 
 /* Returns a new object with those of the `former` jobs that are kept, each with its `problem` added. `former` has the
  * form that `sync_saved_jobs` returns. It may be NULL, and is modified. */
@@ -25,10 +24,5 @@ void file_errors_describe(const struct config *config, char text[CONFIG_WHY_BYTE
  * returns NULL. The heartbeat sends it as `rejected_prefix`, so that the error also shows in a status for that
  * prefix. */
 const char *file_errors_unlisted_prefix(const struct config *config);
-
-/* Writes the id of the placeholder job, which reports a file error to older nodes. Returns false if no placeholder is
- * needed, or its id would be too long. */
-bool file_errors_name_placeholder(const struct config *config, enum rejection_support support,
-                                  char id[BATON_NAME_MAX + 1]);
 
 #endif

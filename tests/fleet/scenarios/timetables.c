@@ -50,12 +50,12 @@ SCENARIO(a_reload_declares_new_and_changed_timetables_first)
 {
     struct agent *a = agent_start("a", JOBS AT_NOON("kept") AT_NOON("changed"));
     proxy_clear_log();
-    agent_reload(a, JOBS AT_NOON("kept") "- {schedule: changed, cron: '0 12 * * *', attempts: 2}\n" AT_NOON("added"));
+    agent_reload(a, JOBS AT_NOON("added") AT_NOON("kept") "- {schedule: changed, cron: '0 12 * * *', attempts: 2}\n");
     const char *requests = proxy_log();
     const char *changed = strstr(requests, "PUT /schedules/changed/timetable");
     const char *added = strstr(requests, "PUT /schedules/added/timetable");
     const char *kept = strstr(requests, "PUT /schedules/kept/timetable");
-    expect(changed != NULL && added != NULL && kept != NULL && changed < added && added < kept);
+    expect(changed != NULL && added != NULL && kept != NULL && added < changed && changed < kept);
 }
 
 SCENARIO(a_declaration_has_details_but_no_command)
@@ -67,6 +67,18 @@ SCENARIO(a_declaration_has_details_but_no_command)
     agent_reload(a, "jobs: [{schedule: backup, " NIGHTLY ", shell: hunter2}]");
     expect_json(timetable_of("backup"), "{'description': null}");
     expect_lacks(proxy_log(), "hunter2");
+}
+
+SCENARIO(a_job_catches_up_behind_a_proxy_that_does_not_forward_declarations)
+{
+    struct agent *a = agent_start("a", "jobs: [{job: backup, " NIGHTLY ", window: 1h, misfire: run, shell: work 1m}]");
+    agent_stop(a);
+    proxy_refuse("/schedules/", 404, "");
+    advance_to("03:05");
+    agent_launch(a);
+    advance_to("03:10");
+    expect_int(count_of(log_of(a), "msg=\"timetables not declared\""), 1);
+    expect_int(execution_count("work"), 1);
 }
 
 SCENARIO(a_refused_declaration_warns_once_and_the_job_runs)

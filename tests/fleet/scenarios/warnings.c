@@ -67,13 +67,3 @@ SCENARIO(a_reboot_check_that_its_shell_reports_as_not_run_or_killed_fails_the_tu
         expect_firing("patch@a", firing, "{'state': 'failed', 'reason': 'unverified'}");
     }
 }
-
-SCENARIO(an_agent_leaves_its_warnings_out_until_the_service_takes_them)
-{
-    proxy_refuse("boot_id", 400, "{'code': 'unknown_field'}");
-    agent_start("a", "jobs: [{job: x, " MANUAL ", shell: work 1s, verify: [is-up]}]");
-    expect_notes("[]");
-    expect_json(http("GET /hosts/a"), "{'state': 'up'}");
-    proxy_pass();
-    expect_notes("[{'code': 'agent_warning'}]");
-}
