@@ -3,20 +3,14 @@
 
 #include <string.h>
 
-#include "lib/legacy_text.h"
 #include "lib/result.h"
-
-json_t *status_entries_add(json_t *entries, struct status_entry entry)
-{
-    json_t *object = json_pack("{s:s, s:s?, s:s, s:o, s:n, s:[], s:[], s:[s], s:b}", "kind", entry.kind, "name",
-                               result_nonempty(entry.name), "code", entry.code, "text", json_string_nocheck(entry.text),
-                               "since", "jobs", "hosts", "next", entry.command, "acknowledged", false);
-    return json_array_append_new(entries, object) == 0 ? object : NULL;
-}
 
 void status_entries_add_cluster(json_t *entries, const char *node, const char *code, const char *text)
 {
-    (void)status_entries_add(entries, (struct status_entry){"cluster", node, code, text, "baton cluster"});
+    json_t *entry = json_pack("{s:s, s:s?, s:s, s:o, s:n, s:[], s:[], s:[s], s:b}", "kind", "cluster", "name",
+                              result_nonempty(node), "code", code, "text", json_string_nocheck(text), "since", "jobs",
+                              "hosts", "next", "baton cluster", "acknowledged", false);
+    (void)json_array_append_new(entries, entry);
 }
 
 bool status_page_lists_health(const json_t *page, const char *node)
@@ -38,8 +32,7 @@ bool status_page_lists_all_health(const json_t *page)
 }
 
 /* Whether `entries` already contain this reason from the GET /health response of `node`. Several nodes may report the
- * same reason about the cluster or about a third node. An old node doesn't name the node that a reason is about, so
- * such reasons are compared by their texts. */
+ * same reason about the cluster or about a third node, so such reasons are compared by their texts. */
 static bool reason_is_listed(const json_t *entries, const char *node, const char *code, const char *text)
 {
     bool is_about_member = strncmp(code, "member_", strlen("member_")) == 0;
@@ -59,14 +52,13 @@ static bool reason_is_in_part(const json_t *reason, enum health_part part)
     if (json_is_true(json_object_get(reason, "note"))) {
         return part == HEALTH_NOTES;
     }
-    return part == HEALTH_ALL_PROBLEMS ||
-           (part == HEALTH_PROBLEMS && !result_has_string(reason, "code", "member_unreachable"));
+    return part == HEALTH_PROBLEMS && !result_has_string(reason, "code", "member_unreachable");
 }
 
 void status_entries_add_health(json_t *entries, const json_t *health, enum health_part part)
 {
     const char *node = result_string(health, "node");
-    json_t *reasons = legacy_health_details(health);
+    const json_t *reasons = json_object_get(health, "details");
     for (size_t i = 0; i < json_array_size(reasons); i++) {
         const json_t *reason = json_array_get(reasons, i);
         const char *code = result_string(reason, "code");
@@ -75,7 +67,6 @@ void status_entries_add_health(json_t *entries, const json_t *health, enum healt
             status_entries_add_cluster(entries, node, code, text);
         }
     }
-    json_decref(reasons);
 }
 
 bool status_cause_is_last_problem(const json_t *job)

@@ -6,25 +6,16 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-struct status_entry {
-    const char *kind;
-    const char *name; /* "": the whole cluster */
-    const char *code;
-    const char *text;
-    const char *command;
-};
-json_t *status_entries_add(json_t *entries, struct status_entry entry); /* returns the new entry, borrowed */
+/* Adds an entry of the kind "cluster". It is about `node`, or about the whole cluster if `node` is "". */
 void status_entries_add_cluster(json_t *entries, const char *node, const char *code, const char *text);
 
-/* Whether `page`, the first page of GET /status, already includes the health of `node`, or of all members. Both return
- * false for a page from a node up to 0.6.0, which lacks `member_health`. */
+/* Whether `page`, the first page of GET /status, already includes the health of `node`, or of all members. */
 bool status_page_lists_health(const json_t *page, const char *node);
 bool status_page_lists_all_health(const json_t *page);
 
 enum health_part {
     HEALTH_NOTES,
     HEALTH_PROBLEMS, /* without `member_unreachable`, which GET /status already reports */
-    HEALTH_ALL_PROBLEMS,
 };
 /* Adds the notes or the problems from `health`, a response to GET /health, except those that `entries` already have. */
 void status_entries_add_health(json_t *entries, const json_t *health, enum health_part part);
@@ -37,7 +28,7 @@ bool status_cause_is_last_problem(const json_t *job);
 /* Returns a new array with the command lines in `commands`, which the service recommends to an operator. `baton
  * firings` and `baton runs` are replaced with `baton history`. The service keeps sending those low-level forms because
  * programs compare them. This function rewrites the command lines instead of using the response's `actions`, which a
- * job's status and older nodes lack. */
+ * job's status lacks. */
 json_t *status_commands_for_people(const json_t *commands);
 
 #endif

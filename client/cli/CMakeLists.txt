@@ -50,7 +50,6 @@ add_library(baton_command STATIC
     fleet/history_rows.c
     fleet/hosts.c
     fleet/job.c
-    fleet/legacy_status.c
     fleet/lookup.c
     fleet/next.c
     fleet/next_round.c

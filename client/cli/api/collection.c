@@ -16,14 +16,8 @@ static struct pages pages_of(struct request *request, const struct collection *c
 static bool first_page_load(struct pages *pages)
 {
     struct request *request = pages->request;
-    pages->is_optional = true;
     (void)pages_peek(pages);
-    pages->is_optional = false;
-    if (pages->page == NULL && request->code == 0) {
-        command_complain("the cluster does not support hosts and job status: upgrade all nodes to 0.5.0 or later "
-                         "(baton cluster shows their versions)");
-        request_fail(request, EXIT_REFUSED);
-    } else if (request->code == 0 && !json_is_object(json_object_get(pages->page, "counts"))) {
+    if (request->code == 0 && !json_is_object(json_object_get(pages->page, "counts"))) {
         command_complain("the endpoint isn't baton: check --endpoint");
         request_fail(request, EXIT_UNAVAILABLE);
     }
@@ -41,6 +35,6 @@ bool collection_list(struct pages *pages, struct request *request, const struct 
 bool collection_list_timetabled_jobs(struct pages *pages, struct request *request)
 {
     *pages = pages_of(request, &collection_jobs);
-    pages->optional_filter = "timetabled";
+    pages->path = request_query(pages->path, "timetabled", "true");
     return first_page_load(pages);
 }

@@ -20,7 +20,7 @@ extern const struct collection collection_hosts;
 bool collection_list(struct pages *pages, struct request *request, const struct collection *collection,
                      const char *states, const char *prefix);
 
-/* Like `collection_list`, for the jobs that have a timetable. A node older than 0.8.0 lists the other jobs too. */
+/* Like `collection_list`, for the jobs that have a timetable. */
 bool collection_list_timetabled_jobs(struct pages *pages, struct request *request);
 
 #endif

@@ -182,15 +182,10 @@ static const json_t *find_member(const json_t *view, const char *node)
     return NULL;
 }
 
-/* Nodes up to 0.6.0 don't report "rebooting" in GET /cluster, so this also checks the host that has the same name as
- * the node. */
 bool health_node_is_rebooting(struct baton *client, const char *node)
 {
     json_t *view = request_peek(client, request_path("/cluster", "", ""));
-    json_t *host = node[0] != 0 ? request_peek(client, request_path("/hosts/", node, "")) : NULL;
-    bool is_rebooting = json_is_true(json_object_get(find_member(view, node), "rebooting")) ||
-                        result_has_string(host, "phase", "rebooting") || result_has_string(host, "phase", "verifying");
+    bool is_rebooting = json_is_true(json_object_get(find_member(view, node), "rebooting"));
     json_decref(view);
-    json_decref(host);
     return is_rebooting;
 }

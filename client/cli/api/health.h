@@ -17,7 +17,7 @@ enum baton_status health_ask(struct baton *client, json_t **answer, struct baton
 json_t *health_of_cluster(struct request *request, bool *can_serve);
 
 /* Whether the node's host is rebooting for a job, or still running the job's health check afterwards. The node is then
- * expected to be unhealthy. Returns false if the requests to find that out fail. */
+ * expected to be unhealthy. Returns false if the request to find that out fails. */
 bool health_node_is_rebooting(struct baton *client, const char *node);
 
 #endif

@@ -33,33 +33,11 @@ static bool page_turn(struct pages *pages)
     return true;
 }
 
-static json_t *page_fetch(const struct pages *pages, struct baton_result *result)
-{
-    char *path = request_query(request_path(pages->path, "", ""), "after", json_string_value(pages->after));
-    if (pages->optional_filter != NULL) {
-        path = request_query(path, pages->optional_filter, "true");
-    }
-    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
-    json_t *page = NULL;
-    (void)baton_call(pages->request->client, &call, &page, result);
-    free(path);
-    return page;
-}
-
 static bool page_load(struct pages *pages)
 {
-    struct baton_result result;
+    char *path = request_query(request_path(pages->path, "", ""), "after", json_string_value(pages->after));
     json_decref(pages->page);
-    pages->page = page_fetch(pages, &result);
-    if (pages->optional_filter != NULL && strcmp(result.code, "unknown_field") == 0) {
-        pages->optional_filter = NULL;
-        json_decref(pages->page);
-        pages->page = page_fetch(pages, &result);
-    }
-    if ((pages->is_optional && request_is_not_found(&result)) || !request_check(pages->request, &result, pages->page)) {
-        json_decref(pages->page);
-        pages->page = NULL;
-    }
+    pages->page = request_fetch(pages->request, "GET", path, NULL);
     pages->at = 0;
     return pages->page != NULL;
 }

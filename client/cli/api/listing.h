@@ -4,16 +4,12 @@
 
 #include "cli/api/request.h"
 
-/* A cursor over one list. Set the first six fields, and zero the rest. */
+/* A cursor over one list. Set the first four fields, and zero the rest. */
 struct pages {
     struct request *request;
     char *path;           /* the list's path and query; `pages_close` frees it */
     const char *key;      /* the JSON key of the array of rows in each page */
-    bool is_optional;     /* a 404, as from a server without this route, counts as an empty list */
     bool has_empty_pages; /* the server limits its scan per page, so an empty page need not be the last */
-    /* The name of a boolean query parameter that filters the rows only to save work, or NULL. If an older node rejects
-     * the parameter, the request is repeated without it. */
-    const char *optional_filter;
 
     json_t *page;  /* the current page; NULL until the first is loaded */
     size_t at;     /* index of the current row in `page` */

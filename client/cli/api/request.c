@@ -47,35 +47,10 @@ bool request_open(struct request *request, const struct usage *usage, int argc, 
     return request_parse(request, usage, argc, argv) && request_connect(request);
 }
 
-/* Whether a call failed because the server is older than 0.4.0. Such a server rejects a new field as unknown, or
- * responds to a new route with 404. A 404 can also mean that the object is missing, so a second request then checks
- * whether the server has timetables, which came with 0.4.0. */
-static bool server_is_too_old(const struct request *request, const struct baton_result *result)
-{
-    if (!request_is_not_found(result)) {
-        return strcmp(result->code, "unknown_field") == 0;
-    }
-    struct baton_call call = {.method = "GET", .path = TIMETABLES_PROBE, .may_repeat = true};
-    struct baton_result probed;
-    (void)baton_call(request->client, &call, NULL, &probed);
-    return request_is_not_found(&probed);
-}
-
 void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem)
 {
     char text[4096];
-    if (request->feature != NULL && server_is_too_old(request, result)) {
-        (void)snprintf(text, sizeof text, "the server does not support %s: upgrade all nodes to 0.4.0 or later",
-                       request->feature);
-        request_fail(request, EXIT_REFUSED);
-    } else if (strcmp(result->code, "unknown_field") == 0 && result_has_string(problem, "field", "starts_at")) {
-        (void)snprintf(text, sizeof text,
-                       "the cluster does not support planned pauses, so nothing was changed: upgrade all nodes");
-        request_fail(request, EXIT_REFUSED);
-    } else if (strcmp(result->code, "unknown_field") == 0 && result_has_string(problem, "field", "planned")) {
-        (void)snprintf(text, sizeof text, "the node is too old to list planned pauses: use baton status JOB");
-        request_fail(request, EXIT_REFUSED);
-    } else if (request_is_not_found(result) && request->what != NULL) {
+    if (request_is_not_found(result) && request->what != NULL) {
         (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);
     } else if (strcmp(result->code, "firing_open") == 0) {
         (void)snprintf(text, sizeof text, "this firing, or a rerun of it, is still open: wait, or use baton stop %s",

@@ -18,9 +18,6 @@
 #include "base/request_path.h"
 #include "lib/call.h"
 
-/* A cheap GET that tests whether the server supports timetables. One that doesn't responds with 404. */
-#define TIMETABLES_PROBE "/timetables?limit=1"
-
 enum { REQUEST_PEEK_MS = 5000 };
 
 struct request {
@@ -31,9 +28,6 @@ struct request {
     /* What the first argument names, such as "freeze", so that a 404 can be reported as "there is no freeze NAME". If
      * NULL, the service's own message is printed. */
     const char *what;
-    /* If the request needs a feature that was added in 0.4.0, its name for the error "the server does not support
-     * FEATURE". Otherwise NULL. */
-    const char *feature;
     int code;       /* the exit code of the first failure; 0 while there is none */
     bool names_job; /* the first argument is a job; if it is unknown, the error suggests similar names */
     bool has_begun; /* JSON output has begun, so an error response can't be printed as JSON too */

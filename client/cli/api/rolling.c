@@ -25,10 +25,8 @@ int64_t rolling_parallel(const json_t *job, int64_t n_hosts)
 json_t *rolling_participants(struct request *request, const char *id)
 {
     json_t *participants = json_array();
-    struct pages pages = {.request = request,
-                          .path = request_path("/timetables?prefix=", id, "%40"),
-                          .key = "timetables",
-                          .is_optional = true};
+    struct pages pages = {
+        .request = request, .path = request_path("/timetables?prefix=", id, "%40"), .key = "timetables"};
     char shortest[BATON_NAME_MAX + 1];
     bool may_have_participants = name_participant(id, "a", shortest, NULL);
     for (json_t *timetable; may_have_participants && (timetable = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
@@ -40,19 +38,32 @@ json_t *rolling_participants(struct request *request, const char *id)
     return participants;
 }
 
+/* Adds to the object `ids` a key JOB@HOST for each host that has a turn in `round`. */
+static void round_add_participant_ids(const json_t *round, const char *job, json_t *ids)
+{
+    const json_t *turns = json_object_get(round, "hosts");
+    char id[BATON_NAME_MAX + 1];
+    for (size_t i = 0; i < json_array_size(turns); i++) {
+        if (name_participant(job, result_string(json_array_get(turns, i), "host"), id, NULL)) {
+            (void)json_object_set(ids, id, json_true());
+        }
+    }
+}
+
 void rolling_add_former_participants(struct request *request, const char *id, json_t *participants)
 {
+    json_t *ids = json_object();
     struct round_pages pages = {.request = request, .job = id};
-    while (round_pages_next(&pages) != NULL) {
-    }
-    for (size_t i = 0; i < json_array_size(participants); i++) {
-        (void)json_object_del(pages.participants, result_string(json_array_get(participants, i), "schedule_id"));
-    }
-    for (void *at = json_object_iter(pages.participants); at != NULL;
-         at = json_object_iter_next(pages.participants, at)) {
-        (void)json_array_append_new(participants, json_pack("{s:s}", "schedule_id", json_object_iter_key(at)));
+    for (const json_t *rounds; (rounds = round_pages_next(&pages)) != NULL;) {
+        for (size_t i = 0; i < json_array_size(rounds); i++) {
+            round_add_participant_ids(json_array_get(rounds, i), id, ids);
+        }
     }
     round_pages_close(&pages);
+    for (void *at = json_object_iter(ids); at != NULL; at = json_object_iter_next(ids, at)) {
+        (void)json_array_append_new(participants, json_pack("{s:s}", "schedule_id", json_object_iter_key(at)));
+    }
+    json_decref(ids);
 }
 
 char *rolling_round_path(const char *id, const json_t *round)

@@ -15,8 +15,8 @@ int64_t rolling_parallel(const json_t *job, int64_t n_hosts);
  * rolling job. An error sets `request->code`. */
 json_t *rolling_participants(struct request *request, const char *id);
 
-/* Appends to `participants` an entry for each host that appears in a recorded round of the job `id` and is not yet in
- * the array. The new entries have only the key "schedule_id". */
+/* Appends to `participants` an entry for each host that appears in a recorded round of the job `id`. The entries
+ * have only the key "schedule_id". */
 void rolling_add_former_participants(struct request *request, const char *id, json_t *participants);
 
 /* Returns the response to GET /schedules/ID/firings, or NULL after reporting an error. For a rolling job, "firings"

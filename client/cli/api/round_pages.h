@@ -10,12 +10,7 @@ struct round_pages {
     const char *job;
     uint64_t limit; /* rounds per page; 0 or `OPTION_ABSENT` for the service's default */
 
-    json_t *page;         /* the current page; NULL until the first is loaded */
-    json_t *last;         /* the oldest round read so far */
-    json_t *participants; /* an object whose keys are the schedule ids (JOB@HOST) in the rounds read so far */
-    /* NULL unless the node is too old to paginate rounds. Then this is an index of the rounds to read one by one: an
-     * object that maps each round's occurrence to one host's firing in that round. */
-    json_t *firings;
+    json_t *page; /* the current page; NULL until the first is loaded */
 };
 
 /* Returns the rounds of the next page, as an array that is valid until the next call. Returns NULL after the last page,

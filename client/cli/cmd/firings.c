@@ -118,7 +118,6 @@ int command_firings(int argc, char **argv)
                                 .example = "baton firings nightly -n 10",
                                 .options = options};
     if (request_open(&request, &usage, argc, argv)) {
-        request.feature = "the history of firings";
         firings_print(&request, request.arguments.list[0], limit);
     }
     return request_close(&request);

@@ -1,6 +1,5 @@
 /* baton renew, release and revoke: the commands that act on a held lock. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/format/phrase.h"
 #include "cli/api/actor.h"
@@ -72,49 +71,6 @@ static char *release_path(const struct release *release)
     return request_query_number(path, "exit_code", release->exit_code);
 }
 
-static bool is_ended(const struct release *release)
-{
-    return release->outcome != NULL && strcmp(release->outcome, "ended") == 0;
-}
-
-/* Whether a 0.3.0 server has rejected the release because it doesn't know the exit code, the message or the outcome
- * "ended". */
-static bool needs_fallback(const struct release *release, const struct baton_result *result, const json_t *problem)
-{
-    return strcmp(result->code, "unknown_field") == 0 ||
-           (is_ended(release) && result_has_string(problem, "field", "outcome"));
-}
-
-/* Repeats the release in the form that a 0.3.0 server accepts. The lock must not stay held just because the server
- * can't store the details. */
-static void release_without_details(struct request *request, const struct release *release)
-{
-    command_complain("warning: the server is older than 0.4.0: it records no exit code or message%s",
-                     is_ended(release) ? ", and takes ended as succeeded" : "");
-    struct release plain = *release;
-    plain.outcome = is_ended(release) ? "succeeded" : release->outcome;
-    plain.message = NULL;
-    plain.exit_code = OPTION_ABSENT;
-    request_record(request, "DELETE", release_path(&plain), NULL, NULL);
-}
-
-static void release_send(struct request *request, const struct release *release)
-{
-    char *path = release_path(release);
-    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
-    struct baton_result result;
-    json_t *answer = NULL;
-    baton_call_trust_endpoints(request->client);
-    (void)baton_call(request->client, &call, &answer, &result);
-    if (needs_fallback(release, &result, answer)) {
-        release_without_details(request, release);
-    } else if (request_check(request, &result, answer)) {
-        request_print(request, json_incref(answer), NULL);
-    }
-    json_decref(answer);
-    free(path);
-}
-
 int command_release(int argc, char **argv)
 {
     struct request request;
@@ -145,7 +101,8 @@ int command_release(int argc, char **argv)
         if (token_of(release.token, usage.name) == 0) {
             request_fail(&request, EXIT_USAGE);
         } else {
-            release_send(&request, &release);
+            baton_call_trust_endpoints(request.client);
+            request_record(&request, "DELETE", release_path(&release), NULL, NULL);
         }
     }
     return request_close(&request);

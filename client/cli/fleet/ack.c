@@ -6,26 +6,12 @@
 #include "cli/fleet/period.h"
 #include "shared/system/errors.h"
 
-/* Checks that the cluster supports acknowledgements, and reports an error if not. An older node responds to the ack
- * route with 404, which looks the same as an unknown job, so this probes GET /actions instead. */
-static bool cluster_takes_acks(struct request *request)
-{
-    json_t *actions = request_try(request, "GET", request_path("/actions?limit=1", "", ""));
-    if (actions == NULL && request->code == 0) {
-        command_complain("the cluster does not support acknowledgements: upgrade all nodes (baton cluster shows their "
-                         "versions)");
-        request_fail(request, EXIT_REFUSED);
-    }
-    json_decref(actions);
-    return request->code == 0;
-}
-
 /* Sends `method` to the job's ack route. Returns the response, or NULL after reporting an error. If `covered` is not
  * NULL, it receives three fields from the job's status: the problem's cause, the failed hosts, and for a rolling job
  * the text that summarizes its round. */
 static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
 {
-    json_t *job = cluster_takes_acks(request) ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
+    json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
     if (covered != NULL) {
         (void)json_object_set(covered, "cause", json_object_get(json_object_get(job, "cause"), "text"));
         (void)json_object_set(covered, "hosts", json_object_get(job, "failed_hosts"));

@@ -42,7 +42,7 @@ void advice_waive_halt(struct status_item *item, const json_t *halt)
         advice_resume_without(item, result_string(halt, "job"), result_string(halt, "host"));
     } else if (result_has_string(halt, "reason", "host_down")) {
         /* The host is down, but the halt has no "agent" field. That happens if the API token doesn't cover the job that
-         * caused the halt, or if the node runs baton 0.5.0. */
+         * caused the halt. */
         advice_set(item, "drain", result_string(halt, "host"), "");
     } else {
         advice_set(item, "resume", result_string(halt, "job"), " --halt");

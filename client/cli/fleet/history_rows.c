@@ -245,10 +245,8 @@ static void action_add(json_t *rows, json_t *row, const char *id, const struct o
 
 void history_add_actions(struct request *request, const char *id, json_t *rows)
 {
-    struct pages pages = {.request = request,
-                          .path = request_query(request_path("/actions", "", ""), "schedule", id),
-                          .key = "actions",
-                          .is_optional = true};
+    struct pages pages = {
+        .request = request, .path = request_query(request_path("/actions", "", ""), "schedule", id), .key = "actions"};
     for (json_t *row; request->code == 0 && (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         action_add(rows, row, id, &request->output);
     }

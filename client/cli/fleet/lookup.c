@@ -32,13 +32,9 @@ json_t *field_instant_new(int64_t at_s)
 
 void lookup_suggest(struct request *request, const struct collection *collection, const char *sentence)
 {
-    struct pages pages;
-    if (collection_list(&pages, request, collection, NULL, NULL)) {
-        char names[SUGGESTION_BYTES];
-        suggest_names(request->client, collection, request->arguments.list[0], names);
-        command_complain("%s%s", sentence, names);
-    }
-    pages_close(&pages);
+    char names[SUGGESTION_BYTES];
+    suggest_names(request->client, collection, request->arguments.list[0], names);
+    command_complain("%s%s", sentence, names);
 }
 
 json_t *lookup_send(struct request *request, const struct collection *collection, const char *noun,

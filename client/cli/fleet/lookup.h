@@ -1,5 +1,4 @@
-/* lookup: reads jobs and hosts from the service. A 404 means either that the name is unknown or that the cluster is too
- * old to have the route, and these functions report which of the two it is. */
+/* lookup: reads jobs and hosts from the service. An error about an unknown name suggests similar names. */
 #ifndef BATON_CLI_FLEET_LOOKUP_H
 #define BATON_CLI_FLEET_LOOKUP_H
 
@@ -32,7 +31,7 @@ bool lookup_timetable(const json_t *job, struct zone_cache *zones, int64_t now_s
                       char *why, size_t why_size);
 
 /* Prints `sentence` on standard error, followed by the names in `collection` that are most similar to the command's
- * argument. If the collection cannot be listed, that error is reported instead. */
+ * argument. */
 void lookup_suggest(struct request *request, const struct collection *collection, const char *sentence);
 
 /* These two read a field of a response. A missing field gives 0 or false. */

@@ -395,13 +395,12 @@ static json_t *plan_render(struct plan *plan)
 
 /* ---- reading ---- */
 
-/* Reads all pages of the list at `path`, which it frees. Returns the rows as a new array, or NULL if the node lacks the
- * route or the first page fails. */
+/* Reads all pages of the list at `path`, which it frees. Returns the rows as a new array, or NULL if the first page
+ * fails. */
 static json_t *list_read(struct request *request, char *path, const char *key)
 {
-    struct pages pages = {.request = request, .path = path, .key = key, .is_optional = true};
+    struct pages pages = {.request = request, .path = path, .key = key};
     (void)pages_peek(&pages);
-    pages.is_optional = false;
     json_t *rows = pages.page != NULL ? json_array() : NULL;
     for (json_t *row; (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         json_array_append(rows, row);
@@ -443,9 +442,6 @@ json_t *next_round_read(struct request *request, const json_t *job, const json_t
     const char *id = result_string(job, "id");
     json_t *rows = list_read(request, request_path("/report?schedule=", id, ""), "rows");
     if (rows == NULL) {
-        if (request->code == 0) {
-            command_complain("warning: the hosts are not shown: upgrade all nodes to a release after 0.6.0");
-        }
         return NULL;
     }
     struct plan plan = {.request = request,

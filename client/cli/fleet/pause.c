@@ -19,22 +19,19 @@ static bool is_pattern(const char *id)
     return strchr(id, '*') != NULL;
 }
 
-/* Fails the request if the job is unknown. A prefix pattern is not checked. On an older cluster without GET /status,
- * names can't be checked, so every name is accepted. */
+/* Fails the request if the job is unknown. A prefix pattern is not checked. */
 static void job_require(struct request *request, const char *id)
 {
     if (is_pattern(id)) {
         return;
     }
     json_t *job = request_try(request, "GET", request_path(collection_jobs.item_path, id, ""));
-    json_t *any = job == NULL ? request_try(request, "GET", request_path("/status?limit=1", "", "")) : NULL;
-    if (any != NULL) {
+    if (job == NULL && request->code == 0) {
         char names[SUGGESTION_BYTES];
         suggest_names(request->client, &collection_jobs, id, names);
         command_complain("there is no job %.256s%s", id, names[0] != 0 ? names : " (baton freeze takes any name)");
         request_fail(request, EXIT_REFUSED);
     }
-    json_decref(any);
     json_decref(job);
 }
 

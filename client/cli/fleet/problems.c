@@ -5,8 +5,8 @@
 
 #include "base/status_entries.h"
 #include "cli/api/health.h"
-#include "cli/fleet/legacy_status.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/status_item.h"
 #include "lib/result.h"
 
 void problems_open(struct problems *list)
@@ -22,11 +22,6 @@ void problems_close(struct problems *list)
 }
 
 /* ---- collecting ---- */
-
-static bool page_is_old(const json_t *page)
-{
-    return json_object_get(page, "problems") == NULL;
-}
 
 /* Links the entries from index `first` on to their jobs. If an entry names a job in `jobs` and has the same code as
  * that job's "cause", the job is stored in the entry's field "job". */
@@ -53,9 +48,6 @@ void problems_add_page(struct problems *list, json_t *page)
     if (list->first_page == NULL) {
         list->first_page = json_incref(page);
     }
-    if (page_is_old(page)) {
-        legacy_status_add_jobs(list->problems, page);
-    }
     (void)json_array_extend(list->problems, json_object_get(page, "problems"));
     (void)json_array_extend(list->notes, json_object_get(page, "notes"));
     entries_attach_jobs(list->problems, first, json_object_get(page, "jobs"));
@@ -69,8 +61,7 @@ static void problems_add_health(struct problems *list, struct baton *client, con
     }
     status_entries_add_health(list->notes, health, HEALTH_NOTES);
     if (json_array_size(json_object_get(health, "reasons")) > 0 && !health_node_is_rebooting(client, node)) {
-        status_entries_add_health(list->problems, health,
-                                  page_is_old(list->first_page) ? HEALTH_ALL_PROBLEMS : HEALTH_PROBLEMS);
+        status_entries_add_health(list->problems, health, HEALTH_PROBLEMS);
     }
 }
 
@@ -78,15 +69,8 @@ static void problems_add_health(struct problems *list, struct baton *client, con
  * There are two exceptions. One is that no endpoint responds. The other is an endpoint whose certificate this client
  * rejects: the service may not notice that, since members keep their existing connections after a certificate has
  * expired. */
-void problems_add_nodes(struct problems *list, const struct request *request, const json_t *hosts,
-                        const json_t *cluster)
+void problems_add_nodes(struct problems *list, const struct request *request, const json_t *cluster)
 {
-    if (page_is_old(list->first_page)) {
-        legacy_status_add_restore(list->problems, list->first_page);
-        for (size_t i = 0; i < json_array_size(hosts); i++) {
-            legacy_status_add_host(list->problems, json_array_get(hosts, i));
-        }
-    }
     const json_t *nodes = json_object_get(cluster, "nodes");
     bool has_response = false;
     for (size_t i = 0; i < json_array_size(nodes); i++) {

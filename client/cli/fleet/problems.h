@@ -1,7 +1,6 @@
 /* problems: collects and prints the problems and notes of `baton status`. The service computes almost all entries. This
  * module adds what the client finds with its own health checks: endpoints that fail, and the health of any node that
- * the service's list doesn't cover. For a node of version 0.5.0, which lists no problems, it gets them from
- * legacy_status.h. */
+ * the service's list doesn't cover. */
 #ifndef BATON_CLI_FLEET_PROBLEMS_H
 #define BATON_CLI_FLEET_PROBLEMS_H
 
@@ -20,10 +19,9 @@ void problems_open(struct problems *list);
 void problems_close(struct problems *list);
 
 void problems_add_page(struct problems *list, json_t *page);
-/* Adds the problems of nodes and endpoints. Call it after all pages were added. `hosts` lists the hosts that are down
- * or have an agent that is down, and `cluster` is the result of `health_of_cluster`. */
-void problems_add_nodes(struct problems *list, const struct request *request, const json_t *hosts,
-                        const json_t *cluster);
+/* Adds the problems of nodes and endpoints. Call it after all pages were added. `cluster` is the result of
+ * `health_of_cluster`. */
+void problems_add_nodes(struct problems *list, const struct request *request, const json_t *cluster);
 
 /* Counts the unacknowledged problems of `kind`, or of every kind if it is NULL. */
 size_t problems_count(const struct problems *list, const char *kind);

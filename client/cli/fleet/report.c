@@ -87,15 +87,9 @@ static void explain_empty_job(struct request *request, const char *id)
 static bool report_begin(struct report *report, struct pages *pages)
 {
     struct request *request = &report->request;
-    pages->is_optional = true;
     (void)pages_peek(pages);
-    pages->is_optional = false;
     int64_t now_ms = history_instant_ms(pages->page, "now");
-    if (request->code == 0 && pages->page == NULL) {
-        command_complain("the cluster does not support reports: upgrade all nodes to a release after 0.6.0 "
-                         "(baton cluster shows their versions)");
-        request_fail(request, EXIT_REFUSED);
-    } else if (request->code == 0 && now_ms == 0) {
+    if (request->code == 0 && now_ms == 0) {
         command_complain("the endpoint isn't baton: check --endpoint");
         request_fail(request, EXIT_UNAVAILABLE);
     }

@@ -80,7 +80,7 @@ static bool overview_read(struct overview *overview)
     }
     if (request->code == 0) {
         overview->cluster = health_of_cluster(request, NULL);
-        problems_add_nodes(&overview->list, request, overview->hosts, overview->cluster);
+        problems_add_nodes(&overview->list, request, overview->cluster);
     }
     return request->code == 0;
 }

@@ -9,7 +9,6 @@
 #include "base/run_defaults.h"
 #include "base/status_entries.h"
 #include "cli/fleet/advice.h"
-#include "cli/fleet/legacy_status.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -170,9 +169,6 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
                                  .output = ""};
     (void)show_value(output, &since_field, job, item->since, sizeof item->since);
     status_item_set_commands(item, output, job, "next_commands");
-    if (json_object_get(job, "next_commands") == NULL) {
-        legacy_status_advise(item, job);
-    }
     source_describe(item, job);
     hosts_describe(item, job);
     static const struct part ack[] = {{"Acknowledged by ", "actor", SHOW_TEXT, ""},

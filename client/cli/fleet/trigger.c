@@ -10,7 +10,6 @@
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/status_item.h"
-#include "lib/legacy_text.h"
 #include "lib/random.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -181,7 +180,7 @@ static void none_remaining_report(struct request *request, const struct trigger 
     if (is_open) {
         command_complain("nothing was triggered, because the hosts that remain still have their turn: %s",
                          result_string(round, "text"));
-        if (legacy_round_is_paused(round)) {
+        if (field_flag(round, "paused")) {
             command_complain(
                 "a host without a window has skipped a firing that came due during a pause: to run it, trigger "
                 "the job without --remaining");
@@ -233,16 +232,12 @@ static json_t *firing_open(struct request *request, const struct trigger *trigge
     if (body != NULL && trigger->firing != NULL) {
         (void)json_object_set_new(body, "rerun_of", trigger_find_original(request, trigger->firing));
     }
-    if (request->code == 0 && trigger->is_forced) {
-        /* A cluster without GET /status doesn't support --force either. Reading the job's status first reports such a
-         * cluster as too old. */
-        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL));
-        json_object_set_new(body, "force", json_true());
+    if (trigger->is_forced) {
+        (void)json_object_set_new(body, "force", json_true());
     }
     if (trigger->is_for_remaining) {
         (void)json_object_set_new(body, "remaining", json_true());
     }
-    request->feature = "triggers";
     request->names_job = true;
     char *path = request_path("/schedules/", request->arguments.list[0], "/trigger");
     struct baton_call call = {.method = "POST", .path = path, .body = body, .idempotency_key = key, .may_repeat = true};

@@ -103,8 +103,7 @@ int schedule_list(int argc, char **argv)
                                  .key = "schedules"};
         struct pages timetables = {.request = &request,
                                    .path = request_query(request_path("/timetables", "", ""), "prefix", prefix),
-                                   .key = "timetables",
-                                   .is_optional = true};
+                                   .key = "timetables"};
         if (request.common.json) {
             print_document(&policies, &timetables);
         } else {

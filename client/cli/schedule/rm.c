@@ -38,70 +38,38 @@ static json_t *participants_remove(struct request *request, const json_t *partic
     return last;
 }
 
-/* Fails the request if a host of the rolling job `id` holds its lock. Before feature version 7, the hosts are purged
- * one by one. Without this check, some could already be gone when the purge is refused for the running host. */
-static void idle_require(struct request *request, const char *id)
+/* Removes the timetable or the occurrence memory, as `route` selects, from the job and from each of its participants. */
+static void remove_from_all_hosts(struct request *request, const char *job, const char *route, bool is_timetable)
 {
-    json_t *job = request_try(request, "GET", request_path("/status/", id, ""));
-    if (rolling_is_job(job) && json_is_true(json_object_get(job, "running"))) {
-        command_complain("the lock of a host is held: wait for the job, or use baton stop %s", id);
-        request_fail(request, EXIT_REFUSED);
-    }
-    json_decref(job);
-}
-
-/* Purges the job and its participants. Before feature version 7, the service purges only the named schedule, so each
- * participant then needs its own request. Returns the last successful response, or NULL if there was none. */
-static json_t *job_purge(struct request *request, const char *job, json_t *participants)
-{
-    json_t *response = request_try(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE));
-    if (json_object_get(response, "hosts") != NULL) {
-        return response;
-    }
-    rolling_add_former_participants(request, job, participants);
-    json_t *last = participants_remove(request, participants, PURGE_ROUTE, false);
-    if (last == NULL) {
-        return response;
-    }
-    json_decref(request_try(request, "DELETE", request_path("/schedules/", job, "/ack")));
-    json_decref(response);
-    return last;
-}
-
-static void remove_part(struct request *request, const char *schedule, const struct removal *removal)
-{
-    const char *route = "";
-    if (removal->timetable) {
-        route = "/timetable";
-        request->what = "timetable for schedule";
-        request->feature = "timetables";
-    } else if (removal->occurrences) {
-        route = "/occurrences";
-        request->what = "job";
-        request->feature = "clearing the occurrence memory";
-    } else if (removal->purge) {
-        route = PURGE_ROUTE;
-        request->what = "job";
-        request->feature = "--purge";
-        idle_require(request, schedule);
-    } else {
-        request->what = "policy for schedule";
-    }
-    request->names_job = true;
-    json_t *participants = route[0] != 0 ? rolling_participants(request, schedule) : NULL;
-    json_t *response = removal->purge ? job_purge(request, schedule, participants)
-                                      : participants_remove(request, participants, route, removal->timetable);
+    json_t *participants = rolling_participants(request, job);
+    json_t *response = participants_remove(request, participants, route, is_timetable);
     json_decref(participants);
     if (response != NULL) {
-        if (!removal->purge) {
-            json_decref(request_try(request, "DELETE", request_path("/schedules/", schedule, route)));
-        }
-        json_object_set_new(response, "schedule_id", json_string(schedule));
+        json_decref(request_try(request, "DELETE", request_path("/schedules/", job, route)));
+        json_object_set_new(response, "schedule_id", json_string(job));
         request_print(request, request->code == 0 ? json_incref(response) : NULL, NULL);
     } else if (request->code == 0) {
-        request_record(request, "DELETE", request_path("/schedules/", schedule, route), NULL, NULL);
+        request_record(request, "DELETE", request_path("/schedules/", job, route), NULL, NULL);
     }
     json_decref(response);
+}
+
+static void remove_part(struct request *request, const char *job, const struct removal *removal)
+{
+    request->names_job = true;
+    if (removal->timetable) {
+        request->what = "timetable for schedule";
+        remove_from_all_hosts(request, job, "/timetable", true);
+    } else if (removal->occurrences) {
+        request->what = "job";
+        remove_from_all_hosts(request, job, "/occurrences", false);
+    } else if (removal->purge) { /* the service purges the participants too */
+        request->what = "job";
+        request_record(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE), NULL, NULL);
+    } else {
+        request->what = "policy for schedule";
+        request_record(request, "DELETE", request_path("/schedules/", job, ""), NULL, NULL);
+    }
 }
 
 static void remove_by_pattern(struct request *request, const char *pattern, const struct removal *removal)

@@ -1,5 +1,4 @@
 /* baton schedule set: replaces a job's policy, its timetable, or both. */
-#include <string.h>
 #include <time.h>
 
 #include "base/run_defaults.h"
@@ -7,8 +6,6 @@
 #include "shared/system/errors.h"
 #include "shared/time/duration.h"
 #include "shared/time/timetable.h"
-
-#define FLEETLOCK_PREFIX "reboot."
 
 struct policy_options {
     uint64_t estimate_ms, margin_ms, max_ttl_ms, min_hold_ms, expected_every_ms;
@@ -172,12 +169,6 @@ static const struct show_field timetable_resets[] = {
     {"--enforced", "enforced", SHOW_FLAG, false},       {NULL, NULL, SHOW_TEXT, false},
 };
 
-static bool has_timetable_routes(struct request *request)
-{
-    json_decref(request_fetch(request, "GET", request_path(TIMETABLES_PROBE, "", ""), NULL));
-    return request->code == 0;
-}
-
 /* Warns about settings that the PUT has reset: those that `body` omits, and whose value differs between `before` and
  * `after`. */
 static void resets_warn(const struct output *output, const struct show_field *options, const json_t *body,
@@ -216,12 +207,10 @@ static json_t *part_replace(struct request *request, const char *route, const js
 }
 
 /* Warns that a timetable has no effect on a schedule that is used through FleetLock, the protocol with which Fedora
- * CoreOS machines coordinate reboots. A node before 0.8.0 doesn't report whether it serves FleetLock, so with such a
- * node the name's prefix alone causes the warning. */
+ * CoreOS machines coordinate reboots. */
 static void fleetlock_warn(const char *schedule, const json_t *timetable)
 {
-    if (strncmp(schedule, FLEETLOCK_PREFIX, strlen(FLEETLOCK_PREFIX)) == 0 &&
-        !json_is_false(json_object_get(timetable, "fleetlock"))) {
+    if (json_is_true(json_object_get(timetable, "fleetlock"))) {
         command_complain("warning: FleetLock ignores timetables, so its machines can still reboot at any hour. To hold "
                          "them back, use baton pause %s. To remove the timetable, use baton schedule rm %s --timetable",
                          schedule, schedule);
@@ -236,8 +225,7 @@ static void write_parts(struct request *request, const json_t *policy, const jso
     bool sets_policy = json_object_size(policy) > 0 || !sets_timetable;
     json_t *new_policy = NULL;
     json_t *new_timetable = NULL;
-    request->feature = sets_timetable ? "timetables" : NULL;
-    if (sets_policy && (!sets_timetable || has_timetable_routes(request))) {
+    if (sets_policy) {
         new_policy = part_replace(request, "", policy, policy_resets);
     }
     if (sets_timetable && request->code == 0) {

@@ -5,7 +5,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lib/legacy_text.h"
 #include "shared/setup/setup_private.h"
 #include "shared/system/errors.h"
 
@@ -137,19 +136,14 @@ static struct verdict join_finish(struct setup *setup, const json_t *cluster)
 /* Returns a message if the running node does not use the installed tokens file or certificate, else NULL. */
 static const char *reload_fault(struct setup *setup, const struct probe *health)
 {
-    const char *fault = NULL;
-    json_t *details = legacy_health_details(health->body);
-    for (size_t i = 0; i < json_array_size(details) && fault == NULL; i++) {
+    const json_t *details = json_object_get(health->body, "details");
+    for (size_t i = 0; i < json_array_size(details); i++) {
         const char *code = field_get(json_array_get(details, i), "code");
         const char *text = field_get(json_array_get(details, i), "text");
         if (text != NULL &&
             (text_is_same(code, "tokens_not_reloaded") || text_is_same(code, "certificates_not_reloaded"))) {
-            fault = setup_format(setup, "%s: %s", code, text);
+            return setup_format(setup, "%s: %s", code, text);
         }
-    }
-    json_decref(details);
-    if (fault != NULL) {
-        return fault;
     }
     return health->has_other_certificate && install_find(setup, "node.pem")->state < FILE_EDITED
                ? "it does not serve the bundle's certificate: check whether batond.env sets BATON_TLS_CERT"

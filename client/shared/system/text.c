@@ -155,8 +155,8 @@ bool text_is_same(const char *a, const char *b)
 /* ---- wrapping ---- */
 
 /* Guesses whether a shell command begins at `word`. Commands in messages have no markup, and the messages may come from
- * older nodes or from jobs, so the first word has to decide: a known program, a word followed by a short option, a
- * crontab comment or a variable assignment. A false match only makes a line longer. */
+ * nodes or from jobs, so the first word has to decide: a known program, a word followed by a short option, a crontab
+ * comment or a variable assignment. A false match only makes a line longer. */
 static bool begins_command(const char *word)
 {
     static const char *const programs[] = {

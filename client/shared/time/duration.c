@@ -9,7 +9,7 @@ static const uint64_t MOST_MS = (UINT64_C(1) << 53) - 1; /* the largest integer 
 struct unit {
     const char *name;
     uint64_t ms;
-    bool is_printed; /* `duration_format` uses this unit; older releases cannot parse the other units */
+    bool is_printed; /* `duration_format` uses this unit; the other units are only parsed */
 };
 
 /* Sorted from the largest unit to the smallest. */
