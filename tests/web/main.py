@@ -20,7 +20,6 @@ import reverse_proxy  # noqa: E402
 import scene  # noqa: E402
 import worker  # noqa: E402
 from test_disk import LedFromSmallDisk  # noqa: E402
-from test_rolling_upgrade import released  # noqa: E402
 from test_tokens import Guarded, TokenFile  # noqa: E402
 
 
@@ -44,11 +43,6 @@ class Orders:
 
     def single(self):
         return self._begin(harness.Cluster(1))
-
-    def half_upgraded(self):
-        cluster = harness.Cluster(key=True)
-        cluster["n3"].binary = released("0.4.0")
-        return self._begin(cluster)
 
     def guarded(self):
         tokens = TokenFile()

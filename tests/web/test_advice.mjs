@@ -122,8 +122,9 @@ export async function every_advised_verb_is_a_button_a_link_or_a_command() {
             equal(await sample.locator("a, code").evaluate((one) => one.getAttribute("href") ?? one.textContent), wanted, verb);
         }
     }
-    await page.evaluate(showAdvice, { next: ["first", "second"], alternative: "Or: third" });
-    equal((await sample.innerText()).split("\n"), ["first", "then second", "Or: third"], "the advice of an older node");
+    const unknown = { verb: "unknown", options: [] };
+    await page.evaluate(showAdvice, { next: ["first", "second"], actions: [unknown, unknown], alternative: "Or: third", alternative_action: unknown });
+    equal((await sample.innerText()).split("\n"), ["first", "then second", "Or: third"], "advice that the page cannot take");
     await close(page);
 }
 

@@ -213,24 +213,14 @@ export async function hosts_are_listed_drained_and_forgotten() {
     await close(page);
 }
 
-export async function during_an_upgrade_it_lists_schedules_without_states() {
-    const { nodes: { n1: at } } = await order("half_upgraded");
-    const ids = Array.from({ length: 120 }, (_, number) => `paged.${String(number).padStart(3, "0")}`);
-    const { cron } = daily();
-    await Promise.all(ids.map((id, number) => (number % 2 === 0 ? declare(at, id, { cron }) : request("PUT", `${at}/schedules/${id}`, {}))));
-    await run(at, ids[100], "host-a", undefined, { outcome: "failed", message: "no space left" });
+export async function a_field_that_the_node_does_not_know_is_named() {
+    const { at } = await shared();
     const page = await open(at);
-    await page.locator("#attention li", { hasText: "Job states and hosts appear when all nodes are upgraded." }).waitFor();
-    await shows(page, ids.slice(0, 99)); // up to the 50th timetable
-    await page.locator("#jobs").getByRole("button", { name: "Next page" }).click();
-    await shows(page, ids.slice(99));
-    await shoot(page, "upgrade");
-    await row(page, ids[100]).getByRole("link").click();
-    await page.getByRole("region", { name: "History" }).getByText("no space left").waitFor();
-    await request("POST", `${at}/locks/${ids[100]}`, { holder: "host-a", ttl_ms: 600000 });
-    await act(page, "Stop…", "Stop");
-    await page.locator("#job", { hasText: "revoked, not yet free" }).waitFor();
-    equal(page.faults.filter((fault) => !/status of (404|503)/.test(fault)), [], "faults of the page, but for the missing routes");
+    await page.route(/\/hosts\?/, (route) => route.continue({ url: `${route.request().url()}&from_the_future=true` }));
+    await page.reload();
+    await page.locator("#attention li", { hasText: 'The node does not know the field "from_the_future", and may need an upgrade.' }).waitFor();
+    page.faults = page.faults.filter((fault) => !/status of 400/.test(fault));
+    await close(page);
 }
 
 export async function a_job_is_acknowledged_and_has_a_history_with_days_at_midnight() {

@@ -124,23 +124,20 @@ export function askUnack(id, done) {
     });
 }
 
-/** A cluster without status (`job` is null) has no stop route either, so there it revokes `locks`. */
-export function askStop({ id, job }, locks, done) {
+export function askStop({ id, job }, done) {
     const name = encodeURIComponent(id);
     question(`Stop ${id}`, {
         content: [
             el("p", {}, "Revokes the lock wherever the job runs, and the run counts as failed. The agent and baton run then end the job; ",
                 "any other client has to end it itself when its next renewal fails."),
-            el("p", {}, job === null ? "Until all nodes are upgraded, a host can start the firing again if it has attempts left."
-                : "No other host starts this firing. If it is still waiting, it is cancelled."),
-            job?.constraints?.on_error === "stop" && el("p", { class: "warning" },
+            el("p", {}, "No other host starts this firing. If it is still waiting, it is cancelled."),
+            job.constraints?.on_error === "stop" && el("p", { class: "warning" },
                 "A stopped run halts the job until that host succeeds or you end the halt."),
             ...whoAndWhy(),
         ],
         verb: "Stop",
         isDanger: true,
-        act: ({ actor, reason }) => (job !== null ? ask("POST", `/schedules/${name}/stop`, { actor, reason })
-            : Promise.all(locks.map(({ token }) => postRevoke(id, { actor, reason, token })))).then(done),
+        act: ({ actor, reason }) => ask("POST", `/schedules/${name}/stop`, { actor, reason }).then(done),
     });
 }
 

@@ -18,12 +18,12 @@ function linkTo({ label, href, part }) {
 }
 
 /**
- * @param {AdvisedAction | undefined} action nodes up to 0.6.0 send only the command
+ * @param {AdvisedAction} action
  * @param {{command: string, isFirst: boolean, done: () => void}} step
  */
 function control(action, { command, isFirst, done }) {
-    const offer = action && offerFor(action);
-    if (!action || !offer) {
+    const offer = offerFor(action);
+    if (!offer) {
         return null;
     }
     if ("href" in offer) {
@@ -39,9 +39,9 @@ function control(action, { command, isFirst, done }) {
  */
 export function advice({ next, actions, alternative, alternative_action: other }, done) {
     const steps = next.slice(0, STEPS).map((command, position) => el("span", {}, position > 0 && "then ",
-        control(actions?.[position], { command, isFirst: position === 0, done }) ?? el("code", {}, command)));
-    const otherControl = alternative && control(other, { command: alternative, isFirst: false, done });
+        control(actions[position], { command, isFirst: position === 0, done }) ?? el("code", {}, command)));
+    const otherControl = other && control(other, { command: alternative, isFirst: false, done });
     return (steps.length > 0 || alternative) && el("div", { class: "advice" },
         steps.length > 0 && el("div", {}, ...steps, next.length > STEPS && `and ${next.length - STEPS} more`),
-        alternative && el("div", {}, otherControl ? [el("span", {}, `${other?.purpose}:`), otherControl] : alternative));
+        alternative && el("div", {}, otherControl ? [el("span", {}, `${other.purpose}:`), otherControl] : alternative));
 }

@@ -13,10 +13,17 @@ export const OWN_ORIGIN = { "Baton-Origin": location.origin };
 let secret = rememberedToken();
 let tell = () => {};
 
+function describe({ code, field, detail }) {
+    if (code === "unknown_field") { // behind a load balancer, the page can be newer than the node that responds
+        return `The node does not know the field "${field}", and may need an upgrade.`;
+    }
+    return detail ?? "No response.";
+}
+
 /** What the node refused, or that nobody answered (status 0). */
 class Problem extends Error {
     constructor(status, body) {
-        super(body.detail ?? "No response.");
+        super(describe(body));
         this.status = status;
         this.code = body.code ?? "unreachable";
         this.wantsToken = status === 401 || status === 429; // none, an unknown one, or too many unknown ones

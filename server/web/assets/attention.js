@@ -6,13 +6,11 @@ import { reasonSuffix } from "./reasons.js";
 
 const NO_LOCKS = ["no_leader", "leader_disk"]; // reasons for which nobody gets one
 const LAST_KNOWN = " Jobs and hosts are shown as this node last knew them.";
-const NO_STATUS = "Job states and hosts appear when all nodes are upgraded. Until then, the list has only jobs with a timetable or a "
-    + "policy, and search matches the beginning of a name.";
 
 export class Attention {
     constructor(place, { changed }) {
         Object.assign(this, { place, changed, shown: "" });
-        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, status: undefined, hasStatus: true,
+        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, status: undefined,
             job: null, isOverview: true };
         this.draw();
     }
@@ -28,7 +26,7 @@ export class Attention {
     }
 
     draw() {
-        const { link, readOnly, others, problem, status, hasStatus, job, isOverview } = this.facts;
+        const { link, readOnly, others, problem, status, job, isOverview } = this.facts;
         const isKnown = status !== undefined && this.facts.reasons !== null && this.facts.freezes !== null;
         const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
         const isUrgent = ({ code }) => NO_LOCKS.includes(code);
@@ -43,7 +41,6 @@ export class Attention {
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
             all !== undefined && !status?.restored && ["warn", `All jobs are paused${reasonSuffix(all.reason)} (${all.actor}).`],
             ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && isOfPage(entry), this.changed) : []),
-            !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
         const isBad = items.some(([kind]) => kind === "bad");
         document.title = `${isBad ? "✕ " : items.length > 0 ? "! " : ""}${job === null ? "" : `${job} · `}baton`;

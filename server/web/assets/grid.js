@@ -6,7 +6,7 @@ import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { Report } from "./report.js";
 import { NAMES, RESULTS } from "./rounds.js";
-import { jobLink, unlessAbsent } from "./status.js";
+import { jobLink } from "./status.js";
 
 /** @typedef {import("./report.js").ReportRow} ReportRow */
 
@@ -88,7 +88,7 @@ export class Grid {
     }
 
     async load() {
-        await this.report.refresh().catch(unlessAbsent);
+        await this.report.refresh();
         this.draw();
     }
 

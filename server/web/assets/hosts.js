@@ -4,7 +4,7 @@ import { moment } from "./clock.js";
 import { el, patch, put, Rows, setText, table } from "./dom.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
-import { jobLink, readLocal, stateChip, unlessAbsent } from "./status.js";
+import { jobLink, readLocal, stateChip } from "./status.js";
 import { Totals } from "./totals.js";
 
 /**
@@ -64,11 +64,7 @@ export class Hosts {
     async load() {
         const { after } = this.pager;
         const state = this.totals.selected;
-        const page = await readLocal("/hosts", { state, after, limit: PAGE }).catch(unlessAbsent);
-        if (page === null) {
-            setText(this.note, "Hosts appear when all nodes are upgraded.");
-            return;
-        }
+        const page = await readLocal("/hosts", { state, after, limit: PAGE });
         const down = await this.list({ state: "agent_down", after: "" });
         const rest = await this.list({ state, after }, page);
         const hosts = state === "" && after === "" ? [...down.hosts, ...rest.hosts] : rest.hosts;

@@ -12,7 +12,7 @@ import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
 import { reasonSuffix } from "./reasons.js";
 import { readFormerTurns, readRounds, Rounds } from "./rounds.js";
-import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip, unlessAbsent } from "./status.js";
+import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip } from "./status.js";
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
 
 /** @typedef {import("./status.js").Job} Job */
@@ -27,7 +27,7 @@ async function findPolicy(id) {
 }
 
 /**
- * `job` is undefined if the schedule is no job, and null if the cluster has no status.
+ * `job` is undefined if the schedule is no job.
  * @param {string} id
  * @param {string | null} round the selected occurrence of a rolling job
  */
@@ -35,7 +35,7 @@ async function readJob(id, round) {
     const name = encodeURIComponent(id);
     const { value: lock, began } = await read(`/locks/${name}`, {}); // first, because it rejects a malformed id most clearly
     const [job, history, policy, timetable, firings, actions] = await Promise.all([
-        findJob(id).catch(unlessAbsent), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id), listActions(id),
+        findJob(id), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id), listActions(id),
     ]);
     const member = isRolling(job) ? await findMemberTimetable(id) : null;
     const formerTurns = job === undefined ? await readFormerTurns(id) : [];
@@ -109,7 +109,7 @@ function acknowledgement({ acknowledgement: ack }) {
 function problemParts(job, done) {
     const { problems = [], notes = [] } = job;
     const content = [summary(job), haltText(job), acknowledgement(job), ...problems.map((entry) => advice(entry, done))];
-    const isBad = JOB_STATES[job.state ?? ""] === "bad" || job.halt;
+    const isBad = JOB_STATES[job.state] === "bad" || job.halt;
     return [
         content.some(Boolean) && el("section", { class: `callout ${isBad ? "bad" : "warn"}`, "aria-label": "State" }, ...content),
         ...notes.map((entry) => el("div", { class: "callout warn" }, el("p", {}, `Note: ${entry.text}`), advice(entry, done))),
@@ -233,7 +233,6 @@ export class JobPage {
         this.timeline.hidden = true;
     }
 
-    /** Returns what the banner needs to know. */
     async load() {
         const known = await readJob(this.id ?? "", this.rounds.selected);
         if (known.id === this.id && known.memberOf !== null) {
@@ -244,7 +243,6 @@ export class JobPage {
             this.axis.fit(round ? [{ upcoming: [], recent: [{ started_at: round.planned_at }] }] : known.job ? [known.job] : []);
             this.draw();
         }
-        return { hasStatus: known.job !== null };
     }
 
     draw() {
@@ -253,8 +251,8 @@ export class JobPage {
         }
         const { job, locks, runs, rounds, timetable } = this.known;
         const details = [...locks.flatMap((lock) => this.lockFacts(lock)), ...facts(this.known)];
-        patch(this.state, job?.state && stateChip(job.state));
-        patch(this.buttons, ...(job === undefined ? [] : this.actions(this.known)));
+        patch(this.state, job && stateChip(job.state));
+        patch(this.buttons, ...(job === undefined ? [] : this.actions(job, this.known)));
         patch(this.above, job === undefined && noJob(this.known), job && problemParts(job, this.changed), job && lastError(job));
         this.rounds.draw(job, rounds);
         patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)), job && plannedPauses(job));
@@ -274,17 +272,19 @@ export class JobPage {
         return el("button", { type: "button", value: label, ...attributes, on: { click: () => this.known && act(this.known) } }, label);
     }
 
-    /** @param {Known} known */
-    actions({ job, locks, timetable, firings }) {
-        const stoppable = (/** @type {Lock[]} */ all) => all.filter((lock) => !lock.revoking && lock.remaining_ms !== null);
-        const isActive = stoppable(locks).length > 0 || (isRolling(job) && (job?.holders.length || job?.round?.waiting))
-            || (job && locks.length === 0 && firings.some((firing) => firing.state === "open" && !firing.ahead && firing.pending_reason !== "skipped"));
+    /**
+     * @param {Job} job
+     * @param {Known} known
+     */
+    actions(job, { locks, timetable, firings }) {
+        const isActive = locks.some((lock) => !lock.revoking && lock.remaining_ms !== null) || (isRolling(job) && (job.holders.length || job.round?.waiting))
+            || (locks.length === 0 && firings.some((firing) => firing.state === "open" && !firing.ahead && firing.pending_reason !== "skipped"));
         return [
-            job?.acknowledgement ? this.button("End the acknowledgement…", (known) => askUnack(known.id, this.changed))
-                : JOB_STATES[job?.state ?? "ok"] === "bad" && this.button("Acknowledge…", (known) => askAck(known.id, this.changed)),
-            job?.freeze ? this.button("Resume…", (known) => askResume(known.id, known.job?.freeze, this.changed))
+            job.acknowledgement ? this.button("End the acknowledgement…", (known) => askUnack(known.id, this.changed))
+                : JOB_STATES[job.state] === "bad" && this.button("Acknowledge…", (known) => askAck(known.id, this.changed)),
+            job.freeze ? this.button("Resume…", (known) => askResume(known.id, known.job?.freeze, this.changed))
                 : this.button("Pause…", (known) => askPause(known.id, this.changed)),
-            this.button("Stop…", (known) => askStop(known, stoppable(known.locks), this.changed), { disabled: !isActive }),
+            this.button("Stop…", (known) => askStop(known, this.changed), { disabled: !isActive }),
             this.button("Rerun…", (known) => askTrigger(known, this.changed),
                 timetable === null ? { disabled: true, title: "Only a job with a timetable can be triggered." } : {}),
         ];

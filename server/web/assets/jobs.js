@@ -6,7 +6,7 @@ import { errorOf, UNREPORTED } from "./firings.js";
 import { isPausedAt, lane } from "./lane.js";
 import { Pager } from "./pager.js";
 import { progress } from "./rounds.js";
-import { causeText, isRolling, JOB_STATES, jobLink, listJobs, listSchedules, stateChip, unlessAbsent } from "./status.js";
+import { causeText, isRolling, JOB_STATES, jobLink, listJobs, stateChip } from "./status.js";
 import { timetableText } from "./timetables.js";
 import { Totals } from "./totals.js";
 
@@ -70,7 +70,6 @@ export class Jobs {
         this.rows = new Rows(list, (/** @type {Job} */ job) => this.makeRow(job));
         this.table = el("div", { hidden: true }, this.axis.labels, list, legend());
         put(place, el("div", { class: "controls" }, this.totals.element, this.search, this.axis.control), this.note, this.table, this.pager.element);
-        this.place = place;
     }
 
     get query() {
@@ -78,29 +77,26 @@ export class Jobs {
         return { search: String(this.search.value).trim(), state: this.totals.selected, cursor };
     }
 
-    /** Returns what the banner needs to know. */
     async load() {
         const { query } = this;
         const isPossible = /^[A-Za-z0-9._:@~-]*$/.test(query.search); // the alphabet of ids
-        const page = isPossible ? await listJobs(query).catch(unlessAbsent) ?? await listSchedules(query) : null;
+        const page = isPossible ? await listJobs(query) : null;
         if (JSON.stringify(query) !== JSON.stringify(this.query)) {
-            return {}; // the next load is already wanted
+            return; // the next load is already wanted
         }
         if (page?.jobs.length === 0 && this.pager.after !== "") { // the jobs of this page are gone
             this.pager.reset();
             this.wanted();
-            return {};
+            return;
         }
         this.jobs = page?.jobs ?? [];
         this.pager.found(page?.next ?? null);
         const counts = page?.counts ?? {};
         this.totals.show(counts, Object.values(counts).reduce((sum, count) => sum + count, 0));
-        this.place.classList.toggle("no-status", page?.counts === null);
         const isFiltered = query.search !== "" || query.state !== "";
         setText(this.note, this.jobs.length > 0 ? "" : isFiltered ? "No job matches." : "No jobs yet. An agent or the first lock creates one.");
         this.axis.fit(this.jobs);
         this.draw();
-        return page === null ? {} : { hasStatus: page.counts !== null };
     }
 
     draw() {
@@ -113,7 +109,7 @@ export class Jobs {
     makeRow({ id }) {
         const element = el("li", { "data-id": id });
         const fill = (/** @type {Job} */ job) => patch(element,
-            job.state !== null && stateChip(job.state),
+            stateChip(job.state),
             el("span", { class: "what" }, jobLink(id),
                 isRolling(job) && el("span", { class: "chip" }, "each host"),
                 runningChip(Math.max(job.holders.length, job.round?.running ?? 0)),

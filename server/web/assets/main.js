@@ -43,8 +43,8 @@ function keep(name, job, pace, isShown = () => true) {
 
 const isOverview = () => !place("overview").hidden;
 const refreshers = { // a job or a lock also changes with time, of which no event tells
-    jobs: keep("jobs", async () => attention.know(await jobs.load()), { every: 5000, least: 1000 }, isOverview),
-    job: keep("job", async () => attention.know(await jobPage.load()), { every: 5000, least: 1000 }, () => jobPage.id !== null),
+    jobs: keep("jobs", () => jobs.load(), { every: 5000, least: 1000 }, isOverview),
+    job: keep("job", () => jobPage.load(), { every: 5000, least: 1000 }, () => jobPage.id !== null),
     problems: keep("problems", loadProblems, { every: 5000, least: 1000 }),
     grid: keep("grid", () => grid.load(), { every: 10000, least: 2000 }, isOverview),
     hosts: keep("hosts", () => hosts.load(), { every: 10000, least: 2000 }, isOverview),
@@ -118,16 +118,10 @@ async function loadProblems() {
     }
 }
 
-/** Behind a load balancer, a node up to 0.6.0 may respond, whose reasons are only "CODE: TEXT". */
-function legacyReason(reason) {
-    const [code] = reason.split(": ", 1);
-    return { code, text: reason.slice(code.length + 2) };
-}
-
 async function loadCluster() {
     const { health, cluster: { nodes } } = await cluster.load();
     setText(place("node"), `${health.node} · ${health.version}`);
-    const reasons = health.details?.filter(({ note }) => !note) ?? health.reasons.map(legacyReason);
+    const reasons = health.details.filter(({ note }) => !note);
     attention.know({ reasons, others: linked(nodes, health.node) });
 }
 

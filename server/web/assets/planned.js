@@ -42,12 +42,7 @@ export class PlannedPauses {
     }
 
     async load() {
-        const pauses = await readAll().catch((problem) => {
-            if (problem.code !== "unknown_field") { // a node up to 0.7.0 has no such list
-                throw problem;
-            }
-            return [];
-        });
+        const pauses = await readAll();
         this.rows.show(pauses, keyOf);
         this.place.hidden = pauses.length === 0;
     }

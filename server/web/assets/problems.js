@@ -1,7 +1,7 @@
 // The problems and notes of GET /status, as items of the banner.
 import { advice } from "./advice.js";
 import { el } from "./dom.js";
-import { jobLink, readLocal, unlessAbsent } from "./status.js";
+import { jobLink, readLocal } from "./status.js";
 
 /**
  * @typedef {object} Entry
@@ -12,7 +12,7 @@ import { jobLink, readLocal, unlessAbsent } from "./status.js";
  * @property {string[]} jobs
  * @property {string[]} next
  * @property {string} [alternative]
- * @property {import("./verbs.js").AdvisedAction[]} [actions] one for each of `next`
+ * @property {import("./verbs.js").AdvisedAction[]} actions one for each of `next`
  * @property {import("./verbs.js").AdvisedAction} [alternative_action]
  * @property {boolean} acknowledged
  */
@@ -22,10 +22,10 @@ import { jobLink, readLocal, unlessAbsent } from "./status.js";
 const JOBS_READ = 100;
 const SHOWN = 8; // of each list, and of the jobs of one entry
 
-/** @returns {Promise<Problems | null>} null if the cluster has no status */
+/** @returns {Promise<Problems>} */
 export async function readProblems() {
-    const page = await readLocal("/status", { state: "no_host,stuck,failing", limit: JOBS_READ }).catch(unlessAbsent);
-    return page && { problems: page.problems, notes: page.notes, truncated: page.truncated === true, restored: page.restored };
+    const page = await readLocal("/status", { state: "no_host,stuck,failing", limit: JOBS_READ });
+    return { problems: page.problems, notes: page.notes, truncated: page.truncated === true, restored: page.restored };
 }
 
 /** @param {Entry} entry */

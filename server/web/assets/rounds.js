@@ -4,7 +4,7 @@ import { el, patch, table } from "./dom.js";
 import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling, triggerName } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
-import { readLocal, stateChip, unlessAbsent } from "./status.js";
+import { readLocal, stateChip } from "./status.js";
 import { listFirings } from "./timetables.js";
 import { Totals } from "./totals.js";
 
@@ -50,9 +50,9 @@ export async function readRounds(job, member, selected) {
  * @param {string} id
  */
 export async function readFormerTurns(id) {
-    /** @type {{rounds: FullRound[]} | null} */
-    const page = await readLocal(`/schedules/${encodeURIComponent(id)}/rounds`, { limit: ROUNDS }).catch(unlessAbsent);
-    return page?.rounds.flatMap((round) => round.hosts) ?? [];
+    /** @type {{rounds: FullRound[]}} */
+    const page = await readLocal(`/schedules/${encodeURIComponent(id)}/rounds`, { limit: ROUNDS });
+    return page.rounds.flatMap((round) => round.hosts);
 }
 
 /** @param {Round} round */

@@ -3,14 +3,13 @@ import { ask, where } from "./api.js";
 import { zonedMoment } from "./clock.js";
 import { el } from "./dom.js";
 import { reasonSuffix } from "./reasons.js";
-import { listTimetables } from "./timetables.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
 
 /**
  * @typedef {object} Job
  * @property {string} id
- * @property {string | null} state null if the cluster has no status
+ * @property {string} state
  * @property {string | null} [since]
  * @property {{code: string, holder: string | null, text: string} | null} [cause]
  * @property {{holder: string, token: number, started_at: string}[]} holders
@@ -45,7 +44,7 @@ import { listTimetables } from "./timetables.js";
  */
 
 /** @typedef {{rank: number, after: string}} Cursor a position in RANKS, and an id within that rank */
-/** @typedef {{jobs: Job[], next: Cursor | null, counts: Record<string, number> | null}} Page */
+/** @typedef {{jobs: Job[], next: Cursor | null, counts: Record<string, number>}} Page */
 
 /** @type {Record<string, string>} The states of a job in the order of the list, each with its CSS class. */
 export const JOB_STATES = { stuck: "bad", failing: "bad", no_host: "bad", paused: "warn", new: "plain", ok: "good" };
@@ -63,17 +62,6 @@ export async function readLocal(path, query = {}) {
 }
 
 /**
- * Turns the 404 of a cluster that is not fully upgraded into null.
- * @param {{status: number}} problem
- */
-export function unlessAbsent(problem) {
-    if (problem.status !== 404) {
-        throw problem;
-    }
-    return null;
-}
-
-/**
  * @param {string} state
  * @param {Record<string, string>} classes
  */
@@ -87,7 +75,7 @@ export const stateChip = (state, classes = JOB_STATES) =>
 export function causeText({ id, state, cause, freeze }) {
     const pause = freeze && ["Paused", freeze.scope !== id && ` with ${freeze.scope.endsWith("*") ? "all of " : ""}${freeze.scope}`, ` by ${freeze.actor}`,
         freeze.expires_at && ` until ${zonedMoment(freeze.expires_at)}`, reasonSuffix(freeze.reason)].filter(Boolean).join("");
-    return el("span", { class: JOB_STATES[state ?? ""] === "bad" ? "bad" : "warn" }, pause || cause?.text);
+    return el("span", { class: JOB_STATES[state] === "bad" ? "bad" : "warn" }, pause || cause?.text);
 }
 
 /** @param {Job | null | undefined} job */
@@ -120,23 +108,6 @@ export async function listJobs({ search, state, cursor }) {
             return { jobs: [...jobs.values()], next: rank === -1 ? null : { rank, after }, counts: found.counts };
         }
     }
-}
-
-/**
- * What a cluster without status can list: the schedules that have a timetable or a policy.
- * @param {{search: string, cursor: Cursor}} query `search` is a prefix here
- * @returns {Promise<Page>}
- */
-export async function listSchedules({ search, cursor }) {
-    const query = { prefix: search, after: cursor.after, limit: PAGE };
-    const [policies, timetables] = await Promise.all([readLocal("/schedules", query), listTimetables(query)]);
-    const last = [policies.next, timetables.next].filter(Boolean).sort()[0]; // the page ends where either list does
-    const byId = new Map([...policies.schedules, ...timetables.timetables].map((one) => [one.schedule_id, one]));
-    const jobs = [...byId.keys()].filter((id) => last === undefined || id <= last).sort().map((id) => {
-        const { cron = null, every_ms = null, timezone = null, next_at = null } = byId.get(id);
-        return { id, state: null, cron, every_ms, timezone, next_at, holders: [], recent: [], upcoming: [] };
-    });
-    return { jobs, next: last === undefined ? null : { rank: 0, after: last }, counts: null };
 }
 
 /**

@@ -24,10 +24,10 @@ import { duration, fromNow, moment } from "./clock.js";
  */
 
 /**
- * @param {{prefix?: string, after?: string, limit?: number}} query
+ * @param {{prefix: string, limit: number}} query
  * @returns {Promise<{timetables: Timetable[], next: string | null}>}
  */
-export async function listTimetables(query) {
+async function listTimetables(query) {
     return (await ask("GET", where("/timetables", { ...query, consistency: "stale" }))).value;
 }
 
