@@ -216,19 +216,10 @@ spec:
             defaultMode: 0440
       containers:
         - name: sync
-          command:
-            - /bin/sh
-            - -c
-            - |
-              baton member sync --help >/dev/null 2>&1 && exec baton member sync baton
-              echo "this image is older than 0.4.0: scale down only with helm upgrade"
-              trap exit TERM; while :; do sleep 1; done
+          command: [baton, member, sync, "baton"]
           readinessProbe:
             exec:
-              command:
-                - /bin/sh
-                - -c
-                - baton member sync baton --check || ! baton member sync --help >/dev/null 2>&1
+              command: [baton, member, sync, "baton", --check]
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 1

@@ -22,7 +22,7 @@ shift
 import_image() {
     local version
     ctr images import "$built/image.tar" || return
-    for version in 0.3.0 99.0.0 "$(sed -n 's/^version: //p' "$root/deploy/helm/baton/Chart.yaml")"; do
+    for version in 1.0.0 99.0.0 "$(sed -n 's/^version: //p' "$root/deploy/helm/baton/Chart.yaml")"; do
         ctr images tag --force localhost/baton:latest "localhost/baton:$version" "registry.example.org/baton:$version" || return
     done
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
 # A part of run.sh, in a network of its own: three hosts under systemd go through docs/operations/manual-install.md, and through
-# what happens to services. n2 starts with the packages of 0.4.0.
+# what happens to services. n2 starts with the packages of 1.0.0.
 #
 #   nodes.sh SYSTEMS SUITE
 # shellcheck disable=SC2016 # much is expanded on the hosts
@@ -28,7 +28,7 @@ hosts_boot() {
     for number in 1 2 3; do
         boot "n$number" "10.0.0.$number" "$systems/versions" "$systems/installed.upper" "$systems/$suite" || return 1
     done
-    on n2 'dpkg --purge batond baton; groupdel baton; userdel baton-notify; cp /older/libraries/* /usr/lib; dpkg -i /older/*.deb'
+    on n2 'dpkg --purge batond baton; cp /older/libraries/* /usr/lib; dpkg -i /older/*.deb'
 }
 
 unconfigured() {
@@ -123,7 +123,7 @@ fails_once() {
         on n2 'sed -i /HEARTBEAT/d /etc/baton/batond.env; systemctl restart batond' && within 20 on n2 'baton health'
 }
 
-# Without input, dpkg fails if it asks about the edited batond.env. Debian's libraft stays installed, but is no longer used.
+# Without input, dpkg fails if it asks about the edited batond.env. The node uses the package's libraft, not the one in /usr/lib.
 upgrades() {
     before=$(property n2 batond MainPID)
     on n2 'cp /etc/baton/batond.env /tmp/kept; dpkg -i batond_*.deb baton_*.deb </dev/null' &&
@@ -195,12 +195,6 @@ shutdown_reports() {
     (power_on n1) && has_booted n1 && within 20 on n1 'baton health'
 }
 
-outdated_copy_is_named() {
-    on n1 'printf "[Service]\nUMask=0022\n" | install -D -m 644 /dev/stdin /etc/systemd/system/baton-agent.service.d/as-root.conf
-        systemctl reset-failed baton-agent; dpkg -i /newer/baton_*.deb' | tee /dev/stderr | grep 'as-root.conf is outdated' &&
-        [ "$(property n1 baton-agent ActiveState)" = active ]
-}
-
 notifier_reports() {
     on n1 'install -m 640 -g baton-notify /root/secrets/agent /etc/baton/notify-token
         printf "%s\n" BATON_ENDPOINT=https://10.0.0.1:7420,https://10.0.0.2:7420 BATON_CA_FILE=/etc/baton/ca.pem \
@@ -251,22 +245,6 @@ left_jobs_finish() {
         grep -x "slow job done" /tmp/mail-nobody
         ls /tmp/slow/hook
         ! grep -sx baton-detached /proc/[0-9]*/comm | grep .' && on n1 'systemctl stop baton-agent'
-}
-
-# The copies of 0.4.0 name no signal. The stop meets one job of the previous agent, and one of the present. Both locks are released
-# by its end. A grant for the next firing lapses instead, if the service takes over a second to tell the agent of it.
-old_drop_ins_stop_at_once() {
-    head -n 1 "$scratch/n1/etc/baton/crontab" >"$scratch/settings" && cp "$scratch/settings" "$scratch/n1/etc/baton/crontab" || return 1
-    on n1 'printf "# baton: job=turn hosts=each\n@every 1s nobody touch /tmp/turn; sleep 1000\n" >>/etc/baton/crontab
-        cp /older/as-root.conf /older/crontab.conf /etc/systemd/system/baton-agent.service.d
-        systemctl daemon-reload; systemctl reset-failed; systemctl start baton-agent' && within 20 on n1 'ls /tmp/turn' &&
-        on n1 'printf "# baton: job=endless\n@every 1s nobody touch /tmp/endless; sleep 1000\n" >>/etc/baton/crontab' &&
-        replaces_agent 'timeout 30 systemctl restart baton-agent' && within 20 on n1 'ls /tmp/endless' &&
-        on n1 'baton list | grep "^turn@n1"; ! journalctl -u baton-agent | grep "job ended.*schedule=turn"' &&
-        on n1 'baton list | grep -E "^(turn|endless)" | cut -f 1-3 >/tmp/held; [ "$(wc -l </tmp/held)" = 2 ]
-            timeout 60 systemctl stop baton-agent; ! baton list | cut -f 1-3 | grep -Fxf /tmp/held' &&
-        within 20 on n1 '! baton list | grep -E "^(turn|endless)"' &&
-        [ "$(property n1 baton-agent Result)" = success ]
 }
 
 # ---- baton adopt, on n1 and n2; the steps in between fill the wait for the next minute ----
@@ -353,7 +331,7 @@ check 'a node that was told nothing founds nothing, and says what to do' unconfi
 check 'the nodes are configured' configure
 check 'the first node is up, and waits for the others' waits_for_others
 check 'the cluster is founded' founded
-check 'an upgrade from 0.4.0 asks nothing, restarts the node, and leaves its configuration' upgrades
+check 'an upgrade from 1.0.0 asks nothing, restarts the node, and leaves its configuration' upgrades
 check 'it is protected' is_protected
 check 'reload reads the tokens again, and ends no node' reloads
 check 'a leader is stopped, another one leads, and it comes back' stops_and_starts
@@ -364,13 +342,11 @@ check 'the agent runs a job, which may do little' agent_runs_job
 check 'one command on each of two hosts moves lines from cron' adopts
 check 'an upgrade and a restart replace the agent, and leave the job its lock' upgrade_leaves_job
 check 'a stop waits for that job, which still has its /tmp, and then leaves nothing behind' stop_waits
-check 'an upgrade points out an old as-root.conf' outdated_copy_is_named
 check 'the notifier reports a failed job' notifier_reports
 check 'jobs may be allowed everything' agent_as_root
 check 'the agent runs a crontab' agent_runs_crontab
 check 'with as-root.conf, neither a restart nor an upgrade waits for jobs' restart_leaves_jobs
 check 'they finish, with output, record, mail and on_failure, and so does kept work' left_jobs_finish
-check 'with the drop-ins of 0.4.0, a restart leaves a turn alone, and a stop waits for no job' old_drop_ins_stop_at_once
 check 'purge keeps the data, and says so' purge_keeps_data
 check 'installed again, it waits to be told its cluster' installs_again
 check 'it joins' joins

@@ -86,7 +86,7 @@ capabilities:
 {{- end }}
 {{- end }}
 
-{{/* Not empty unless it is switched off. With --reuse-values, a release of 0.3.0 lacks the value. */}}
+{{/* Not empty unless it is switched off. With --reuse-values, an older release may lack the value. */}}
 {{- define "baton.syncsMembership" -}}
 {{ if and (include "baton.hasServer" .) (ne (toString .Values.syncMembership) "false") }}true{{ end }}
 {{- end }}

@@ -85,19 +85,10 @@ spec:
       {{- include "baton.adminPod" . | nindent 6 }}
       containers:
         - name: sync
-          command:
-            - /bin/sh
-            - -c
-            - |
-              baton member sync --help >/dev/null 2>&1 && exec baton member sync {{ include "baton.name" . }}
-              echo "this image is older than 0.4.0: scale down only with helm upgrade"
-              trap exit TERM; while :; do sleep 1; done
+          command: [baton, member, sync, {{ include "baton.name" . | quote }}]
           readinessProbe:
             exec:
-              command:
-                - /bin/sh
-                - -c
-                - baton member sync {{ include "baton.name" . }} --check || ! baton member sync --help >/dev/null 2>&1
+              command: [baton, member, sync, {{ include "baton.name" . | quote }}, --check]
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 1

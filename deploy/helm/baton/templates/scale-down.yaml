@@ -1,5 +1,5 @@
 {{- if include "baton.hasServer" . }}
-{{- /* Removes the surplus members before an upgrade changes anything, also when their pods predate `syncMembership`. */ -}}
+{{- /* Removes the surplus members before an upgrade changes anything, also without `syncMembership`. */ -}}
 {{- $name := include "baton.name" . }}
 {{- $before := int .Values.scaleDownFrom }}
 {{- $known := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
