@@ -208,19 +208,6 @@ func (a *acquisition) askUntil(ctx context.Context, until instant) (*response, e
 		})
 	}
 	r, err := send()
-	if err == nil && r.Code == "unknown_field" {
-		if body.Timetable != nil && body.Timetable.Calendar {
-			return nil, &Error{Kind: ErrInvalid, Code: r.Code, Message: "weekday offsets and periods with a start need cluster feature version 7: upgrade all nodes"}
-		}
-		if body.Constraints != nil {
-			return nil, &Error{Kind: ErrInvalid, Code: r.Code, Message: "EachHost needs cluster feature version 5: upgrade all nodes of the service"}
-		}
-		if body.Occurrence == currentFiring {
-			return nil, &Error{Kind: ErrInvalid, Code: "no_timetable", Message: "Cron needs batond 0.4.0: upgrade all nodes, or set Occurrence"}
-		}
-		body.Timetable, body.Provisional, body.Standby = nil, false, false
-		r, err = send()
-	}
 	if err == nil && a.defaultTTL && (r.Code == "ttl_too_short" || r.Code == "ttl_too_long") {
 		if body.TTLMs = r.MinimumMs; r.Code == "ttl_too_long" {
 			body.TTLMs = r.MaximumMs
@@ -270,8 +257,6 @@ func (a *acquisition) warn(r *response) {
 	warnIf(r.Ahead, occurrence+" is more than an hour ahead of the service's clock. Check this host's clock")
 	warnIf(r.Unplanned, occurrence+" isn't a firing of the schedule's timetable, so the job may run twice. Use the same timetable on every host")
 	warnIf(r.Timetable.Detail != "", "the timetable wasn't declared: "+r.Timetable.Detail)
-	warnIf(a.body.Timetable != nil && r.status == http.StatusCreated && r.Timetable.Status == "",
-		"the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the service from 0.3.0")
 	conflicts := r.Timetable.Conflicts
 	others := "an unnamed client"
 	if len(conflicts) > 0 && conflicts[0] != "" {

@@ -38,7 +38,7 @@ type response struct {
 	ScheduleID                       string `json:"schedule_id"`
 	BlockedBy                        string `json:"blocked_by"`
 	Code, Detail, Holder, Occurrence string
-	Outcome                          string
+	Field, Outcome                   string
 	Token                            uint64
 	Attempt, Waiting                 int
 	TTLMs                            int64 `json:"ttl_ms"`
@@ -71,6 +71,9 @@ type response struct {
 }
 
 func (r *response) detail() string {
+	if r.Code == "unknown_field" { // The node's own message assumes a typing error.
+		return fmt.Sprintf("the node does not know the field %q, and may need an upgrade", r.Field)
+	}
 	ms := func(value int64) string { return fmt.Sprintf("%d ms", value) }
 	return strings.NewReplacer("minimum_ms", ms(r.MinimumMs), "maximum_ms", ms(r.MaximumMs), "remaining_ms", ms(r.RemainingMs)).Replace(r.Detail)
 }
@@ -79,9 +82,9 @@ func (r *response) canTakeOver() bool {
 	return r.status == http.StatusConflict && (r.RetryDelay || r.SameOccurrence && r.AttemptsLeft > 0) && (r.Standby == nil || *r.Standby)
 }
 
-// isBlocked tells whether a run of something other than this firing holds the lock. 0.3.0 sends no attempts_left.
+// isBlocked tells whether a run of something other than this firing holds the lock.
 func (r *response) isBlocked() bool {
-	return r.Code == "lock_held" && !r.SameOccurrence && r.AttemptsLeft > 0 && (r.Standby == nil || *r.Standby)
+	return r.Code == "lock_held" && !r.SameOccurrence && (r.Standby == nil || *r.Standby)
 }
 
 func (r *response) err() error {

@@ -12,7 +12,7 @@ import (
 const currentFiring = "@firing"
 
 // calendarForms matches a period with a start, or a weekday with an offset.
-// An older node must reject these, not grant the lock without a timetable.
+// The flag Calendar makes a node that lacks these forms refuse the request, instead of granting the lock without a timetable.
 var calendarForms = regexp.MustCompile(`(?i)\sfrom\s|[#L][^\s,]*[+-]\S*\s*$`)
 
 // Job says which lock to take. Only Name is required.

@@ -116,8 +116,8 @@ func (l *lease) release(end ending, timeout time.Duration) (*response, error) {
 	path := l.path() + "?" + strings.ReplaceAll(query.Encode(), "+", "%20")
 	r, err := l.call(context.Background(), request{method: http.MethodDelete, path: path, timeout: timeout})
 
-	// 0.3.0 knows neither the details nor the outcome "ended", and a proxy may limit the URL's length.
-	plain := ending{outcome: strings.Replace(end.outcome, "ended", "succeeded", 1)}
+	// A proxy may limit the URL's length, and the outcome matters more than the details.
+	plain := ending{outcome: end.outcome}
 	if err == nil && (r.status == http.StatusBadRequest || r.status == http.StatusRequestURITooLong) && end != plain {
 		return l.release(plain, timeout)
 	}

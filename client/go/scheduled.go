@@ -12,8 +12,7 @@ import (
 // scheduledJob is a job whose Cron is in the service's grammar.
 type scheduledJob struct {
 	Job
-	spec   *spec  // nil for a job that only the service can name
-	marked string // Cron with DST=cron, if that makes a difference
+	spec *spec // nil for a job that only the service can name
 }
 
 // plan validates a job for a scheduler that does not reveal the planned instant. A mistake in the expression or the zone is only logged:
@@ -46,22 +45,18 @@ func scheduled(job Job) (scheduledJob, error) {
 	if spec.every != 0 {
 		job.Window = 0 // An interval counts from the start of the scheduler and a timetable from the epoch, so every call could miss it.
 	}
-	plan := scheduledJob{Job: job, spec: spec}
 	if spec.needsDSTMarker(time.Now()) {
-		plan.marked = "DST=cron " + job.Cron
+		job.Cron = "DST=cron " + job.Cron
 	}
 	if err == nil {
 		_, _, err = job.prepare()
 	}
-	return plan, err
+	return scheduledJob{Job: job, spec: spec}, err
 }
 
 // acquire takes the lock for the current firing. It gives up a TTL or a timetable that the service refuses.
 func (plan scheduledJob) acquire(ctx context.Context, client *Client) (*Lock, *Skip, error) {
 	job, firedAt := plan.Job, time.Now()
-	if plan.marked != "" {
-		job.Cron = plan.marked
-	}
 	for {
 		lock, skip, err := client.acquire(ctx, job)
 		var problem *Error
@@ -73,8 +68,6 @@ func (plan scheduledJob) acquire(ctx context.Context, client *Client) (*Lock, *S
 		case job.TTL != 0 && (problem.Code == "ttl_too_short" || problem.Code == "ttl_too_long"):
 			client.logf(LevelWarn, "job %q uses the default TTL instead of %v: %s", job.Name, job.TTL, problem.Message)
 			job.TTL = 0
-		case isTimetableRefused && job.Cron == plan.marked: // as by batond 0.4.0
-			job.Cron = plan.Cron
 		case isTimetableRefused && plan.spec != nil:
 			planned, known := plan.spec.lastFiring(firedAt)
 			if !known {

@@ -38,9 +38,6 @@ func TestRobfigExpressions(t *testing.T) {
 	} {
 		plan, err := scheduled(Job{Name: "job", Cron: from, Timezone: "UTC"})
 		expect(t, err, nil)
-		if plan.marked != "" {
-			plan.Cron = plan.marked
-		}
 		expect(t, plan.Cron, to)
 	}
 }

@@ -23,7 +23,7 @@ def _read(*patterns: str) -> dict[str, bytes]:
 
 
 def _package() -> dict[str, bytes]:
-    return _read("baton_client/*.py", "baton_client/py.typed", "baton.py", "baton-stubs/*")
+    return _read("baton_client/*.py", "baton_client/py.typed")
 
 
 def _metadata() -> bytes:

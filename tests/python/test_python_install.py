@@ -15,8 +15,8 @@ def install_and_run(home, requirement):
     python = home / "venv/bin/python"
     run(home, *PIP, "--python", python, "install", "--no-index", requirement)
     (site,) = home.glob("venv/lib/*/site-packages")
-    for files in ("baton_client/*.*", "baton.py", "baton-stubs/*"):
-        equal({path.name for path in site.glob(files)}, {path.name for path in PACKAGE.glob(files)}, "installed files")
+    files = "baton_client/*.*"
+    equal({path.name for path in site.glob(files)}, {path.name for path in PACKAGE.glob(files)}, "installed files")
     node, name = shared_node(), unique("installed")
     output = run(home, python, "-c", recipe("backup.py").replace("nightly backup", name), BATON_ENDPOINT=url(node))
     check(output.startswith("backed up with token"), output)

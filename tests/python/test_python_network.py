@@ -48,14 +48,14 @@ def test_https_through_a_proxy():
 EXITS_WHILE_LOADING_CERTIFICATES = """
 import atexit, os, socket, threading
 atexit.register(lambda: print([thread.name for thread in threading.enumerate() if hasattr(thread, "connection") and thread.connection.is_ending]))
-import baton
+import baton_client
 os.mkfifo(os.environ["SSL_CERT_FILE"])
 server = socket.create_server(("127.0.0.1", 0))
 pipe = None
 while pipe is None:
     try:
-        baton.Client(f"https://127.0.0.1:{server.getsockname()[1]}", timeout=0.05).lock("job", ttl=60)(print)()
-    except baton.Unavailable:
+        baton_client.Client(f"https://127.0.0.1:{server.getsockname()[1]}", timeout=0.05).lock("job", ttl=60)(print)()
+    except baton_client.Unavailable:
         try:
             pipe = os.open(os.environ["SSL_CERT_FILE"], os.O_WRONLY | os.O_NONBLOCK)
         except OSError:

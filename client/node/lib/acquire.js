@@ -25,6 +25,10 @@ const WINDOW_CLOSED = { status: 409, body: { code: "outside_window", detail: "th
 
 /** @param {any} problem */
 function detailOf(problem) {
+    if (problem.code === "unknown_field") {
+        // The node's own message assumes a typing error.
+        return `the node does not know the field "${problem.field}", and may need an upgrade`;
+    }
     const withNumber = (/** @type {string} */ field) => (field in problem ? `${problem[field]} ms` : field);
     return String(problem.detail ?? problem.code).replace(/(minimum|maximum|remaining)_ms/g, withNumber);
 }
@@ -77,7 +81,7 @@ function monotonicOf(wallMs) {
  * @param {import("./http.js").Response} response
  * @returns {string[]}
  */
-function warningsOf(request, { status, body }) {
+function warningsOf(request, { body }) {
     const occurrence = `occurrence ${request.occurrence ?? FIRING}`;
     const { timetable } = body;
     const conflicts = timetable?.conflicts ?? [];
@@ -87,8 +91,6 @@ function warningsOf(request, { status, body }) {
         body.ahead && `${occurrence} is more than an hour ahead of the service's clock. Check this host's clock`,
         body.unplanned && `${occurrence} isn't a firing of the schedule's timetable, so the job may run twice. Use the same timetable on every host`,
         timetable?.detail && `the timetable wasn't declared: ${timetable.detail}`,
-        request.timetable && status === 201 && !timetable
-            && "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the service from 0.3.0",
         conflicts.length > 0
             && `conflicting timetables: ${conflicts[0] || "an unnamed client"}${others} declared a different one. Use the same on every host`,
     ].filter(Boolean);
@@ -275,24 +277,11 @@ class Acquisition {
         const post = async (body) => (now() < this.closesAt ? call(this.connections, { ...request, body }) : WINDOW_CLOSED);
         // A member that will wait says so, or it would overtake the hosts before it.
         const standsBy = waitUntil > now() ? this.mayStandBy : Boolean(this.body.constraints && this.body.timetable);
-        let body = { ...this.body, standby: standsBy || undefined };
-        let response = await post(body);
-        if (response.body.code === "unknown_field") {
-            if (body.timetable?.calendar) {
-                throw new InvalidError("weekday offsets and periods with a start need cluster feature version 7: upgrade all nodes", "unknown_field");
-            }
-            if (body.constraints) {
-                throw new InvalidError("eachHost needs cluster feature version 5: upgrade all nodes of the service", "unknown_field");
-            }
-            if (body.occurrence === FIRING) {
-                throw new InvalidError("cron needs batond 0.4.0: upgrade all nodes, or set occurrence", "no_timetable");
-            }
-            body = { ...body, timetable: undefined, provisional: undefined, standby: undefined };
-            response = await post(body);
-        }
+        const body = { ...this.body, standby: standsBy || undefined };
+        const response = await post(body);
         const requiredTtl = response.body.minimum_ms ?? response.body.maximum_ms;
         if (response.status === 422 && requiredTtl && this.options.ttlMs === undefined) {
-            response = await post({ ...body, ttl_ms: requiredTtl });
+            return post({ ...body, ttl_ms: requiredTtl });
         }
         return response;
     }

@@ -126,7 +126,7 @@ class Lease {
         const text = output ?? truncate(message ?? "");
         const details = (reason ? `&reason=${reason}` : "") + (text ? `&message=${encodeURIComponent(text)}` : "");
         const response = await call(this.connections, { method: "DELETE", path: path + details, timeoutMs });
-        // 0.3.0 accepts only the outcome, and a proxy may limit the URL's length.
+        // A proxy may limit the URL's length, and the outcome matters more than the details.
         return details && [400, 414].includes(response.status) ? call(this.connections, { method: "DELETE", path, timeoutMs }) : response;
     }
 }

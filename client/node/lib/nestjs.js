@@ -55,9 +55,8 @@ function cronChoices(expression, zone, options) {
     if (zone.name === undefined) {
         return [named];
     }
-    const plain = { ...options, cron: expression.translate(), timezone: zone.name };
-    // batond 0.4.0 rejects the marker.
-    return expression.needsDstMarker(zone) ? [{ ...plain, cron: `DST=cron ${plain.cron}` }, plain, named] : [plain, named];
+    const marker = expression.needsDstMarker(zone) ? "DST=cron " : "";
+    return [{ ...options, cron: marker + expression.translate(), timezone: zone.name }, named];
 }
 
 /**

@@ -9,7 +9,8 @@ const { InvalidError } = require("./errors.js");
 const OPTIONS = ["ttlMs", "waitMs", "cron", "timezone", "attempts", "windowMs", "retryDelayMs", "standby", "occurrence", "signal", "reportOutput", "eachHost"];
 const FIRING = "@firing";
 const MAX_WAIT_MS = 3_600_000;
-// A period with a start, or a weekday with an offset. An older node must reject these, not grant the lock without a timetable.
+// A period with a start, or a weekday with an offset.
+// The flag `calendar` makes a node that lacks these forms refuse the request, instead of granting the lock without a timetable.
 const CALENDAR_FORMS = /\sfrom\s|[#L][^\s,]*[+-]\S*\s*$/i;
 
 /** @param {string} name */
@@ -161,7 +162,7 @@ function acquireBody(name, holder, options) {
         occurrence: occurrenceOf(options),
         timetable: timetableOf(options),
         constraints: constraintsOf(name, options),
-        provisional: /** @type {true | undefined} */ (true),
+        provisional: true,
     };
 }
 

@@ -41,9 +41,7 @@ async function runScheduled(job, fn, withLock) {
             return runScheduled({ ...job, choices: job.choices.map((choice) => ({ ...choice, ttlMs: undefined })) }, fn, withLock);
         }
         if ((code === "no_timetable" || code === "invalid_timetable") && others.length > 0) {
-            if (others[0].cron === undefined) {
-                warn("has no timetable, so missed firings aren't recorded");
-            }
+            warn("has no timetable, so missed firings aren't recorded");
             return runScheduled({ ...job, choices: others }, fn, withLock);
         }
         throw error;

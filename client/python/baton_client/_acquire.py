@@ -30,8 +30,6 @@ def _warnings(request: Request, response: Response) -> Iterator[str]:
     yield from (f"occurrence {request.occurrence or FIRING} {text}" for flag, text in FLAG_WARNINGS.items() if response.body.get(flag))
     timetable = response.body.get("timetable")
     if timetable is None:
-        if request.timetable and response.status == 201:
-            yield "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the service from 0.3.0"
         return
     if timetable.get("status") not in ("unchanged", "declared"):
         yield f"the timetable wasn't declared: {timetable.get('detail', 'refused')}"
@@ -88,7 +86,6 @@ class Acquisition:
         self.closes = math.inf if is_backfill else _monotonic(request.window_end)
         self.was_blocked = False
         self.standing_by = False
-        self.legacy = False  # the server is 0.3.0
 
     def run(self) -> Lease:
         """Returns a confirmed lease, or raises Skipped or a BatonError."""
@@ -201,15 +198,6 @@ class Acquisition:
 
     def _ask_until(self, key: str, until: float) -> Response:
         response = self._send(key, until)
-        if response.code == "unknown_field" and not self.legacy:
-            if "calendar" in (self.request.timetable or {}):
-                raise InvalidArgument("weekday offsets and periods with a start need cluster feature version 7: upgrade all nodes", response.code)
-            if self.request.constraints:
-                raise InvalidArgument("each_host needs cluster feature version 5: upgrade all nodes of the service", response.code)
-            if self.request.occurrence == FIRING:
-                raise InvalidArgument("cron and every need batond 0.4.0: upgrade all nodes, or pass occurrence", "no_timetable")
-            self.legacy = True
-            response = self._send(key, until)
         if response.code in ("ttl_too_short", "ttl_too_long") and (self.request.ttl_ms is None or self.request.is_flexible):
             self.ttl_ms = response.body.get("minimum_ms") or response.body["maximum_ms"]
             if self.request.ttl_ms is not None:
@@ -221,11 +209,17 @@ class Acquisition:
         if now() >= self.closes:
             raise self._skipped("outside_window", "the firing's window has closed")
         wait = max(0, min(until, self.closes) - now())
-        body: Json = {"holder": self.config.holder, "ttl_ms": self.ttl_ms, "occurrence": self.request.occurrence}
-        if not self.legacy:
-            # A member that will wait says so, or it would overtake the hosts before it.
-            stands_by = self.request.standby if wait > 0 else bool(self.request.constraints and self.request.timetable)
-            body.update(provisional=True, timetable=self.request.timetable, standby=stands_by or None, constraints=self.request.constraints)
+        # A member that will wait says so, or it would overtake the hosts before it.
+        stands_by = self.request.standby if wait > 0 else bool(self.request.constraints and self.request.timetable)
+        body: Json = {
+            "holder": self.config.holder,
+            "ttl_ms": self.ttl_ms,
+            "occurrence": self.request.occurrence,
+            "provisional": True,
+            "timetable": self.request.timetable,
+            "standby": stands_by or None,
+            "constraints": self.request.constraints,
+        }
         message = Message("POST", self.path, {name: value for name, value in body.items() if value is not None}, key, self.closes)
         return self.session.call(message, self.config.timeout, wait, self._is_queued)
 

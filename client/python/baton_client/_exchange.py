@@ -57,6 +57,8 @@ class Response:
 
     @property
     def detail(self) -> str:
+        if self.code == "unknown_field":  # the node's own message assumes a typing error
+            return f'the node does not know the field "{self.body.get("field")}", and may need an upgrade'
         detail = str(self.body.get("detail") or f"unexpected response with HTTP status {self.status}")
         for name in ("minimum_ms", "maximum_ms", "remaining_ms"):
             if name in self.body:

@@ -41,7 +41,6 @@ class Lease:
         self.deadline = 0.0  # set by the confirming renewal
 
     def renew(self, session: Session, timeout: float) -> Response:
-        """Always asks for the same TTL, so an unanswered renewal cannot shorten the lock on a 0.3.0 cluster."""
         began = now()
         response = session.call(Message("POST", f"{self.path}/renew", {"token": self.token, "ttl_ms": self.grant["ttl_ms"]}), timeout)
         if response.status == 200:
@@ -79,7 +78,7 @@ class Lease:
                     if response.status not in (400, 414) or len(fields) == 1:
                         failure = response.error()
                         break
-                    fields = {"outcome": fields["outcome"]}  # 0.3.0, or a proxy that limits URLs
+                    fields = {"outcome": fields["outcome"]}  # a proxy may limit the URL's length
                 except BatonError as error:
                     if now() >= until:
                         failure = error

@@ -19,7 +19,8 @@ from ._exchange import Json
 
 FIRING = "@firing"
 MAX_WAIT = 3600.0
-# A period with a start, or a weekday with an offset. An older node must reject these, not grant the lock without a timetable.
+# A period with a start, or a weekday with an offset.
+# The flag `calendar` makes a node that lacks these forms refuse the request, instead of granting the lock without a timetable.
 CALENDAR_FORMS = re.compile(r"\sfrom\s|[#L][^\s,]*[+-]\S*\s*$", re.IGNORECASE)
 
 

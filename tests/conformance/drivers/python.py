@@ -6,14 +6,14 @@ import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "client" / "python"))
-import baton
+import baton_client
 
 RESULTS = {
-    baton.LockLost: "lost",
-    baton.InvalidArgument: "invalid",
-    baton.UntrustedCertificate: "invalid",
-    baton.AccessDenied: "denied",
-    baton.Unavailable: "unavailable",
+    baton_client.LockLost: "lost",
+    baton_client.InvalidArgument: "invalid",
+    baton_client.UntrustedCertificate: "invalid",
+    baton_client.AccessDenied: "denied",
+    baton_client.Unavailable: "unavailable",
 }
 
 
@@ -43,7 +43,7 @@ def obey(line):
 
 
 def job():
-    lock = baton.current()
+    lock = baton_client.current()
     emit("started", token=lock.token, occurrence=lock.occurrence)
     lock.on_lost(lambda: emit("cancelled"))
     obey(sys.stdin.readline())
@@ -52,7 +52,7 @@ def job():
 async def async_job():
     import asyncio
 
-    lock = baton.current()
+    lock = baton_client.current()
     emit("started", token=lock.token, occurrence=lock.occurrence)
     line = asyncio.get_running_loop().run_in_executor(None, sys.stdin.readline)
     try:
@@ -76,12 +76,12 @@ def main():
     logging.getLogger("baton").setLevel(logging.DEBUG)
     call = json.loads(sys.stdin.readline())
     try:
-        client = baton.Client(**arguments(call, ("endpoints", "holder", "token_file", "ca_file"), ("timeout",)))
+        client = baton_client.Client(**arguments(call, ("endpoints", "holder", "token_file", "ca_file"), ("timeout",)))
         if "batch" in call:
             run_batch(client, call["name"], call["batch"])
         options = arguments(call, ("occurrence", "cron", "timezone", "attempts", "standby", "report_output"), ("ttl", "wait", "window"))
         if (each := call.get("each_host")) is not None:
-            options["each_host"] = baton.EachHost(**arguments(each, ("parallel", "on_error", "group"), ("pause",))) if each else True
+            options["each_host"] = baton_client.EachHost(**arguments(each, ("parallel", "on_error", "group"), ("pause",))) if each else True
         guard = client.lock(call["name"], **options)
         if sys.argv[1] == "asyncio":
             import asyncio  # half of the driver's start-up time
@@ -95,7 +95,7 @@ def main():
         name = ",".join(name for kind, name in RESULTS.items() if isinstance(error, kind))
         emit("result", result="endpoint" if name == "invalid,unavailable" else name, message=str(error), endpoint_error=error.endpoint_error)
     else:
-        if isinstance(result, baton.Skip):
+        if isinstance(result, baton_client.Skip):
             emit("result", result="skipped", code=result.code, holder=result.holder, blocked_by=result.blocked_by)
         else:
             emit("result", result="ran")

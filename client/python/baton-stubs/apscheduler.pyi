@@ -1,1 +1,0 @@
-from baton_client.apscheduler import *  # noqa: F403

@@ -1,1 +1,0 @@
-from baton_client.celery import *  # noqa: F403
