@@ -101,7 +101,7 @@ enum baton_fact {
     /* With the code "cooling_down": the cause is the timetable's `retry_delay_ms`. The next attempt may start in
      * `remaining_ms`. */
     BATON_RETRY_DELAY = 1 << 1,
-    /* `attempts_left` is valid. The service sends it only for a request with an occurrence, and 0.3.0 never does. */
+    /* `attempts_left` is valid. The service sends it only for a request with an occurrence. */
     BATON_ATTEMPTS_KNOWN = 1 << 2,
     /* A request with BATON_STANDBY did not wait, because enough other hosts already wait as standbys. */
     BATON_ENOUGH_STANDBYS = 1 << 3,
@@ -234,13 +234,10 @@ enum baton_constraint_flag {
 };
 
 /* Conditions for starting a job that depend on other hosts or other jobs. The service stores them with the schedule and
- * enforces them. If the service is too old for a constraint, the acquire fails; the constraint is never ignored.
+ * enforces them.
  *
  * All fields except `group` and `after` need a rolling job (see BATON_EACH_HOST). A field that is zero or NULL gets its
- * default. A struct that is all zero withdraws the `group` and `after` that this holder has declared before.
- *
- * `max_failures`, `stage`, `flags` and BATON_PERCENT need cluster feature version 6, which the service has once all its
- * nodes run 0.6.0 or later. */
+ * default. A struct that is all zero withdraws the `group` and `after` that this holder has declared before. */
 struct baton_constraints {
     /* The rolling job that this host takes part in. The request's schedule id must then be JOB@HOLDER. BATON_EACH_HOST
      * sets both, so most callers leave this NULL. */
@@ -281,8 +278,7 @@ enum baton_flag {
     /* The caller can repeat a past firing: it reads that firing's time from baton_lock_planned_at. The service grants
      * such a repeat (a rerun, which an operator orders) only to a request with this flag. */
     BATON_RERUNS = 1 << 3,
-    /* The lock may be granted while other grants with this flag are active, so runs may overlap. If the service is too
-     * old for that, the flag has no effect. */
+    /* The lock may be granted while other grants with this flag are active, so runs may overlap. */
     BATON_OVERLAP = 1 << 4,
     /* For a rolling job, in a request without `wait_ms`: the caller will wait for its turn if it is refused. The
      * service then leaves a free slot to hosts whose last start is older, as it does for a request that waits. */
@@ -321,9 +317,7 @@ struct baton_request {
     /* The job's timetable, to declare to the service with this request, or NULL. If the service rejects the timetable,
      * a warning is logged and the acquire goes on. */
     const struct baton_timetable *timetable;
-    /* This array precedes the pointers that were added after 0.4.0. Otherwise the first of them could lie in padding,
-     * which a 32-bit caller that was built for 0.4.0 need not have zeroed. */
-    uint64_t reserved[3];
+    uint64_t reserved[3]; /* not the last field, but its position is part of the ABI */
     /* The job's constraints. With NULL, the ones that the service has stored stay in effect. */
     const struct baton_constraints *constraints;
     /* If not NULL, the call requests no lock, and only records why this host does not run the firing: "declined" (a
@@ -341,10 +335,6 @@ struct baton_request {
  * after a long wait. If the response with the grant is lost, the grant ends within seconds and uses none of the
  * firing's attempts.
  *
- * A 0.3.0 server has no provisional grants. It keeps a grant whose response was lost for the whole TTL, and a request
- * with the same `idempotency_key` gets that grant. It also has no timetables, so BATON_FIRING is refused with the code
- * "no_timetable".
- *
  * The function logs at these levels:
  * - BATON_DEBUG: an ordinary skip (HTTP status 409), such as "schedule ID skipped — lock held by peer HOLDER".
  * - BATON_WARNING: an outage, or a likely mistake such as a wrong clock or conflicting timetables.
@@ -353,7 +343,7 @@ BATON_PUBLIC enum baton_status baton_acquire(struct baton *client, const struct 
                                              struct baton_lock **lock, struct baton_result *result);
 
 /* Renews the lock for `ttl_ms` from now. 0 means the TTL with which the lock was granted. If `ttl_ms` is less than the
- * time that is left, the deadline moves earlier, although the service (since 0.4.0) keeps the later expiry.
+ * time that is left, the deadline moves earlier, although the service keeps the later expiry.
  * - BATON_REFUSED with the code "lock_lost": the job must stop at once. baton_lock_left_ms then returns 0, unless the
  *   lock was revoked without force and is still reserved for this holder.
  * - BATON_UNAVAILABLE: the deadline is not extended. The renewal may still have reached the service, so a short
@@ -377,8 +367,7 @@ enum baton_outcome {
 BATON_PUBLIC enum baton_status baton_release(struct baton_lock *lock, enum baton_outcome outcome,
                                              struct baton_result *result);
 
-/* How a job ended, for baton_report. A detail that is zero or NULL is not sent. A 0.3.0 server gets only the outcome,
- * and gets BATON_ENDED as a success. */
+/* How a job ended, for baton_report. A detail that is zero or NULL is not sent. */
 struct baton_ending {
     enum baton_outcome outcome;
     bool has_exit_code; /* whether to send `exit_code` */
@@ -490,7 +479,7 @@ BATON_PUBLIC enum baton_status baton_list(struct baton *client, const char *pref
 
 /* Returns the client's holder: `baton_options.holder`, or the host name. The string is valid as long as the client. */
 BATON_PUBLIC const char *baton_holder(const struct baton *client);
-/* Returns the version of the library as a static string, such as "0.8.0". */
+/* Returns the version of the library as a static string, such as "1.0.0". */
 BATON_PUBLIC const char *baton_version(void);
 
 #ifdef __cplusplus

@@ -110,19 +110,12 @@ void firing_record_decline(struct agent *agent, struct pending *pending, const s
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text)
 {
     struct job_state *job_state = pending->job_state;
-    if (strcmp(code, "no_overlap") == 0) {
-        if (job_state->has_overlap_warning) {
-            return;
-        }
-        job_state->has_overlap_warning = true;
-    }
     bool is_about_timetable = strcmp(code, "timetable") == 0;
-    /* A "no_ledger" warning is not logged, because the sync thread already warns of a service that doesn't record
-     * firings. A "timetable" warning is logged only once the service has responded to the declaration of the job's
-     * current version, since that declaration may remove the cause. */
+    /* A "timetable" warning is logged only once the service has responded to the declaration of the job's current
+     * version, since that declaration may remove the cause. */
     if (is_about_timetable && job_state->is_declared && pending->job == job_state->job) {
         firing_log_timetable(agent, job_state, text);
-    } else if (!is_about_timetable && strcmp(code, "no_ledger") != 0) {
+    } else if (!is_about_timetable) {
         log_event(&agent->log, LOG_WARNING, "job warning", "schedule", job_state->schedule, "occurrence",
                   pending->firing.name, "reason", text, NULL);
     }

@@ -72,7 +72,6 @@ struct job_state {
     bool cannot_start;  /* the last check in obstacles.c found that the job cannot start on this host */
     bool is_unlisted;   /* the job did not fit into the heartbeat's list of jobs */
     bool has_timetable_warning;
-    bool has_overlap_warning;
 
     uint64_t runs[RUN_KINDS];
     uint64_t skips[SKIP_KINDS];

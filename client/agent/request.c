@@ -294,15 +294,13 @@ static bool is_foreign_constraint(const struct acquire_reply *reply, const struc
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending)
 {
     struct acquire_reply *reply = &pending->request.item.reply;
-    struct request_parts parts;
-    const struct baton_request request = request_of(pending, &parts);
     const struct run_options options = options_of(pending->job);
     if (ttl_adapt(&pending->ttl, &options, reply)) {
         /* The firing repeats its request at once, with a TTL that the policy allows. */
         return (struct firing_response){.event = FIRING_ABORTED};
     }
     struct job_state *job_state = pending->job_state;
-    if (agent->now.boot_ms >= job_state->trusted_until_ms && is_foreign_constraint(reply, &parts.constraints)) {
+    if (agent->now.boot_ms >= job_state->trusted_until_ms && is_foreign_constraint(reply, &options.spec.constraints)) {
         /* The service enforces a constraint that the job doesn't have here. A clone of this host may have declared it
          * and then disappeared, so declare this host's version of the job again. The firing repeats its request after a
          * short backoff. */
@@ -324,7 +322,7 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
                                             .early_ms = (uint64_t)(pending->firing.planned_ms - cluster_ms)};
         }
     }
-    acquire_read_facts(&request, reply);
+    acquire_read_facts(reply);
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
 }
 

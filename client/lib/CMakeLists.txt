@@ -20,7 +20,6 @@ add_library(baton_objects OBJECT
     exchange.c
     keepalive.c
     known_addresses.c
-    legacy_text.c
     lock.c
     name.c
     random.c
@@ -66,7 +65,7 @@ file(RELATIVE_PATH BATON_PC_UP /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 configure_file(baton.pc.in baton.pc @ONLY)
 configure_package_config_file(baton-config.cmake.in baton-config.cmake INSTALL_DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/baton
                               PATH_VARS CMAKE_INSTALL_INCLUDEDIR CMAKE_INSTALL_LIBDIR)
-# Programs written for 0.x work with 1.x, so find_package(baton 0.3) must accept it.
+# The API is backward compatible across major versions too, so find_package accepts any newer release.
 write_basic_package_version_file(baton-config-version.cmake COMPATIBILITY AnyNewerVersion)
 
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)

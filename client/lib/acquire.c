@@ -1,8 +1,8 @@
-/* Acquiring a lock: sends the request, adapts it to older nodes, and confirms the grant. The four results (granted,
- * held by another holder, refused, no response) are always kept apart.
+/* Acquiring a lock: sends the request, and confirms the grant. The four results (granted, held by another holder,
+ * refused, no response) are always kept apart.
  *
- * Except with 0.3.0, a grant is provisional until the client confirms it with a renewal. Its deadline is the time until
- * which the job may rely on the lock. */
+ * A grant is provisional until the client confirms it with a renewal. Its deadline is the time until which the job may
+ * rely on the lock. */
 #include "lib/acquire.h"
 
 #include <stdio.h>
@@ -13,188 +13,22 @@
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/client.h"
-#include "lib/legacy_text.h"
 #include "lib/lock.h"
 #include "lib/random.h"
 #include "lib/result.h"
 
-/* How long a client that has met a 0.3.0 node leaves out the newer fields, before it tries them again. */
-enum { LEGACY_MEMORY_MS = 60000 };
 enum { POLL_FIRST_MS = 500, POLL_MOST_MS = 5000 };
 
 /* ---- the request ---- */
 
-/* Reduces the wait and the timeout of `call` to what is left of them since `begin_ns`, so that a follow-up request
- * stays within the same time limit. */
-static void shorten(struct baton_call *call, const struct baton *client, uint64_t begin_ns)
-{
-    uint64_t now_ns = deadline_now_ns();
-    uint64_t timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms;
-    uint64_t end_ns = begin_ns + (call->wait_ms + timeout_ms) * NS_PER_MS;
-    call->wait_ms = deadline_left_ms(begin_ns + call->wait_ms * NS_PER_MS, now_ns);
-    call->timeout_ms = deadline_left_ms(end_ns, now_ns) - call->wait_ms + 1;
-}
-
-static bool has_unknown_field(const struct baton_result *result)
-{
-    return result->status == BATON_REFUSED && strcmp(result->code, "unknown_field") == 0;
-}
-
-static bool is_node_too_old(const json_t *body, const struct baton_result *result)
-{
-    return (has_unknown_field(result) && acquire_body_is_restricted(body)) ||
-           (acquire_body_needs_rounds(body) && legacy_lacks_percentages(result->text));
-}
-
-bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result)
-{
-    return (result->facts & RESULT_AWAITS_UPGRADE) != 0 || is_node_too_old(body, result);
-}
-
-void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result)
-{
-    if (json_object_get(body, "decline") != NULL && json_object_size(json_object_get(body, "constraints")) == 0 &&
-        acquire_awaits_upgrade(body, result)) {
-        *result = (struct baton_result){.status = BATON_REFUSED,
-                                        .http_status = 409,
-                                        .code = "frozen",
-                                        .text = "this host declined, and the service is too old to record that",
-                                        .blocked_by = "declined"};
-    }
-}
-
-static void explain_old_node(const json_t *body, struct baton_result *result)
-{
-    const char *features = "each-host, group, after, reruns, @manual and @at";
-    int version = 5;
-    if (acquire_body_needs_calendar(body)) {
-        features = "weekday offsets and periods with a start";
-        version = 7;
-    } else if (acquire_body_needs_rounds(body)) {
-        features = "stage, max_failures, reboots and percentages";
-        version = 6;
-    }
-    (void)snprintf(result->text, sizeof result->text,
-                   "the service is too old for %s: upgrade all its nodes (cluster feature version %d)", features,
-                   version);
-}
-
-/* Sends a body with fields that must not be dropped, such as constraints (see acquire_body_is_restricted). If the
- * service is too old for it, the request is not repeated without the new fields, because it could then be granted in
- * violation of them. */
-static enum baton_status send_restricted(struct baton *client, struct baton_call *call, json_t **response,
-                                         struct baton_result *result)
-{
-    (void)baton_call(client, call, response, result);
-    acquire_accept_unrecorded_decline(call->body, result);
-    if (is_node_too_old(call->body, result)) {
-        explain_old_node(call->body, result);
-        result_add_fact(result, RESULT_AWAITS_UPGRADE);
-    }
-    return result->status;
-}
-
-/* Sends the acquire. If an older node rejects a newer field as unknown, repeats it without such fields. The service
- * ignores these fields when it compares requests with the same idempotency key, so in a mixed cluster the repeat still
- * finds a grant that a newer node has made meanwhile. */
-static enum baton_status send_downgrading(struct baton *client, json_t *body, struct baton_call *call,
-                                          json_t **response, struct baton_result *result)
-{
-    /* 0.3.0 would treat "@firing" as an ordinary occurrence name, and so would grant it only once, ever. */
-    bool may_downgrade = !result_has_string(body, "occurrence", BATON_FIRING);
-    if (acquire_body_is_restricted(body)) {
-        return send_restricted(client, call, response, result);
-    }
-    uint64_t begin_ns = deadline_now_ns();
-    if (may_downgrade && begin_ns < client->is_legacy_until_ns) {
-        (void)acquire_body_downgrade(body);
-    }
-    enum baton_status status = baton_call(client, call, response, result);
-    if (has_unknown_field(result) && result_has_string(*response, "field", "constraints") &&
-        acquire_body_drop_empty_constraints(body)) {
-        json_decref(*response);
-        shorten(call, client, begin_ns);
-        begin_ns = deadline_now_ns();
-        status = baton_call(client, call, response, result);
-    }
-    if (!has_unknown_field(result) || !acquire_body_downgrade(body)) {
-        return status;
-    }
-    if (!may_downgrade) {
-        (void)snprintf(result->code, sizeof result->code, "no_timetable");
-        (void)snprintf(result->text, sizeof result->text,
-                       "@firing needs timetables: upgrade all nodes of the service from 0.3.0");
-        return status;
-    }
-    client->is_legacy_until_ns = deadline_now_ns() + LEGACY_MEMORY_MS * NS_PER_MS;
-    json_decref(*response);
-    shorten(call, client, begin_ns);
-    return baton_call(client, call, response, result);
-}
-
-/* Sends the acquire, and repeats it without `overlap` if a node doesn't know that field. That is safe, because the
- * request only becomes stricter. `"overlap": false` is then added to the response, so that a process that adopts the
- * grant (acquire_adopt) can warn about it too. */
-static enum baton_status send_overlapping(struct baton *client, json_t *body, struct baton_call *call,
-                                          json_t **response, struct baton_result *result)
-{
-    if (json_object_get(body, "overlap") == NULL) {
-        return send_downgrading(client, body, call, response, result);
-    }
-    uint64_t begin_ns = deadline_now_ns();
-    enum baton_status status = baton_call(client, call, response, result);
-    if (has_unknown_field(result)) {
-        (void)json_object_del(body, "overlap");
-        json_decref(*response);
-        shorten(call, client, begin_ns);
-        status = send_downgrading(client, body, call, response, result);
-        (void)json_object_set_new(*response, "overlap", json_false());
-    }
-    return status;
-}
-
-/* Sends a body that contains `field`, and returns true if `result` is final. Returns false if the service is too old
- * for the request; `field` has then been removed from `body`, and the caller sends it again. */
-static bool send_with_field(struct baton *client, const char *field, struct baton_call *call, json_t *body,
-                            json_t **response, struct baton_result *result)
-{
-    uint64_t begin_ns = deadline_now_ns();
-    (void)baton_call(client, call, response, result);
-    if (!has_unknown_field(result) && !is_node_too_old(body, result)) {
-        acquire_accept_unrecorded_decline(body, result);
-        return true;
-    }
-    (void)json_object_del(body, field);
-    json_decref(*response);
-    shorten(call, client, begin_ns);
-    return false;
-}
-
-/* Besides the fields that send_overlapping and send_downgrading handle, two fields are dropped if a node rejects them:
- * - `skip_overlap`, which nodes up to 0.7.0 don't know. They record a firing as missed, and not as skipped, if an
- *   earlier run still holds the lock. The field is therefore set to false in the response, so that acquire_each_warning
- *   can warn about it.
- * - `start_within_ms`, which nodes up to 0.6.0 don't know. Only the host's clock then decides whether the firing may
- *   still start. */
-enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
+enum baton_status acquire_send(struct baton *client, const json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result)
 {
     call->method = "POST";
     call->body = body;
     call->may_repeat = true;
     call->is_acquire = true;
-    bool skips_overlap = json_object_get(body, "skip_overlap") != NULL;
-    if (skips_overlap && send_with_field(client, "skip_overlap", call, body, response, result)) {
-        return result->status;
-    }
-    if (json_object_get(body, "start_within_ms") == NULL ||
-        !send_with_field(client, "start_within_ms", call, body, response, result)) {
-        (void)send_overlapping(client, body, call, response, result);
-    }
-    if (skips_overlap) {
-        (void)json_object_set_new(*response, "skip_overlap", json_false());
-    }
-    return result->status;
+    return baton_call(client, call, response, result);
 }
 
 static struct baton_lock *lock_open(struct baton *client, const struct baton_request *request,
@@ -264,7 +98,7 @@ enum baton_status acquire_ask(struct baton *client, const struct baton_request *
         status = take_grant(client, request, &call, reply);
     }
     if (status == BATON_OK || reply->result.http_status == 409) {
-        acquire_read_facts(request, reply);
+        acquire_read_facts(reply);
     }
     return status;
 }
@@ -277,7 +111,7 @@ enum baton_status acquire_adopt(struct baton *client, const struct baton_request
     enum baton_status status = take_grant(client, request, &call, reply);
     if (status == BATON_OK) {
         reply->lock->was_awaited = true;
-        acquire_read_facts(request, reply);
+        acquire_read_facts(reply);
     }
     return status;
 }
@@ -452,6 +286,17 @@ static bool await_obstacle(struct baton *client, const struct baton_request *req
     }
     client_sleep_until(client, now_ns + MIN(acquire_poll_delay_ms(request->wait_ms - left_ms), left_ms) * NS_PER_MS);
     return true;
+}
+
+/* Reduces the wait and the timeout of `call` to what is left of them since `begin_ns`, so that a follow-up request
+ * stays within the same time limit. */
+static void shorten(struct baton_call *call, const struct baton *client, uint64_t begin_ns)
+{
+    uint64_t now_ns = deadline_now_ns();
+    uint64_t timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms;
+    uint64_t end_ns = begin_ns + (call->wait_ms + timeout_ms) * NS_PER_MS;
+    call->wait_ms = deadline_left_ms(begin_ns + call->wait_ms * NS_PER_MS, now_ns);
+    call->timeout_ms = deadline_left_ms(end_ns, now_ns) - call->wait_ms + 1;
 }
 
 static enum baton_status acquire(struct baton *client, const struct baton_request *request, struct baton_lock **lock,

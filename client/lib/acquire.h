@@ -29,19 +29,9 @@ enum baton_status acquire_adopt(struct baton *client, const struct baton_request
                                 uint64_t sent_ns, struct acquire_reply *reply);
 
 /* The HTTP call of acquire_ask, for a caller that has built the body itself. The caller sets the path, the idempotency
- * key and the time limits in `call`. Optional fields that the service turns out not to know are removed from `body`,
- * and the request is repeated. */
-enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
+ * key and the time limits in `call`. */
+enum baton_status acquire_send(struct baton *client, const json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result);
-
-/* Whether `result` means that `body` uses a feature that is available only once all nodes are upgraded. An old node
- * rejects the field as unknown, and a new node responds with 503 while the cluster still has an old one. */
-bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result);
-
-/* A decline requests no lock, and only records why this host does not run the job. If `body` is a decline without
- * constraints, and the service is too old to record it, replaces `result` with the normal result of a decline: 409
- * "frozen", blocked by "declined". */
-void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result);
 
 /* Returns the delay before the next poll, for a client that has waited `waited_ms` for a job in `after` to succeed, or
  * for a halt to end. A halt keeps a job's other hosts from starting after one has failed or is down. */
@@ -64,14 +54,12 @@ enum confirmation acquire_confirm(struct acquire_reply *reply);
 void acquire_log(const struct baton *client, const struct baton_request *request, const struct baton_result *result);
 
 /* Sets `facts` and `attempts_left` in `reply->result` from the response. Defined in acquire_facts.c. */
-void acquire_read_facts(const struct baton_request *request, struct acquire_reply *reply);
+void acquire_read_facts(struct acquire_reply *reply);
 
-/* Receives one warning. `line` is its text, and `code` its kind: "below_floor", "ahead", "unplanned", "timetable",
- * "no_ledger" or "no_overlap". */
+/* Receives one warning. `line` is its text, and `code` its kind: "below_floor", "ahead", "unplanned" or "timetable". */
 typedef void acquire_warn(void *context, const char *code, const char *line);
 
-/* Calls `warn` for each likely mistake that the reply reveals. If the lock was granted, also warns of features that an
- * older service has ignored. Defined in acquire_facts.c. */
+/* Calls `warn` for each likely mistake that the reply reveals. Defined in acquire_facts.c. */
 void acquire_each_warning(const struct baton_request *request, const struct acquire_reply *reply, acquire_warn *warn,
                           void *context);
 

@@ -56,7 +56,6 @@ void acquire_batch_send(struct baton *client, struct acquire_item *const *items,
         note_call(items[i], client, &call);
         if (status == BATON_OK) {
             take_result(&items[i]->reply, json_array_get(json_object_get(response, "results"), i));
-            acquire_accept_unrecorded_decline(items[i]->body, &items[i]->reply.result);
         } else {
             items[i]->reply = (struct acquire_reply){.result = result};
         }

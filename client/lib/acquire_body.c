@@ -82,7 +82,8 @@ static bool put_flag(json_t *body, const char *key, bool is_set)
 }
 
 /* Whether a valid cron expression has a period with a start ("@every 2w from …") or a weekday with an offset
- * ("tue#2+2"). Both need feature version 7. */
+ * ("tue#2+2"). Such a timetable is sent with the flag `calendar`, so that a node that lacks these forms refuses the
+ * request instead of granting the lock without a timetable. */
 static bool cron_needs_calendar(const char *cron)
 {
     static const char blanks[] = " \t\r\n";
@@ -226,37 +227,4 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
         return NULL;
     }
     return body;
-}
-
-bool acquire_body_is_restricted(const json_t *body)
-{
-    return json_object_size(json_object_get(body, "constraints")) > 0 || json_object_get(body, "decline") != NULL ||
-           json_object_get(body, "reruns") != NULL || acquire_body_needs_calendar(body);
-}
-
-bool acquire_body_needs_calendar(const json_t *body)
-{
-    return json_object_get(body, "calendar") != NULL ||
-           json_object_get(json_object_get(body, "timetable"), "calendar") != NULL;
-}
-
-bool acquire_body_needs_rounds(const json_t *body)
-{
-    const json_t *constraints = json_object_get(body, "constraints");
-    return json_object_get(constraints, "stage") != NULL || json_object_get(constraints, "max_failures") != NULL ||
-           json_object_get(constraints, "reboots") != NULL ||
-           strchr(result_string(constraints, "parallel"), '%') != NULL;
-}
-
-bool acquire_body_drop_empty_constraints(json_t *body)
-{
-    return json_object_size(json_object_get(body, "constraints")) == 0 && json_object_del(body, "constraints") == 0;
-}
-
-bool acquire_body_downgrade(json_t *body)
-{
-    (void)acquire_body_drop_empty_constraints(body);
-    (void)json_object_del(body, "timetable");
-    (void)json_object_del(body, "standby");
-    return json_object_del(body, "provisional") == 0;
 }

@@ -18,24 +18,6 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
  * UTF-8. */
 json_t *acquire_body_constraints(const struct baton_constraints *constraints);
 
-/* Whether the body has fields that need feature version 5 or later, and that must never be dropped to suit an older
- * node: non-empty constraints, `decline`, `reruns` or `calendar`. */
-bool acquire_body_is_restricted(const json_t *body);
-
-/* Whether the cron expression in the body of an acquire, or of a timetable's declaration, needs feature version 7. */
-bool acquire_body_needs_calendar(const json_t *body);
-
-/* Whether the body's constraints need feature version 6: `stage`, `max_failures`, `reboots` or a percentage. */
-bool acquire_body_needs_rounds(const json_t *body);
-
-/* Removes `"constraints": {}`, since 0.4.0 doesn't know that field. Returns false if the field is absent or not
- * empty. */
-bool acquire_body_drop_empty_constraints(json_t *body);
-
-/* For a 0.3.0 node, removes `timetable`, `standby`, `provisional` and empty constraints. Returns false if that had
- * already been done. */
-bool acquire_body_downgrade(json_t *body);
-
 /* Returns the JSON of the timetable, which the caller decrefs. Pass `holder` for a separate declaration request, and
  * NULL for a timetable inside an acquire. Returns NULL if out of memory, or if a string isn't UTF-8. */
 json_t *acquire_body_timetable(const struct baton_timetable *timetable, const char *holder);

@@ -7,20 +7,7 @@
 
 enum { TEXT_BYTES = 768 };
 
-/* Whether one of the holders in a "lock_held" error is running `occurrence`. This is needed for 0.3.0, which doesn't
- * send the field `same_occurrence`. */
-static bool is_held_for(const json_t *problem, const char *occurrence)
-{
-    const json_t *holders = json_object_get(problem, "holders");
-    for (size_t i = 0; i < json_array_size(holders); i++) {
-        if (result_has_string(json_array_get(holders, i), "occurrence", occurrence)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void acquire_read_facts(const struct baton_request *request, struct acquire_reply *reply)
+void acquire_read_facts(struct acquire_reply *reply)
 {
     static const struct {
         const char *field;
@@ -37,9 +24,6 @@ void acquire_read_facts(const struct baton_request *request, struct acquire_repl
     struct baton_result *result = &reply->result;
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
         result->facts |= json_is_true(json_object_get(response, flags[i].field)) ? flags[i].fact : 0;
-    }
-    if (result->status == BATON_HELD && is_held_for(response, request->occurrence)) {
-        result->facts |= BATON_SAME_OCCURRENCE;
     }
     if (result_number(response, "attempts_left", &result->attempts_left)) {
         result->facts |= BATON_ATTEMPTS_KNOWN;
@@ -115,20 +99,6 @@ void acquire_each_warning(const struct baton_request *request, const struct acqu
     check_occurrence(&listener, request->occurrence != NULL ? request->occurrence : BATON_FIRING, reply->result.facts);
     if (timetable != NULL && (reply->result.facts & BATON_DECLARED) == 0) {
         tell(&listener, "timetable", "the timetable wasn't declared: %s", detail != NULL ? detail : "refused");
-    }
-    /* While the service has a 0.3.0 node, the timetable is not declared, and the response has no `timetable`. Only the
-     * host that got the grant warns, since one warning per firing is enough. */
-    if (request->timetable != NULL && reply->lock != NULL && timetable == NULL) {
-        tell(&listener, "no_ledger",
-             "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the "
-             "service from 0.3.0");
-    }
-    if (reply->lock != NULL && json_is_false(json_object_get(reply->response, "overlap"))) {
-        tell(&listener, "no_overlap", "the job runs without overlap until all nodes of the service are upgraded");
-    }
-    if (reply->lock != NULL && json_is_false(json_object_get(reply->response, "skip_overlap"))) {
-        tell(&listener, "no_overlap",
-             "a firing that is skipped for overlap counts as missed until all nodes of the service are upgraded");
     }
     check_conflicts(&listener, json_object_get(timetable, "conflicts"));
 }

@@ -65,8 +65,6 @@ struct baton {
     atomic_bool stopping;                /* once set, every call and wait ends at once */
     bool (*is_cancelled)(void *context); /* sets `stopping`; see baton_call_cancel_when */
     void *cancel_context;
-    /* Until this time the service is assumed to be 0.3.0, so acquires leave out the newer fields. */
-    uint64_t is_legacy_until_ns;
     pid_t process;                       /* the pid that opened the client; a forked child must not use it */
     struct baton_lock *locks;            /* the list of locks that are granted and not yet freed */
     struct deadline_page *deadline_page; /* shared memory for the next lock's deadline; NULL before the first lock */

@@ -25,9 +25,9 @@ struct deadline_terms {
  * request, which is never before it was sent. */
 uint64_t deadline_of(const struct deadline_terms *terms);
 
-/* Returns the deadline after a renewal that got no response. The renewal may have taken effect, and in a cluster that
- * still has a 0.3.0 node (before feature version 4), a shorter TTL then shortens the lock. So the result is the earlier
- * of `deadline_ns` and `first_sent_ns` + `ttl_ms`, the latter with the deductions of deadline_of. `remaining_ms` and
+/* Returns the deadline after a renewal that got no response. The renewal may have taken effect, and baton_renew
+ * promises that a shorter TTL moves the deadline earlier in that case too. So the result is the earlier of
+ * `deadline_ns` and `first_sent_ns` + `ttl_ms`, the latter with the deductions of deadline_of. `remaining_ms` and
  * `last_sent_ns` are not used. */
 uint64_t deadline_in_doubt(uint64_t deadline_ns, const struct deadline_terms *terms);
 

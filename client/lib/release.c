@@ -116,22 +116,16 @@ static enum baton_status send_until(const struct baton_lock *lock, const char *p
     }
 }
 
-/* Sends the release with its details. The outcome matters more than the details, so if the service rejects them, as
- * 0.3.0 does, the outcome is sent alone. */
+/* Sends the release with its details. The outcome matters more than the details, so if they are rejected, as by a proxy
+ * that limits the length of URLs, the outcome is sent alone. */
 static enum baton_status send_ending(const struct baton_lock *lock, const struct baton_ending *ending,
                                      struct release_times times, struct baton_result *result)
 {
     char path[PATH_BYTES];
     char plain_path[PATH_BYTES];
-    const struct baton_ending plain = {.outcome = ending->outcome == BATON_ENDED ? BATON_SUCCEEDED : ending->outcome};
     write_path(path, lock, ending);
-    write_path(plain_path, lock, &plain);
+    write_path(plain_path, lock, &(struct baton_ending){.outcome = ending->outcome});
     enum baton_status status = send_until(lock, path, ending, times, result);
-    if (status == BATON_REFUSED && result->http_status == 400 && has_reason(ending) &&
-        strcmp(ending->reason, "unverified") == 0) { /* 0.5.0 rejects this reason, but accepts the message */
-        write_path(path, lock, &(struct baton_ending){.outcome = BATON_FAILED, .message = ending->message});
-        status = send_until(lock, path, ending, times, result);
-    }
     bool is_refused_form = status == BATON_REFUSED && (result->http_status == 400 || result->http_status == 414);
     return is_refused_form && strcmp(path, plain_path) != 0 ? send_until(lock, plain_path, ending, times, result)
                                                             : status;

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lib/legacy_text.h"
 #include "lib/result.h"
 
 static void blame_endpoint(struct exchange *exchange, enum fault fault, const char *why)
@@ -79,7 +78,7 @@ static enum verdict judge_problem(struct exchange *exchange, const json_t *answe
         return VERDICT_ANSWERED;
     }
     (void)snprintf(exchange->why, sizeof exchange->why, "%s", detail != NULL ? detail : code);
-    exchange->awaits_upgrade = legacy_awaits_upgrade(answer);
+    exchange->awaits_upgrade = result_problem_awaits_upgrade(answer);
     return status == 503 ? VERDICT_UNCHANGED : VERDICT_DOUBTFUL;
 }
 

@@ -5,8 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lib/legacy_text.h"
-
 enum baton_status result_set(struct baton_result *result, enum baton_status status, const char *format, ...)
 {
     if (result == NULL) {
@@ -33,6 +31,11 @@ const char *result_code(const json_t *answer)
 {
     const char *code = json_string_value(json_object_get(answer, "code"));
     return code != NULL && name_is_printable(code, sizeof((struct baton_result *)0)->code - 1) ? code : NULL;
+}
+
+bool result_problem_awaits_upgrade(const json_t *problem)
+{
+    return json_object_get(problem, "feature_version") != NULL;
 }
 
 const char *result_string(const json_t *object, const char *key)
@@ -105,7 +108,13 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
     bool is_held = code != NULL && strcmp(code, "lock_held") == 0 && name_is_printable(holder, BATON_NAME_MAX);
     enum baton_status status = is_held ? BATON_HELD : BATON_REFUSED;
     char text[sizeof result->text];
-    write_detail(text, sizeof text, detail[0] != 0 ? detail : code != NULL ? code : "refused", problem);
+    if (result_has_string(problem, "code", "unknown_field")) {
+        /* The node's own message assumes a typing error, but the client sends only fields that its release has. */
+        (void)snprintf(text, sizeof text, "the node does not know the field \"%s\", and may need an upgrade",
+                       result_string(problem, "field"));
+    } else {
+        write_detail(text, sizeof text, detail[0] != 0 ? detail : code != NULL ? code : "refused", problem);
+    }
     (void)result_set(result, status, "%s", text);
     if (result != NULL) {
         result->http_status = http_status;
@@ -119,7 +128,7 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
     if (result_has_string(problem, "code", "invalid_field") && result_has_string(problem, "field", "ttl_ms")) {
         result_add_fact(result, RESULT_BAD_TTL);
     }
-    if (legacy_awaits_upgrade(problem)) {
+    if (result_problem_awaits_upgrade(problem)) {
         result_add_fact(result, RESULT_AWAITS_UPGRADE);
     }
     return status;

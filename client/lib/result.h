@@ -31,6 +31,9 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
  * `answer`. */
 const char *result_code(const json_t *answer);
 
+/* Whether an error response says that the request needs a newer feature version than the cluster has. */
+bool result_problem_awaits_upgrade(const json_t *problem);
+
 /* Returns the string in the field `key`, or "" if there is none. */
 const char *result_string(const json_t *object, const char *key);
 

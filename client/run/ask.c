@@ -12,25 +12,6 @@
 
 enum { RESPONSE_PATIENCE_MS = 1000 };
 
-/* ---- attempts ---- */
-
-/* A service of version 0.3.0 doesn't report how many attempts are left. For a standby, this computes that number from
- * the attempt's number and the policy's `max_attempts`. */
-static void count_attempts(struct run *run, struct acquire_reply *reply)
-{
-    const json_t *lock =
-        reply->lock != NULL ? reply->response : json_array_get(json_object_get(reply->response, "holders"), 0);
-    uint64_t attempt = 0;
-    if (!run->options.standby || (reply->result.facts & BATON_ATTEMPTS_KNOWN) != 0 ||
-        !result_number(lock, "attempt", &attempt)) {
-        return;
-    }
-    const struct run_policy *policy = run_policy(run);
-    uint64_t most = policy->is_loaded ? policy->max_attempts : run->options.spec.attempts;
-    reply->result.attempts_left = most > attempt ? most - attempt : 0;
-    reply->result.facts |= BATON_ATTEMPTS_KNOWN;
-}
-
 static void take_grant(struct run *run, const struct acquire_reply *reply)
 {
     struct grant *grant = &run->grant;
@@ -52,11 +33,9 @@ static void take_grant(struct run *run, const struct acquire_reply *reply)
                        ": %sraise it with baton schedule set --max-attempts",
                        run->options.schedule, run->options.spec.attempts, allowed,
                        run->firing.rules.has_timetable ? "" : "add --cron or --every, or ");
-        run_warn_as(run, json_object_get(reply->response, "timetable") != NULL ? "timetable" : "no_ledger", text);
+        run_warn_as(run, "timetable", text);
     }
 }
-
-/* ---- requests ---- */
 
 void ask_open(struct ask *ask, struct run *run)
 {
@@ -98,9 +77,9 @@ static void give_warning(void *context, const char *code, const char *line)
     run_warn_as(context, code, line);
 }
 
-/* Returns how long a request may continue after a stop signal before it is cancelled. In version 0.3.0, a grant whose
- * response is never read holds the lock for its whole TTL. So a request that doesn't wait in the queue gets time for
- * its response. */
+/* Returns how long a request may continue after a stop signal before it is cancelled. A grant whose response is never
+ * read blocks other hosts until it lapses. So a request that doesn't wait in the queue gets time for its response, and
+ * its grant can be given back at once. */
 static uint64_t patience_ms(const struct run *run, uint64_t wait_ms)
 {
     if (wait_ms > 0) {
@@ -113,7 +92,6 @@ static enum baton_status take_reply(struct ask *ask, struct run *run)
 {
     struct acquire_reply *reply = &ask->reply;
     acquire_each_warning(&ask->request, reply, give_warning, run);
-    count_attempts(run, reply);
     if (reply->lock != NULL) {
         take_grant(run, reply);
     }
@@ -177,13 +155,8 @@ void ask_declare(struct run *run)
                                   .body = body,
                                   .may_repeat = true,
                                   .is_one_round = run->options.spec.has_expected_every};
-        struct baton_result result;
         control_cancel_calls(&run->control, run->client, 0);
-        (void)baton_call(run->client, &call, NULL, &result);
-        if (strcmp(result.code, "unknown_field") == 0 && json_object_del(body, "expected_every_ms") == 0) {
-            run_warn_as(run, "timetable", "--expected-every has no effect until all nodes of the service are upgraded");
-            (void)baton_call(run->client, &call, NULL, NULL);
-        }
+        (void)baton_call(run->client, &call, NULL, NULL);
     }
     json_decref(body);
 }

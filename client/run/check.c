@@ -27,7 +27,7 @@ enum { RELAY_END_MS = 100 };
 enum check_step { STEP_SKIP_IF, STEP_ONLY_IF, STEP_STAGE, STEPS };
 
 /* Each decline message begins with one of these keys. The service relies on the prefix "stage" to recognize a failed
- * stage command when the message comes with the release of a lock, and in any request before feature version 7. */
+ * stage command when the message comes with the release of a lock. */
 static const char *const keys[STEPS] = {"skip_if", "only_if", "stage"};
 
 struct check {

@@ -57,36 +57,30 @@ json_t *run_get_halt(struct run *run)
     return halt;
 }
 
-const struct run_policy *run_policy(struct run *run)
+/* Returns the job's estimate plus the margin of its policy. The policy's estimate applies if it is larger. While the
+ * service is unavailable, the default margin is used. */
+static uint64_t policy_length_ms(struct run *run)
 {
-    struct run_policy *policy = &run->policy;
-    if (policy->is_loaded) {
-        return policy;
+    const struct spec *spec = &run->options.spec;
+    uint64_t estimate_ms = 0;
+    uint64_t margin_ms = RUN_MARGIN_MS;
+    json_t *policy;
+    (void)get(run, "schedules", spec->is_rolling ? spec->id : run->options.schedule, "", &policy);
+    if (policy != NULL) {
+        (void)result_number(policy, "estimated_duration_ms", &estimate_ms);
+        (void)result_number(policy, "safety_margin_ms", &margin_ms);
     }
-    json_t *response;
-    *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
-    const char *job = run->options.spec.is_rolling ? run->options.spec.id : run->options.schedule;
-    policy->is_loaded = get(run, "schedules", job, "", &response) != BATON_UNAVAILABLE;
-    if (response != NULL) {
-        (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
-        (void)result_number(response, "safety_margin_ms", &policy->margin_ms);
-        (void)result_number(response, "max_attempts", &policy->max_attempts);
-    }
-    json_decref(response);
-    return policy;
+    json_decref(policy);
+    return MAX(spec->estimate_ms, estimate_ms) + margin_ms;
 }
 
 /* Returns how much of the window the command needs: its estimate plus the margin, and at least the shortest usable TTL.
  * The policy's values are read from the service, unless --margin shows that the caller has supplied them. */
 static uint64_t needs_ms(struct run *run)
 {
-    const struct run_options *options = &run->options;
-    uint64_t sum_ms = options->spec.estimate_ms + options->spec.margin_ms;
-    if (!options->spec.has_margin) {
-        const struct run_policy *policy = run_policy(run);
-        sum_ms = MAX(options->spec.estimate_ms, policy->estimate_ms) + policy->margin_ms;
-    }
-    return MAX(sum_ms, spec_least_ttl_ms(&options->spec));
+    const struct spec *spec = &run->options.spec;
+    uint64_t sum_ms = spec->has_margin ? spec->estimate_ms + spec->margin_ms : policy_length_ms(run);
+    return MAX(sum_ms, spec_least_ttl_ms(spec));
 }
 
 static bool fit_window(struct run *run)

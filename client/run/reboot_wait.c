@@ -35,21 +35,14 @@ static uint64_t waiting_ttl_ms(const struct run *run)
     return MAX(run->options.spec.verify_timeout_ms + run->handover.margin_ms, run->grant.ttl_ms);
 }
 
-/* Sends one poll. Its `sequence` is the time on CLOCK_BOOTTIME, which orders the requests even across processes. A
- * cluster of version 0.6.0 knows only the field `phase`, so it gets the request again without the others. */
+/* Sends one poll. Its `sequence` is the time on CLOCK_BOOTTIME, which orders the requests even across processes. */
 static enum baton_status send_request(struct attempt *attempt, struct reboot_poll *poll, struct baton_result *result)
 {
     const struct run *run = attempt->run;
     uint64_t reboot_ttl_ms = run->options.spec.verify_timeout_ms + RUN_MARGIN_MS;
     json_t *fields = json_pack("{s:s, s:I, s:I, s:s}", "phase", "rebooting", "sequence", (json_int_t)poll->sent_ms,
                                "reboot_ttl_ms", (json_int_t)reboot_ttl_ms, "inhibitor", poll->inhibitor);
-    enum baton_status status = attempt_renew(attempt, fields, waiting_ttl_ms(run), &poll->response, result);
-    if (strcmp(result->code, "unknown_field") != 0) {
-        return status;
-    }
-    json_decref(poll->response);
-    return attempt_renew(attempt, json_pack("{s:s}", "phase", "rebooting"), waiting_ttl_ms(run), &poll->response,
-                         result);
+    return attempt_renew(attempt, fields, waiting_ttl_ms(run), &poll->response, result);
 }
 
 static enum answer read_lock(struct reboot_poll *poll)

@@ -64,13 +64,6 @@ struct grant {
     bool is_revoked;
 };
 
-struct run_policy {
-    bool is_loaded; /* if false, the other fields hold the defaults */
-    uint64_t estimate_ms;
-    uint64_t margin_ms;
-    uint64_t max_attempts;
-};
-
 struct run {
     struct run_options options;
     struct common common;
@@ -83,7 +76,6 @@ struct run {
     struct firing firing;
     struct decline decline; /* the verdict of the last checks */
     struct check_log check_log;
-    struct run_policy policy;
     struct grant grant;
     struct relay relay;                       /* open during an attempt whose output is captured (see capture.c) */
     int archive;                              /* descriptor of the attempt's `keep_output` file; 0: none */
@@ -103,10 +95,6 @@ struct run {
  * also warns of likely mistakes, and sets the random delay of the first request. Returns false after printing an
  * error. */
 bool run_prepare(struct run *run);
-
-/* prepare.c: returns the schedule's policy, which is read once and then cached. While the service is unavailable, it
- * returns the defaults. */
-const struct run_policy *run_policy(struct run *run);
 
 /* prepare.c: sends GET /schedules/ID followed by `rest`, with a short timeout. The caller decrefs `*response`, which is
  * NULL unless the status is BATON_OK. */

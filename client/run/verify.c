@@ -96,8 +96,8 @@ enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_
 /* ---- verify ---- */
 
 /* Reports the phase `verifying` to the service. Returns false if the service was unavailable, so that the caller tries
- * again. The phase is only informational, so a refusal, as from an older cluster, is ignored. An extended lock keeps
- * its deadline, from which a later process learns how much time is left. */
+ * again. The phase is only informational, so a refusal is ignored. An extended lock keeps its deadline, from which a
+ * later process learns how much time is left. */
 static bool announce(struct attempt *attempt)
 {
     const struct grant *grant = &attempt->run->grant;

@@ -62,7 +62,7 @@ def test_bad_certificates(driver: Driver) -> None:
 def test_an_endpoint_that_seems_wrong_is_retried(driver: Driver) -> None:
     """A maintenance page may follow a node's response, or a proxy's 502. A load balancer may have a bad node, and a waiter has time."""
     with WebServer() as server:
-        scripts = ("unknown-field+200+200+200+frozen", "502+200+200+frozen", "501+501+frozen")
+        scripts = ("grant-expired+200+200+200+frozen", "502+200+200+frozen", "501+501+frozen")
         calls = [driver.start(f"{server.url}/{script}", "job") for script in scripts]
         calls.append(driver.start(f"{server.url}/200+200+200+frozen", "job", wait_ms=60000))
         driver.start(f"{server.url}/502+200", "job", timeout_ms=1000).finish("unavailable")

@@ -2,8 +2,6 @@
 # The conformance suite, and the tests of the language packages and the ThemisDB adapter (see README.md).
 #
 #   tests/conformance/run.sh [BATOND] [OPTION...] [NAME...] [-NAME...]    as for tests/e2e/run.sh
-#
-# BATON_OLD_BATOND names a batond of release 0.3.0 or earlier. Without it, one is built from this repository's history.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 batond=$here/../../build/release/bin/batond

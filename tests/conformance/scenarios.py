@@ -1,6 +1,5 @@
 """What every client library must do. suite.py turns each function test_* into one test per language."""
 
-import os
 import pathlib
 import re
 import signal
@@ -15,9 +14,8 @@ from client_setups import Balancer
 from clients import wait_waiting
 from fixtures import FaultyProxy, closed_url, outcomes, revoke, runs, shared_node, url, without_margin
 from harness import Cluster, check, equal, unique, wait_for
-from strangers import RESPONSES
+from strangers import RESPONSES, WebServer
 from test_client_tls import https_node
-from test_rolling_upgrade import released
 from test_tokens import TokenFile
 
 ESCAPES = {
@@ -275,6 +273,12 @@ def test_what_the_service_rejects_is_invalid(driver):
     rejected(driver.start(endpoint, unique("job"), cron="0 3 * * *", timezone="Mars/Olympus"), about="zone")
 
 
+def test_an_unknown_field_is_named_and_not_dropped(driver):
+    with WebServer() as server:
+        rejected(driver.start(f"{server.url}/unknown-field", "job"), about='"provisional".*may need an upgrade')
+        equal(len(server.paths), 1, "requests")
+
+
 @marks.takes(3)
 def test_tls_and_tokens(driver):
     issuer, tokens = Issuer("cluster CA"), TokenFile()
@@ -291,24 +295,3 @@ def test_tls_and_tokens(driver):
         rejected(calls[-1], "denied", "token")
     check(not any(secret in str(call) or wrong in str(call) for call in calls), "a token is shown")
     node.kill()
-
-
-@marks.takes(3)
-def test_an_old_server(driver):
-    """Releases up to 0.3.0 reject the fields that were added since."""
-    with Cluster(size=1) as cluster:
-        (node,) = cluster.nodes
-        node.binary = os.environ.get("BATON_OLD_BATOND") or released("0.3.0")
-        cluster.start()
-        failing = driver.start(url(node), "job")
-        failing.send(do="fail", message="disk full")
-        failing.ends("failed")
-        timetable = {"cron": ledger.daily()[0], "timezone": "UTC"}
-        rejected(driver.start(url(node), "job", **timetable), about=r"0\.[34]\.0")
-        rejected(driver.start(url(node), "job", each_host={}), about="upgrade")
-        occurrence = ledger.name(ledger.daily()[1])
-        for cron in ("0 1 * * tue#2+2", "0 1 * * L5-1,mon ", "@every 2w FROM 2020-01-05 01:00"):
-            rejected(driver.start(url(node), "job", occurrence=occurrence, cron=cron, timezone="UTC"), about="feature version 7")
-        driver.start(url(node), "older-forms", occurrence=occurrence, cron="0 1 L-1 jul-dec friL,1-2", timezone="UTC").finish()
-        driver.start(url(node), "job", occurrence=occurrence, **timetable).finish()
-        equal(outcomes(node, "job"), ["succeeded", "failed"], "runs")

@@ -2,6 +2,7 @@
 
 import contextlib
 import http.server
+import json
 import pathlib
 import socket
 import socketserver
@@ -20,8 +21,8 @@ def response(status: int, content_type: str, body: str, headers: str = "") -> by
     return f"HTTP/1.1 {status} X\r\n{headers}\r\n{body}".encode()
 
 
-def problem(status: int, code: str) -> bytes:
-    return response(status, "application/problem+json", f'{{"code": "{code}", "detail": "It is {code}."}}')
+def problem(status: int, code: str, **fields: object) -> bytes:
+    return response(status, "application/problem+json", json.dumps({"code": code, "detail": f"It is {code}.", **fields}))
 
 
 RESPONSES = {
@@ -32,7 +33,8 @@ RESPONSES = {
     "ssh": b"SSH-2.0-Example 1\r\n",
     "close": b"",
     "continue": b"HTTP/1.1 100 Continue\r\n\r\n",
-    "unknown-field": problem(400, "unknown_field"),
+    "unknown-field": problem(400, "unknown_field", field="provisional"),
+    "grant-expired": problem(409, "grant_ended", run={"outcome": "expired"}),
     "no-leader": problem(503, "no_leader"),
     "frozen": problem(409, "frozen"),
     "unheard-of": problem(409, "unheard_of"),

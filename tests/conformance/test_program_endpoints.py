@@ -58,7 +58,7 @@ def test_a_wrong_endpoint_with_a_recent_libcurl() -> None:
 
 @marks.takes(3)
 def test_a_proxy_that_responds_with_404_during_a_restart() -> None:
-    """0.3.0 outlasted it, and an acquire that gives up loses a firing."""
+    """An acquire that gives up loses a firing."""
     waits = ("run", "job", "--ttl", "1m", "--wait", "1m", "-E", "9", "--", "true")
     with WebServer() as server:
 

@@ -262,7 +262,7 @@ def test_a_disabled_namesake_changes_no_lock() -> None:
 
 
 def test_namesakes_exclude_nodes_that_use_the_plain_name() -> None:
-    """Those are nodes of 0.4.0, and as here, nodes that have only one of the schedules."""
+    """Those are nodes that have only one of the schedules."""
     name, _ = new_schedule()
     later_cron, later = ledger.daily(3600)
     with Database(name, "both") as both, Database(name, "early") as early, Database(name, "late", cron=later_cron) as late:

@@ -105,7 +105,7 @@ static void print_warning(void *context, const char *code, const char *line)
 static void warn(struct request *request, const struct baton_request *asked, struct acquire_reply *reply)
 {
     char warning[OCCURRENCE_WARNING_BYTES];
-    acquire_read_facts(asked, reply);
+    acquire_read_facts(reply);
     acquire_each_warning(asked, reply, print_warning, NULL);
     uint64_t age_ms = occurrence_own_run_age_ms(reply->response, baton_holder(request->client));
     if (occurrence_is_too_coarse(asked->occurrence, age_ms, warning)) {

@@ -45,8 +45,8 @@ const char *decline_reason_name(enum decline_reason reason)
 void firing_amend_request(const struct firing *firing, struct baton_request *request,
                           struct baton_constraints *constraints)
 {
-    request->decline =
-        response_reports_stage_failure(firing) ? "stage_failed" : decline_reason_name(firing->decline.reason);
+    bool has_stage_failed = firing->decline.reason == DECLINE_CONDITION && firing->decline.is_of_stage;
+    request->decline = has_stage_failed ? "stage_failed" : decline_reason_name(firing->decline.reason);
     request->message = request->decline != NULL ? result_nonempty(firing->decline.message) : NULL;
     request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
     request->flags |= firing->rules.skips_overlap ? ACQUIRE_SKIP_OVERLAP : 0u;

@@ -175,7 +175,6 @@ struct firing {
     bool has_yielded;        /* this host has let other hosts go first after a failure */
     bool queues;             /* the next request may wait in the service's queue */
     struct decline decline;  /* the decline that the next request records */
-    bool declines_plainly;   /* a node up to 0.6.0 has rejected `stage_failed`, so send `declined` instead */
     bool is_checked;         /* the checks have passed for the next attempt */
     uint64_t fresh_until_ms; /* from this time on, the checks are repeated once the lock is held */
     struct stage stage;      /* the stage that the next request reports */

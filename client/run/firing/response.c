@@ -196,11 +196,6 @@ static void handle_stage_report(struct step *step)
     }
 }
 
-bool response_reports_stage_failure(const struct firing *firing)
-{
-    return firing->decline.reason == DECLINE_CONDITION && firing->decline.is_of_stage && !firing->declines_plainly;
-}
-
 /* ---- all responses ---- */
 
 /* Whether the host asks again with a new idempotency key, because the old key belongs to a grant that has ended. */
@@ -237,9 +232,6 @@ void response_handle(struct step *step, const struct firing_response *response)
         /* The firing is a rerun that an operator has triggered, so the host asks again with the flag that accepts
          * reruns. */
         firing->is_rerun = step->decision.is_silent = true;
-    } else if (response_reports_stage_failure(firing) && strcmp(result->code, "invalid_field") == 0) {
-        /* Nodes up to version 0.6.0 reject the decline `stage_failed`, so the host asks again with `declined`. */
-        firing->declines_plainly = step->decision.is_silent = true;
     } else if (firing->decline.reason != DECLINE_NONE) {
         handle_decline_response(step, response);
     } else if (step->rules->reports_stage && refusal_wants_stage(result)) {

@@ -10,7 +10,4 @@
 /* Handles the event FIRING_REFUSED. */
 void response_handle(struct step *step, const struct firing_response *response);
 
-/* Whether the firing's next request has the decline `stage_failed`. */
-bool response_reports_stage_failure(const struct firing *firing);
-
 #endif

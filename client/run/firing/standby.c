@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lib/acquire.h"
 #include "lib/result.h"
 #include "run/firing/refusal.h"
 #include "shared/time/datetime.h"
@@ -27,9 +26,9 @@ static bool is_agent_retry(const struct step *step)
     return step->rules->is_agent && step->rules->attempts > 1 && step->firing->is_attempted;
 }
 
-/* Whether the pause or drain began after the firing came due, which normally follows from the refusal's `created_at`. A
- * service of version 0.5.0 does not send that field. So the result is also true if this host was already waiting until
- * the end of the window, because it must then have joined the round before the pause or drain. */
+/* Whether the pause or drain began after the firing came due. A host that was already waiting until the end of the
+ * window has joined the round before the pause or drain, whatever the clocks say. Any other host compares the refusal's
+ * `created_at` with its own time. */
 static bool interrupts_round(const struct step *step, const struct firing_response *response)
 {
     int64_t began_s = 0;
@@ -67,12 +66,11 @@ static enum wait_obstacle obstacle_of_frozen(const struct step *step, const stru
     return interrupts_round(step, response) ? WAIT_FOR_PAUSE_IN_ROUND : WAIT_FOR_PAUSE;
 }
 
-/* Whether another host is running the last allowed attempt. This is never true with a service of version 0.3.0, which
- * does not report how many attempts are left. */
+/* Whether another host is running the last allowed attempt. `result` is a refusal for this host's own firing. */
 static bool is_last_attempt(const struct baton_result *result)
 {
     bool is_running = (result->facts & BATON_RETRY_DELAY) == 0;
-    return is_running && (result->facts & BATON_ATTEMPTS_KNOWN) != 0 && result->attempts_left == 0;
+    return is_running && result->attempts_left == 0;
 }
 
 /* A firing that already had an attempt is not skipped for an overlap, so that it gets its remaining attempts. */
@@ -231,9 +229,9 @@ bool standby_awaits_last_attempt(const struct firing *firing)
 static uint64_t service_until_ms(const struct step *step, const struct baton_result *result)
 {
     const struct firing *firing = step->firing;
-    /* Decide whether the host keeps retrying. If the service is too old for the request, only a standby does, because
-     * the upgrade may take a long time. */
-    bool persists = acquire_awaits_upgrade(NULL, result) ? step->rules->stands_by : step_is_persistent(step);
+    /* Decide whether the host keeps retrying. If the request needs a newer feature version than the cluster has, only a
+     * standby does, because the upgrade may take a long time. */
+    bool persists = (result->facts & RESULT_AWAITS_UPGRADE) != 0 ? step->rules->stands_by : step_is_persistent(step);
     if (!persists) {
         /* A plain lock does not ask again, because its request has already used up its `wait`. */
         return step_is_plain_lock(step) ? 0 : firing->wait_until_ms;

@@ -808,10 +808,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return entries;
     }
 
-    // Schedules with the same name (namesakes) each get a lock name of their own. But some nodes lock only the plain
-    // name: those with release 0.4.0 of the adapter, and those that have just one of the schedules. To keep such nodes
-    // from running the same firing, a schedule takes it under the plain name too, and this function returns whether to
-    // do so.
+    // Schedules with the same name (namesakes) each get a lock name of their own. But a node that has just one of the
+    // schedules locks only the plain name. To keep such a node from running the same firing, a schedule takes it under
+    // the plain name too, and this function returns whether to do so.
     //
     // The plain name has only one occurrence per minute, so only one namesake can take it. That is the schedule that
     // requested this occurrence while it had no namesakes, or else the first namesake that fires in this minute.

@@ -60,8 +60,8 @@ class Cron
     }
 
     // Returns an expression with the same firings in baton's dialect, except that the year is dropped. A field keeps
-    // its text if baton reads that the same way. Earlier releases of the adapter declare the original text, and nodes
-    // that declare different texts are in conflict.
+    // its text if baton reads that the same way. Nodes that declare different texts are in conflict, so the result
+    // must be the same in every release of the adapter.
     std::string translated() const
     {
         std::string kept;

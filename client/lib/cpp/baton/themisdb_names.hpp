@@ -57,8 +57,8 @@ inline std::string shortened(std::string name)
 }
 
 // Calls `use(object)` only if that compiles. The caller names a member of `object` in the return type of `use`, so the
-// call is skipped if the member doesn't exist. Applications test with mock orchestrators, which need to have only the
-// members that release 0.4.0 of the adapter used.
+// call is skipped if the member doesn't exist. Applications test with mock orchestrators, which may lack the
+// members that the adapter can do without.
 template <class Object, class Use> void ifPresent(Object &object, const Use &use)
 {
     if constexpr (std::is_invocable_v<const Use &, Object &>) {

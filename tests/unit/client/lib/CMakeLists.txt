@@ -1,5 +1,5 @@
 add_library(test_client_server STATIC server.c)
-foreach(concern deadline legacy_text options secret)
+foreach(concern deadline options secret)
     baton_test(test_client_${concern} SOURCES test_${concern}.c LINK baton_lib PkgConfig::CMOCKA PkgConfig::CURL)
 endforeach()
 foreach(concern answers attempts)

@@ -140,7 +140,7 @@ static void test_facts_come_from_fields(void **state)
         const char *body;
         uint64_t facts;
     } rows[] = {
-        {503, "{\"code\":\"not_ready\",\"feature_version\":7}", RESULT_AWAITS_UPGRADE},
+        {503, "{\"code\":\"not_ready\",\"feature_version\":11}", RESULT_AWAITS_UPGRADE},
         {400, "{\"code\":\"invalid_field\",\"field\":\"ttl_ms\"}", RESULT_BAD_TTL},
         {400, "{\"code\":\"invalid_field\",\"field\":\"holder\",\"detail\":\"ttl_ms\"}", 0},
     };

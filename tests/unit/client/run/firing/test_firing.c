@@ -107,8 +107,6 @@ static void test_each_refusal_has_its_wait(void **state)
     } rows[] = {
         {{"lock_held", 409, SAME, 2, NULL}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, SAME, 0, NULL}, {0, 4, 10, 10, 10, 10}},
-        /* As a node of 0.3.0 responds. */
-        {{"lock_held", 409, BATON_SAME_OCCURRENCE, 0, NULL}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, SAME | BATON_ENOUGH_STANDBYS, 2, NULL}, {0, 0, 0, 0, 0, 0}},
         {{"cooling_down", 409, BATON_RETRY_DELAY, 0, NULL}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, 0, 0, other}, {0, 4, 0, 60, 65, 600}},
