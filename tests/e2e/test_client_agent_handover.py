@@ -40,7 +40,7 @@ def test_a_setting_that_no_process_accepts_takes_no_lock():
 
 
 def test_a_process_that_cannot_run_releases_its_grant():
-    """Else the lock is blocked until the grant lapses, or for its TTL while a node runs 0.3.0."""
+    """Else the lock is blocked until the grant lapses."""
     schedule = fresh()
     equal(nodes()[0].request("PUT", f"/schedules/{schedule}", {"safety_margin_ms": 0, "max_ttl_ms": 1500}).status, 200, "the policy")
     with Balancer([nodes()[0].http_port]) as proxy:

@@ -67,3 +67,16 @@ SCENARIO(a_reboot_check_that_its_shell_reports_as_not_run_or_killed_fails_the_tu
         expect_firing("patch@a", firing, "{'state': 'failed', 'reason': 'unverified'}");
     }
 }
+
+SCENARIO(an_agent_logs_each_field_that_a_node_does_not_know)
+{
+    static const char *const fields[] = {"boot_id", "expected_every_ms", "provisional"};
+    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) { /* of a heartbeat, a declaration and an acquire */
+        const char *field = fields[i];
+        proxy_refuse(format("\"%s\"", field), 400, format("{'code': 'unknown_field', 'field': '%s'}", field));
+        struct agent *agent = agent_start(format("host-%zu", i), "jobs: [{job: x, every: 1m, shell: work 1s}]");
+        advance_by(2 * MINUTE_MS);
+        expect_contains(log_of(agent), format("\\\"%s\\\", and may need an upgrade", field));
+        agent_stop(agent);
+    }
+}
