@@ -1,6 +1,6 @@
 """Assembles build/compat: a source and build tree with the tests of a release and today's product.
 
-The tests find everything by its path in the tree, so they need no change. The programs in the release's README, guides and examples
+The tests find everything by its path in the tree, so they need almost no change. The programs in the release's README, guides and examples
 count as tests, and so do the tests in the Go package.
 """
 
@@ -31,6 +31,14 @@ PROGRAMS = {
     "tests/conformance/drivers/libbaton.c": "tests/conformance/libbaton_driver",
     "tests/themisdb/node.cpp": "tests/themisdb/themisdb_node",
 }
+# A file of the release, a text in it, and its replacement. Without these edits, whole suites would fail before they test anything.
+EDITS = (
+    # The changelog's upgrade step for Python programs
+    ("tests/conformance/drivers/python.py", "import baton\n", "import baton_client as baton\n"),
+    ("tests/python/test_python_network.py", "import baton\n", "import baton_client as baton\n"),
+    # A private field that no longer exists
+    ("client/go/scheduled_test.go", "plan.marked", "plan.Cron"),
+)
 
 
 def last_release() -> tuple[str, str]:
@@ -72,6 +80,14 @@ def set_go_module(commit: str) -> None:
             path.write_text(path.read_text().replace(old, today).replace('"proxy" / MODULE', f'"proxy" / "{escaped}"'))
 
 
+def apply_edits() -> None:
+    for name, old, new in EDITS:
+        path = TREE / name
+        if old not in path.read_text():
+            sys.exit(f"run.sh: {name} of the release lacks {old!r}: remove the entry from EDITS in tree.py")
+        path.write_text(path.read_text().replace(old, new))
+
+
 def compile_programs(commit: str) -> None:
     old, library = TREE / "build/release/old", REPOSITORY / "build/release/client/lib"
     extract(commit, ("client/baton.h",), old)
@@ -100,4 +116,5 @@ def assemble(commit: str) -> None:
         (TREE / name).symlink_to(REPOSITORY / name)
     set_feature_version()
     set_go_module(commit)
+    apply_edits()
     compile_programs(commit)
