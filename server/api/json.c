@@ -3,44 +3,13 @@
 
 #include <string.h>
 
+#include "base/text.h"
+
 /* ---- text ---- */
-
-static bool is_between(uint8_t c, uint8_t low, uint8_t high)
-{
-    return c >= low && c <= high;
-}
-
-/* Returns the length in bytes of the UTF-8 sequence (RFC 3629) that begins at index `i`, or 0 if the sequence is
- * invalid. */
-static size_t sequence_length(struct slice text, size_t i)
-{
-    const uint8_t *c = text.base + i;
-    if (c[0] < 0x80) {
-        return 1;
-    }
-    size_t length = c[0] < 0xe0 ? 2 : c[0] < 0xf0 ? 3 : 4;
-    if (!is_between(c[0], 0xc2, 0xf4) || text.len - i < length) {
-        return 0;
-    }
-    /* Reject overlong encodings, surrogates, and code points above U+10FFFF. */
-    uint8_t low = c[0] == 0xe0 ? 0xa0 : c[0] == 0xf0 ? 0x90 : 0x80;
-    uint8_t high = c[0] == 0xed ? 0x9f : c[0] == 0xf4 ? 0x8f : 0xbf;
-    bool valid = is_between(c[1], low, high);
-    for (size_t n = 2; n < length; n++) {
-        valid = valid && is_between(c[n], 0x80, 0xbf);
-    }
-    return valid ? length : 0;
-}
 
 bool json_text_is_valid(struct slice text)
 {
-    for (size_t i = 0, length = 0; i < text.len; i += length) {
-        length = sequence_length(text, i);
-        if (length == 0 || text.base[i] == 0) {
-            return false;
-        }
-    }
-    return true;
+    return text.len == 0 || (text_is_utf8(text) && memchr(text.base, 0, text.len) == NULL);
 }
 
 /* Appends the JSON escape for `c`, which must be a double quote, a backslash or a control character below 0x20. */
@@ -81,7 +50,7 @@ static void append_string(struct buffer *text, struct slice string)
     size_t done = 0;
     for (size_t i = skip_plain(string, 0); i < string.len; i = skip_plain(string, i)) {
         uint8_t c = string.base[i];
-        size_t length = sequence_length(string, i);
+        size_t length = c < 0x80 ? 1 : text_measure_utf8(string.base + i, string.len - i);
         if (length > 0 && c >= ' ' && c != '"' && c != '\\') {
             i += length;
             continue;

@@ -216,14 +216,10 @@ json_t *body_load(struct slice body, const char *array, unsigned max_values, str
                   struct api_answer *answer)
 {
     body = text_skip_bom(body);
-    if (text_is_utf16(body)) {
-        (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send the body as UTF-8: it is UTF-16.");
-        return NULL;
-    }
     /* NUL bytes are rejected here, because jansson would silently ignore one that follows a number. */
     if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) {
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object: the body %s.",
-                     body.len == 0 ? "is empty" : "contains a NUL byte");
+                     body.len == 0 ? "is empty" : "contains a NUL byte. Send it as UTF-8, not UTF-16");
         return NULL;
     }
     if (!check_values(body, array, max_values, answer)) {

@@ -344,10 +344,6 @@ static struct slice take_line(struct slice *text)
 
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error)
 {
-    if (text_is_utf16(text)) {
-        *tokens = NULL;
-        return error_set(error, ERROR_INVALID, "it is UTF-16: save it as UTF-8");
-    }
     bool has_cr_line_endings =
         text.len > 0 && memchr(text.base, '\n', text.len) == NULL && memchr(text.base, '\r', text.len - 1) != NULL;
     struct tokens *parsed = calloc(1, sizeof *parsed);
@@ -356,6 +352,9 @@ enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_
     for (unsigned number = 1; text.len > 0 && failed == ERROR_NONE; number++) {
         struct slice line = take_line(&text);
         const char *wrong = line.len == 0 || line.base[0] == '#' ? NULL : tokens_add(parsed, line);
+        if (wrong != NULL && memchr(line.base, 0, line.len) != NULL) {
+            wrong = "it contains a NUL byte: save the file as UTF-8, not UTF-16";
+        }
         if (wrong != NULL) {
             failed = error_set(error, ERROR_INVALID, "line %u: %s", number, wrong);
         }

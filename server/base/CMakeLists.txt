@@ -13,6 +13,7 @@ baton_room(base
         loopback.c
         min_heap.c
         names.c
+        shell.c
         slice.c
         text.c
     LINK PkgConfig::XXHASH)

@@ -23,12 +23,31 @@ struct slice text_trim(struct slice text)
     return text;
 }
 
-bool text_is_utf16(struct slice text)
+size_t text_measure_utf8(const uint8_t *p, size_t left)
 {
-    if (slice_begins(text, slice_of("\xff\xfe")) || slice_begins(text, slice_of("\xfe\xff"))) {
-        return true;
+    size_t len = p[0] < 0x80 ? 1 : p[0] < 0xc2 ? 0 : p[0] < 0xe0 ? 2 : p[0] < 0xf0 ? 3 : p[0] < 0xf5 ? 4 : 0;
+    if (len == 0 || len > left) {
+        return 0;
     }
-    const uint8_t *at = text.base;
-    return text.len >= 4 && (at[0] == 0) == (at[2] == 0) && (at[1] == 0) == (at[3] == 0) &&
-           (at[0] == 0) != (at[1] == 0);
+    for (size_t i = 1; i < len; i++) {
+        if ((p[i] & 0xc0) != 0x80) {
+            return 0;
+        }
+    }
+    bool overlong = (p[0] == 0xe0 && p[1] < 0xa0) || (p[0] == 0xf0 && p[1] < 0x90);
+    bool surrogate = p[0] == 0xed && p[1] >= 0xa0;
+    bool beyond = p[0] == 0xf4 && p[1] >= 0x90;
+    return overlong || surrogate || beyond ? 0 : len;
+}
+
+bool text_is_utf8(struct slice text)
+{
+    for (size_t i = 0; i < text.len;) {
+        size_t len = text_measure_utf8(text.base + i, text.len - i);
+        if (len == 0) {
+            return false;
+        }
+        i += len;
+    }
+    return true;
 }

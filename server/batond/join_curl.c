@@ -58,15 +58,12 @@ static enum error credentials_read(const char *path, struct credentials *credent
         return error_set(error, ERROR_INVALID, "--join-token-file: can't read %s: %s", path, strerror(failed));
     }
     const struct slice text = {.base = (const uint8_t *)secret, .len = (size_t)got};
-    if (text_is_utf16(text)) {
-        return error_set(error, ERROR_INVALID, "--join-token-file: %s is UTF-16: save it as UTF-8", path);
-    }
     const struct slice trimmed = text_trim(text_skip_bom(text));
     if (trimmed.len > JOIN_SECRET_BYTES || !is_printable((const char *)trimmed.base, trimmed.len)) {
-        return error_set(
-            error, ERROR_INVALID,
-            "--join-token-file: %s must hold one line of at most %d printable characters, the secret of an admin token",
-            path, JOIN_SECRET_BYTES);
+        return error_set(error, ERROR_INVALID,
+                         "--join-token-file: %s must hold one line of at most %d printable characters, the secret of "
+                         "an admin token. Save the file as UTF-8",
+                         path, JOIN_SECRET_BYTES);
     }
     (void)snprintf(credentials->authorization, sizeof credentials->authorization, "%s%.*s", bearer,
                    SLICE_PRINT(trimmed));

@@ -1,5 +1,6 @@
 /* The validation rules (`struct rule`) for single values that appear in several messages. They follow the limits of the
  * HTTP API. */
+#include "base/text.h"
 #include "codec/layouts.h"
 
 /* The bound for an instant, in seconds from the epoch. It covers every time that a client can name: the years 0000 to

@@ -1,6 +1,7 @@
 /* The layouts (layout.h) of the parts that commands, outcomes and snapshots share.
  *
  * A timetable's settings are its definition, and a command carries them in a declaration. */
+#include "base/text.h"
 #include "codec/layouts.h"
 
 SAME_NUMBER(RUN_RUNNING, WIRE__RUN_OUTCOME__RUN_RUNNING);

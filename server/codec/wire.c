@@ -71,34 +71,3 @@ bool text_is_printable(struct slice text)
     }
     return true;
 }
-
-/* Returns the length in bytes of the UTF-8 character at `p`, where `left` > 0 bytes remain. Returns 0 if the sequence
- * is malformed, truncated or overlong, or encodes a surrogate or a value above U+10FFFF. */
-static size_t utf8_measure(const uint8_t *p, size_t left)
-{
-    size_t len = p[0] < 0x80 ? 1 : p[0] < 0xc2 ? 0 : p[0] < 0xe0 ? 2 : p[0] < 0xf0 ? 3 : p[0] < 0xf5 ? 4 : 0;
-    if (len == 0 || len > left) {
-        return 0;
-    }
-    for (size_t i = 1; i < len; i++) {
-        if ((p[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    bool overlong = (p[0] == 0xe0 && p[1] < 0xa0) || (p[0] == 0xf0 && p[1] < 0x90);
-    bool surrogate = p[0] == 0xed && p[1] >= 0xa0;
-    bool beyond = p[0] == 0xf4 && p[1] >= 0x90;
-    return overlong || surrogate || beyond ? 0 : len;
-}
-
-bool text_is_utf8(struct slice text)
-{
-    for (size_t i = 0; i < text.len;) {
-        size_t len = utf8_measure(text.base + i, text.len - i);
-        if (len == 0) {
-            return false;
-        }
-        i += len;
-    }
-    return true;
-}

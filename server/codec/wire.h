@@ -67,6 +67,5 @@ static inline bool optional_printable_is_valid(struct slice text, size_t limit)
     return !slice_is_present(text) || printable_is_valid(text, limit);
 }
 bool text_is_printable(struct slice text); /* printable ASCII without spaces, of any length */
-bool text_is_utf8(struct slice text);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "base/shell.h"
 #include "core/model/instant.h"
 
 static const struct {
@@ -92,21 +93,6 @@ static bool actions_equal(const struct advised_action *a, const struct advised_a
 
 /* ---- the command line of an action ---- */
 
-static void append_quoted(struct buffer *text, struct slice word)
-{
-    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:@~/-";
-    bool needs_quotes = word.len == 0 || word.base[0] == '~';
-    for (size_t i = 0; i < word.len; i++) {
-        needs_quotes |= memchr(safe, word.base[i], sizeof safe - 1) == NULL;
-    }
-    buffer_append(text, "'", needs_quotes ? 1 : 0);
-    for (size_t i = 0; i < word.len; i++) {
-        buffer_append(text, "'\\'", word.base[i] == '\'' ? 3 : 0);
-        buffer_append(text, &word.base[i], 1);
-    }
-    buffer_append(text, "'", needs_quotes ? 1 : 0);
-}
-
 static bool looks_like_option(struct slice word)
 {
     return slice_begins(word, slice_of("-"));
@@ -117,7 +103,7 @@ static void append_option(void *line, const char *name, struct slice value)
     buffer_printf(line, " --%s", name);
     if (slice_is_present(value)) {
         buffer_printf(line, looks_like_option(value) ? "=" : " ");
-        append_quoted(line, value);
+        shell_append_word(line, value);
     }
 }
 
@@ -134,7 +120,7 @@ static void append_argument(struct buffer *line, const struct advised_action *ac
     buffer_append_slice(&word, action->node);
     if (word.len > 0) {
         buffer_printf(line, looks_like_option(buffer_slice(&word)) ? " -- " : " ");
-        append_quoted(line, buffer_slice(&word));
+        shell_append_word(line, buffer_slice(&word));
     }
     buffer_close(&word);
 }

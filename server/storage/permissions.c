@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/shell.h"
 #include "storage/file.h"
 
 enum { USER_BYTES = 64, PASSWD_BYTES = 4096 };
@@ -127,17 +128,7 @@ static void user_print(uid_t uid, char text[USER_BYTES])
 static void argument_append(struct buffer *text, const char *path)
 {
     char resolved[PATH_MAX];
-    const char *shown = realpath(path, resolved) != NULL ? resolved : path;
-    const char *quote = strpbrk(shown, " \t\n!\"#$&'()*;<>?[\\]`{|}") != NULL ? "'" : "";
-    buffer_printf(text, "%s", quote);
-    for (const char *p = shown; *p != 0; p++) {
-        if (*p == '\'') {
-            buffer_printf(text, "'\\''");
-        } else {
-            buffer_append(text, p, 1);
-        }
-    }
-    buffer_printf(text, "%s", quote);
+    shell_append_word(text, slice_of(realpath(path, resolved) != NULL ? resolved : path));
 }
 
 /* Whether the repair must include the files in `path`. It must not if `path` is refused itself and has no identity

@@ -63,6 +63,19 @@ static void what_editors_add_is_ignored(void **state)
     tokens_close(tokens);
 }
 
+static void a_comment_may_hold_any_byte_but_utf16_is_refused(void **state)
+{
+    (void)state;
+    static const uint8_t commented[] = "# \0\xff\nops admin * " A;
+    static const uint8_t utf16[] = "\xff\xfe#\0\n\0";
+    struct error_text error;
+    struct tokens *tokens;
+    assert_int_equal(tokens_parse((struct slice){commented, sizeof commented - 1}, &tokens, &error), ERROR_NONE);
+    tokens_close(tokens);
+    assert_int_equal(tokens_parse((struct slice){utf16, sizeof utf16 - 1}, &tokens, &error), ERROR_INVALID);
+    assert_non_null(strstr(error.text, "save the file as UTF-8"));
+}
+
 static void quotas_follow_the_digest(void **state)
 {
     (void)state;
@@ -122,7 +135,6 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a read SECRET/* " A, "line 1: a prefix is not a valid start"},
         {"a read a*b* " A, "line 1: a prefix is not a valid start"},
         {"a admin a* " A, "line 1: an admin has full access"},
-        {"\xff\xfe#", "it is UTF-16"},
         {"a lock web.* cache.* " A, "line 1: the holder ends in *"},
         {"a read web.* cache.* " A, "line 1: the holder ends in *"},
         {"a admin * " A "  -", "line 1: remove the \"-\""},
@@ -307,6 +319,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_line_is_a_token),
         cmocka_unit_test(what_editors_add_is_ignored),
+        cmocka_unit_test(a_comment_may_hold_any_byte_but_utf16_is_refused),
         cmocka_unit_test(quotas_follow_the_digest),
         cmocka_unit_test(quotas_of_agents_and_schedules_imply_those_of_hosts_and_lists),
         cmocka_unit_test(a_wrong_line_is_named_and_not_repeated),
