@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/bom.h"
 #include "lib/client.h"
 #include "lib/result.h"
 #include "shared/system/text.h"
@@ -191,7 +192,7 @@ static bool file_load(struct client_file *file)
     if (fault != NULL) {
         return fail(file, "client file %.300s: %s", file->path, fault);
     }
-    char *rest = strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
+    char *rest = text + bom_length(text);
     for (int number = 1; rest != NULL; number++) {
         struct baton_result result;
         fault = line_parse(file, strsep(&rest, "\n"), &result);

@@ -6,18 +6,14 @@
 #include <unistd.h>
 
 #include "base/run_defaults.h"
+#include "lib/bom.h"
 
 static const char blanks[] = " \t\r\n";
-
-static const char *skip_bom(const char *text)
-{
-    return strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
-}
 
 /* `entry` is "NAME=value". Returns a trimmed copy, or `entry` when there is nothing to trim or no memory. */
 static char *entry_trim(char *entry)
 {
-    const char *name = skip_bom(entry);
+    const char *name = entry + bom_length(entry);
     const char *equals = strchr(name, '=');
     /* Variables that are meant for a job's command keep their exact values. */
     bool is_commands = strncmp(name, RUN_USER_ENV_PREFIX, strlen(RUN_USER_ENV_PREFIX)) == 0 ||
@@ -27,7 +23,7 @@ static char *entry_trim(char *entry)
         return entry;
     }
     size_t name_len = (size_t)(equals + 1 - name);
-    const char *value = skip_bom(equals + 1);
+    const char *value = equals + 1 + bom_length(equals + 1);
     value += strspn(value, blanks);
     size_t value_len = strlen(value);
     while (value_len > 0 && strchr(blanks, value[value_len - 1]) != NULL) {

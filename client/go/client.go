@@ -4,7 +4,6 @@
 package baton
 
 import (
-	"bytes"
 	"crypto/x509"
 	"fmt"
 	"log"
@@ -17,6 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unicode"
 )
 
 // Level is the severity of a log line. Its values are those of slog.Level.
@@ -107,7 +107,12 @@ func setting(value, variable string) string {
 	if value != "" {
 		return value
 	}
-	return strings.Trim(os.Getenv(variable), "\ufeff \t\r\n") // as an env file may leave them
+	return trim(os.Getenv(variable))
+}
+
+// trim removes the byte order mark and the white space that an editor may have left around a value.
+func trim(text string) string {
+	return strings.TrimFunc(text, func(r rune) bool { return r == '\ufeff' || unicode.IsSpace(r) })
 }
 
 func isWord(text string, limit int) bool {
@@ -177,7 +182,7 @@ func timeoutOf(config Config) (time.Duration, error) {
 
 func tokenOf(config Config) (func() string, error) {
 	if config.Token == "" {
-		return reloading("token file", setting(config.TokenFile, "BATON_TOKEN_FILE"), parseToken)
+		return reloading("token file", setting(config.TokenFile, "BATON_TOKEN_FILE"), parseTokenFile)
 	}
 	if config.TokenFile != "" {
 		return nil, invalid("set either Token or TokenFile, not both")
@@ -190,14 +195,18 @@ func tokenOf(config Config) (func() string, error) {
 }
 
 func parseToken(content []byte) (token, problem string) {
-	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) {
-		content = bytes.ReplaceAll(content[2:], []byte{0}, nil) // ASCII in UTF-16
-	}
-	token = strings.TrimSpace(strings.TrimPrefix(string(content), "\ufeff"))
+	token = trim(string(content))
 	if !isWord(token, 4096) {
 		return "", "must be one word of 1 to 4096 printable ASCII characters"
 	}
 	return token, ""
+}
+
+func parseTokenFile(content []byte) (token, problem string) {
+	if token, problem = parseToken(content); problem != "" {
+		problem += ": write only the secret, and save the file as UTF-8"
+	}
+	return token, problem
 }
 
 func parseCAs(content []byte) (pool *x509.CertPool, problem string) {

@@ -8,9 +8,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/bom.h"
 #include "lib/result.h"
 
-/* Room for the longest secret in UTF-16, and for whitespace around it. */
+/* Room for the longest secret, and for plenty of whitespace around it. */
 enum { FILE_BYTES_MAX = 2 * SECRET_BYTES_MAX + 256 };
 
 /* Reads up to `size` bytes of the file. Returns their number, or -1 with errno set. */
@@ -27,26 +28,6 @@ static ssize_t file_read(const char *path, char *bytes, size_t size)
     return len;
 }
 
-/* Removes a byte order mark, and converts UTF-16 to single bytes, in place. A non-ASCII character stays non-ASCII, so
- * it is rejected later. Returns the new length. */
-static size_t decode(char *bytes, size_t len)
-{
-    if (len >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0) {
-        memmove(bytes, bytes + 3, len - 3);
-        return len - 3;
-    }
-    if (len < 2 || len % 2 != 0 || (memcmp(bytes, "\xff\xfe", 2) != 0 && memcmp(bytes, "\xfe\xff", 2) != 0)) {
-        return len;
-    }
-    size_t low = bytes[0] == '\xff' ? 0 : 1;
-    size_t count = len / 2 - 1;
-    for (size_t i = 0; i < count; i++) {
-        const char *unit = bytes + 2 * (i + 1);
-        bytes[i] = (char)(unit[1 - low] == 0 ? unit[low] : '\xff');
-    }
-    return count;
-}
-
 static bool is_blank(char byte)
 {
     return byte == ' ' || byte == '\t' || byte == '\r' || byte == '\n';
@@ -55,19 +36,22 @@ static bool is_blank(char byte)
 /* Returns why `word` can't be a secret, or NULL if it can. */
 static const char *word_fault(const char *word, size_t len)
 {
+    bool has_blank = false;
+    for (size_t i = 0; i < len; i++) {
+        if (is_blank(word[i])) {
+            has_blank = true;
+        } else if (word[i] < ' ' || word[i] > '~') {
+            return "has a byte that isn't printable ASCII: copy the secret again, and save the file as UTF-8";
+        }
+    }
     if (len > SECRET_BYTES_MAX) {
         return "is too long: a secret has at most 4096 characters";
     }
     if (memchr(word, '\n', len) != NULL) {
         return "has several lines: it must hold one line with only the secret";
     }
-    for (size_t i = 0; i < len; i++) {
-        if (is_blank(word[i])) {
-            return "has a blank between two words: it must hold only the secret";
-        }
-        if (word[i] < ' ' || word[i] > '~') {
-            return "has a character that isn't printable ASCII: copy the secret again as plain text";
-        }
+    if (has_blank) {
+        return "has a blank between two words: it must hold only the secret";
     }
     return len == 0 ? "is empty: write the secret into it" : NULL;
 }
@@ -84,7 +68,8 @@ enum secret_status secret_read(const char *path, char secret[SECRET_BYTES_MAX + 
     size_t begin = 0;
     size_t end = (size_t)got;
     if (end <= FILE_BYTES_MAX) {
-        end = decode(bytes, end);
+        bytes[end] = 0;
+        begin = bom_length(bytes);
         while (begin < end && is_blank(bytes[begin])) {
             begin++;
         }

@@ -1,7 +1,7 @@
 /* secret: reads the bearer secret from a token file.
  *
- * The file holds one word of printable ASCII, in UTF-8 or UTF-16. A BOM, and blanks and line ends around the word, are
- * not part of the secret. Error texts name the file and never show its content. */
+ * The file holds one word of printable ASCII. A byte order mark, and blanks and line ends around the word, are not part
+ * of the secret. Error texts name the file and never show its content. */
 #ifndef BATON_LIB_SECRET_H
 #define BATON_LIB_SECRET_H
 

@@ -26,9 +26,9 @@ ESCAPES = {
 }
 
 
-def write(text):
+def write(text, encoding="utf-8"):
     path = pathlib.Path(harness.ROOT, unique("file"))
-    path.write_text(text, encoding="utf-8")
+    path.write_text(text, encoding=encoding)
     return str(path)
 
 
@@ -263,6 +263,7 @@ def test_invalid_arguments(driver):
             call = driver.start(proxy.url, "job", token_file=write(text))
             rejected(call, about="token")
             check("hunter2" not in str(call), f"the token is shown: {call}")
+        rejected(driver.start(proxy.url, "job", token_file=write("hunter2\r\n", "utf-16")), about="save the file as UTF-8")
         equal(proxy.connections, 0, "connections")
 
 
@@ -286,7 +287,7 @@ def test_tls_and_tokens(driver):
     node = https_node(issuer.issue("IP:127.0.0.1"), "--tokens", tokens.path)
     node.secret = tokens.secrets["root"]
     node.start().wait_ready()
-    good = {"ca_file": str(issuer.certificate), "token_file": write(f"{secret}\n")}
+    good = {"ca_file": str(issuer.certificate), "token_file": write(f"\ufeff{secret}\r\n")}
     calls = [driver.start(node.url, "app-job", **good)]
     calls[0].finish()
     equal(outcomes(node, "app-job"), ["succeeded"], "runs")

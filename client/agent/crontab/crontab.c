@@ -8,9 +8,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "lib/bom.h"
+
 #define BLANKS         " \t"
 #define NO_BREAK_SPACE "\xc2\xa0"
-#define BOM            "\xef\xbb\xbf"
 
 enum { TIME_FIELDS = 5, ITEMS_MAX = 200000 };
 
@@ -355,7 +356,7 @@ static bool parse_file(struct parser parser, char *text, size_t len)
 {
     const char *end = text + len;
     *parser.crontab = (struct crontab){0};
-    for (char *line = text + (strncmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0); line < end;) {
+    for (char *line = text + bom_length(text); line < end;) {
         size_t line_len = strcspn(line, "\n");
         parser.line++;
         if (line + line_len < end && line[line_len] == 0) {

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "cli/authority/authority_private.h"
+#include "lib/bom.h"
 
 #define STATE_FILE "state.json"
 
@@ -123,8 +124,7 @@ static bool state_load(struct authority *authority)
     if (text == NULL && errno != ENOENT) {
         return system_fail("read", path);
     }
-    json_t *state =
-        text == NULL ? NULL : authority_keep(authority, json_loads(text + strspn(text, "\xef\xbb\xbf"), 0, NULL));
+    json_t *state = text == NULL ? NULL : authority_keep(authority, json_loads(text + bom_length(text), 0, NULL));
     if (text != NULL && (state == NULL || !bundle_checksum_matches(state))) {
         return authority_fail(authority, EXIT_REFUSED,
                               "%s is damaged or was edited: restore it from a backup. " BUNDLE_LOST_ADVICE, path);

@@ -13,6 +13,7 @@
 #include "base/options.h"
 #include "cli/authority/prefixes.h"
 #include "cli/cmd/command.h"
+#include "lib/bom.h"
 #include "lib/result.h"
 #include "shared/bundle/crypto.h"
 
@@ -86,7 +87,6 @@ static bool line_render(const struct wish *wish, const char *hex, char line[LINE
  * applies. */
 static const char *file_complaint(const char *text, const struct stat *about, const char *name)
 {
-    static const char bom[] = "\xef\xbb\xbf";
     if ((about->st_mode & S_IWOTH) != 0) {
         return "it is world-writable: chmod o-w it first";
     }
@@ -97,7 +97,7 @@ static const char *file_complaint(const char *text, const struct stat *about, co
     }
     int n = 0;
     for (const char *line = text; *line != 0; line += strcspn(line, "\n"), line += *line == '\n') {
-        line += strncmp(line, bom, strlen(bom)) == 0 ? strlen(bom) : 0;
+        line += bom_length(line);
         line += strspn(line, " \t\r");
         size_t len = strcspn(line, " \t\r\n");
         n += len > 0 && line[0] != '#';

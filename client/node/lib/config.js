@@ -99,21 +99,18 @@ function readFile(what, path) {
 /**
  * @param {string} token
  * @param {string} source
+ * @param {string} [advice] ends the error message
  */
-function checkToken(token, source) {
+function checkToken(token, source, advice = "") {
     if (typeof token !== "string" || !/^[!-~]{1,4096}$/.test(token.trim())) {
-        throw new InvalidError(`${source} must be one word of 1 to 4096 printable ASCII characters`);
+        throw new InvalidError(`${source} must be one word of 1 to 4096 printable ASCII characters${advice}`);
     }
     return token.trim();
 }
 
 /** @param {string} path */
 function readToken(path) {
-    let bytes = readFile("token file", path);
-    if (bytes[0] === 0xfe && bytes.length % 2 === 0) {
-        bytes = bytes.swap16();
-    }
-    return checkToken(bytes.toString(bytes[0] === 0xff ? "utf16le" : "utf8"), `the token in ${path}`);
+    return checkToken(readFile("token file", path).toString(), `the token in ${path}`, ": write only the secret, and save the file as UTF-8");
 }
 
 /** @param {string} path */

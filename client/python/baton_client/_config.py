@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import contextlib
 import functools
 import math
@@ -29,8 +28,13 @@ def seconds(name: str, value: float | timedelta) -> float:
     return number
 
 
+def _trim(text: str) -> str:
+    """Removes the byte order mark and the white space that an editor may have left around a value."""
+    return text.strip("\ufeff \t\r\n")
+
+
 def _variable(name: str) -> str | None:
-    return os.environ.get(name, "").strip("\ufeff \t\r\n") or None
+    return _trim(os.environ.get(name, "")) or None
 
 
 def _default_timeout() -> float:
@@ -86,10 +90,10 @@ class Endpoint:
         return proxy
 
 
-def _check_token(token: str, source: str) -> str:
-    token = token.strip("\ufeff \t\r\n")
+def _check_token(token: str, source: str, advice: str = "") -> str:
+    token = _trim(token)
     if not re.fullmatch(r"[!-~]{1,4096}", token):
-        raise InvalidArgument(f"{source} must hold only the secret: 1 to 4096 printable ASCII characters without spaces")
+        raise InvalidArgument(f"{source} must hold only the secret: 1 to 4096 printable ASCII characters without spaces{advice}")
     return token
 
 
@@ -99,8 +103,7 @@ def _read_token(path: str) -> str:
             data = file.read(16384)
     except OSError as error:
         raise InvalidArgument(f"token file: cannot read {path}: {error.strerror}") from None
-    encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8"
-    return _check_token(data.decode(encoding, "replace"), f"token file {path}")
+    return _check_token(data.decode(errors="replace"), f"token file {path}", ". Save the file as UTF-8")
 
 
 @functools.lru_cache(maxsize=8)

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "lib/bom.h"
 #include "shared/bundle/crypto.h"
 #include "shared/system/errors.h"
 #include "shared/system/system.h"
@@ -105,11 +106,14 @@ bool bundle_read(const char *path, struct bundle *bundle)
     if (file == NULL) {
         return system_fail("read", path);
     }
-    int first = getc(file);
-    if (first != 0xef || getc(file) != 0xbb || getc(file) != 0xbf) { /* skip a UTF-8 byte order mark */
-        (void)ungetc(first, file);
+    *bundle = (struct bundle){0};
+    char *text = NULL;
+    ssize_t len = getdelim(&text, &(size_t){0}, 0, file); /* the whole file, since JSON has no NUL byte */
+    if (len > 0) {
+        size_t start = bom_length(text);
+        bundle->json = json_loadb(text + start, (size_t)len - start, JSON_REJECT_DUPLICATES, NULL);
     }
-    *bundle = (struct bundle){.json = json_loadf(file, JSON_REJECT_DUPLICATES, NULL)};
+    free(text);
     (void)fclose(file);
     const char *fault = bundle_fault(bundle);
     if (fault != NULL) {

@@ -36,8 +36,6 @@ static void test_encodings_line_ends_and_blanks_give_the_same_secret(void **stat
         {BYTES("xyz \n")},
         {BYTES("\n\t xyz\t\r\n\r\n")},
         {BYTES("\xef\xbb\xbfxyz\r\n")},
-        {BYTES("\xff\xfex\0y\0z\0\r\0\n\0")},
-        {BYTES("\xfe\xff\0x\0y\0z\0\n")},
     };
     for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
         char secret[SECRET_BYTES_MAX + 1];
@@ -66,8 +64,12 @@ static void test_a_malformed_secret_is_refused_at_open(void **state)
         size_t len;
         const char *cause;
     } files[] = {
-        {BYTES("Bearer xyz\n"), "blank"}, {BYTES("# web-1\nxyz\n"), "several lines"}, {BYTES("xyz\xc2\xa0\n"), "ASCII"},
-        {BYTES("xyz\0"), "ASCII"},        {BYTES("\xff\xfex\0y\0z\x01"), "ASCII"},
+        {BYTES("Bearer xyz\n"), "blank"},
+        {BYTES("# web-1\nxyz\n"), "several lines"},
+        {BYTES("xyz\xc2\xa0\n"), "ASCII"},
+        {BYTES("xyz\0"), "ASCII"},
+        {BYTES("\xff\xfex\0y\0z\0\r\0\n\0"), "save the file as UTF-8"},
+        {BYTES("\0x\0y\0z\0\n"), "save the file as UTF-8"},
     };
     for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
         file_set(files[i].bytes, files[i].len);
