@@ -70,7 +70,7 @@ static json_t *node_describe(struct setup *setup)
     }
     setup->record = setup_keep(setup, json_loads(texts[RECORD], 0, NULL));
     const json_t *record = setup->record;
-    const json_t *settings = env_file_parse(setup, texts[SETTINGS], "\r\n");
+    const json_t *settings = env_file_parse(setup, texts[SETTINGS]);
     const char *cluster = field_get(settings, "BATON_CLUSTER");
     const char *moved = field_get(settings, "BATON_MOVED");
     const char *recorded = field_get(record, "entries"); /* missing if an older setup wrote the record */

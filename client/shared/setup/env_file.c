@@ -1,69 +1,43 @@
-/* Parses and writes environment files in the syntax of systemd's EnvironmentFile. The lines that this file writes are
+/* Reads and writes environment files in the syntax of systemd's EnvironmentFile. The lines that this file writes are
  * also valid for a shell. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "shared/setup/setup_private.h"
+#include "shared/system/environment_syntax.h"
 
 #define ESCAPED "\"\\$`"
 
-/* Copies the assignment at `at` to `out`, without its quotes, escapes and trailing blanks. Returns the position in the
- * input where the assignment ends. */
-static const char *assignment_unquote(const char *at, const char *separators, char *out)
-{
-    char quote = 0;
-    char *end = out;
-    bool may_quote = true; /* a quote within an unquoted value is literal */
-    bool has_name = false;
-    for (; *at != 0 && (quote != 0 || strchr(separators, *at) == NULL); at++) {
-        if (*at == quote) {
-            quote = 0;
-            may_quote = true;
-        } else if (quote == 0 && may_quote && (*at == '"' || *at == '\'')) {
-            quote = *at;
-        } else if (*at == '\\' && at[1] != 0 && (quote == 0 || (quote == '"' && strchr(ESCAPED "\n", at[1]) != NULL))) {
-            if (*++at != '\n') {
-                *out++ = *at;
-                end = out;
-            }
-        } else if (quote != 0 || strchr(" \t", *at) == NULL) {
-            may_quote = *at == '=' && !has_name;
-            has_name = has_name || may_quote;
-            *out++ = *at;
-            end = out;
-        } else if (has_name && !may_quote) {
-            *out++ = *at;
-        }
-    }
-    *end = 0;
-    return at;
-}
-
-json_t *env_file_parse(struct setup *setup, const char *text, const char *separators)
+json_t *env_file_parse(struct setup *setup, const char *text)
 {
     json_t *variables = system_require(setup_keep(setup, json_object()));
-    const char *at = text == NULL ? "" : text;
-    char *name = system_require(malloc(strlen(at) + 1));
-    at += strncmp(at, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-    while (*(at += strspn(at, " \t\r\n")) != 0) {
-        if (*at == '#' || *at == ';') {
-            at += strcspn(at, "\r\n");
-            continue;
-        }
-        at = assignment_unquote(at, separators, name);
-        char *equals = strchr(name, '=');
-        if (equals != NULL && equals != name) {
-            *equals = 0;
-            field_set(variables, name, equals + 1);
+    char *copy = system_require(strdup(text == NULL ? "" : text));
+    struct environment_reader reader = environment_reader_of(copy);
+    for (struct environment_line line; environment_read_line(&reader, &line);) {
+        if (line.name != NULL && !line.is_exported) {
+            field_set(variables, line.name, line.value);
         }
     }
-    free(name);
+    free(copy);
+    return variables;
+}
+
+json_t *env_file_of_unit(struct setup *setup, enum setup_service service)
+{
+    json_t *variables = system_require(setup_keep(setup, json_object()));
+    char *copy = system_require(strdup(units_property(setup, service, "Environment")));
+    struct environment_reader reader = environment_reader_of(copy);
+    for (char *value; (value = environment_read_word(&reader)) != NULL;) {
+        const char *name = strsep(&value, "=");
+        field_set(variables, name, value);
+    }
+    free(copy);
     return variables;
 }
 
 json_t *env_file_read(struct setup *setup, const char *name)
 {
-    return env_file_parse(setup, setup_read(setup, setup_path(setup, name)), "\r\n");
+    return env_file_parse(setup, setup_read(setup, setup_path(setup, name)));
 }
 
 const char *env_file_quote(struct setup *setup, const char *word)

@@ -101,7 +101,7 @@ static const char *configuration_fault(struct setup *setup)
     }
     /* This node is new. The operator's variables override node.env, so they must not contradict the planned
      * node.env. */
-    const json_t *planned = env_file_parse(setup, install_find(setup, "node.env")->text, "\n");
+    const json_t *planned = env_file_parse(setup, install_find(setup, "node.env")->text);
     static const char *const names[] = {"BATON_CLUSTER", "BATON_JOIN",     "BATON_NODE",    "BATON_CLUSTER_KEY_FILE",
                                         "BATON_TOKENS",  "BATON_TLS_CERT", "BATON_TLS_KEY", "BATON_TLS_CA"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -131,7 +131,7 @@ static const char *data_fault(struct setup *setup)
         (mark == NULL ? installed_node(setup) != NULL : strcmp(mark, preflight_data_mark(setup)) == 0)) {
         return NULL;
     }
-    const json_t *owner = env_file_parse(setup, mark, "\n");
+    const json_t *owner = env_file_parse(setup, mark);
     const char *node = field_get(owner, "node");
     if (node != NULL && text_is_same(field_get(owner, "cluster"), field_get(setup->record, "cluster"))) {
         return setup_format(setup, "%s has the data of another node, %s: use %s.bundle", setup->data_directory, node,
@@ -322,7 +322,7 @@ const char *preflight_own_holder(struct setup *setup)
         value += strspn(value, " \t'\"");
         return setup_format(setup, "%.*s", (int)strcspn(value, " \t\r\n'\""), value);
     }
-    return field_get(env_file_parse(setup, units_property(setup, SETUP_AGENT, "Environment"), " "), "BATON_HOLDER");
+    return field_get(env_file_of_unit(setup, SETUP_AGENT), "BATON_HOLDER");
 }
 
 /* Refuses a token that is bound to one holder if the operator has configured another. The cluster would reject all of
@@ -332,7 +332,7 @@ static const char *binding_fault(struct setup *setup)
     const char *bound = setup->bundle.holder;
     const char *own = bound != NULL ? preflight_own_holder(setup) : NULL;
     if (own == NULL) {
-        own = field_get(env_file_parse(setup, install_find(setup, "client.env")->appended, "\n"), "BATON_HOLDER");
+        own = field_get(env_file_parse(setup, install_find(setup, "client.env")->appended), "BATON_HOLDER");
     }
     if (bound == NULL || own == NULL || strcmp(own, bound) == 0) {
         return NULL;

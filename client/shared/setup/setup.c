@@ -41,7 +41,7 @@ static int destination_choose(struct setup *setup)
 
 static void settings_load(struct setup *setup)
 {
-    setup->settings = env_file_parse(setup, units_property(setup, SETUP_NODE, "Environment"), " ");
+    setup->settings = env_file_of_unit(setup, SETUP_NODE);
     (void)json_object_update(setup->settings, env_file_read(setup, "batond.env"));
     const char *data = field_get(setup->settings, "BATON_DATA_DIR");
     data = data != NULL ? data : field_get(env_file_read(setup, "node.env"), "BATON_DATA_DIR");

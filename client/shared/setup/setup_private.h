@@ -105,8 +105,10 @@ json_t *setup_section(struct setup *setup, const char *key);
 json_t *env_file_read(struct setup *setup, const char *name);
 /* Returns false, and prints an error, if the file exists but can't be read as text. */
 bool env_file_check(struct setup *setup, const char *name);
-/* Parses NAME=VALUE assignments, which end at any of `separators`, into an object. `text` may be NULL. */
-json_t *env_file_parse(struct setup *setup, const char *text, const char *separators);
+/* Returns the variables that systemd would take from a file with this text, as an object. `text` may be NULL. */
+json_t *env_file_parse(struct setup *setup, const char *text);
+/* Returns the variables that the service's unit sets with Environment=, as an object. */
+json_t *env_file_of_unit(struct setup *setup, enum setup_service service);
 /* Quotes a word for systemd and for a shell, if it needs that. */
 const char *env_file_quote(struct setup *setup, const char *word);
 /* Returns the line NAME=VALUE with the necessary quotes, or "" if `value` is NULL. */

@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "run/spec/environment_file.h"
+#include "shared/system/environment_syntax.h"
 
 static void test_each_text_sets_one_variable(void **state)
 {
@@ -90,6 +91,18 @@ static void test_likely_mistakes_get_a_warning_for_check_only(void **state)
     }
 }
 
+static void test_the_environment_of_a_unit_is_split_into_words(void **state)
+{
+    (void)state;
+    char text[] = "A=1 \"B=two \\\"words\\\" \\$x\" C= D=it's\n";
+    struct environment_reader reader = environment_reader_of(text);
+    assert_string_equal(environment_read_word(&reader), "A=1");
+    assert_string_equal(environment_read_word(&reader), "B=two \"words\" $x");
+    assert_string_equal(environment_read_word(&reader), "C=");
+    assert_string_equal(environment_read_word(&reader), "D=it's");
+    assert_null(environment_read_word(&reader));
+}
+
 static void assert_refused(const char *path, const char *cause)
 {
     struct environment_file file = {0};
@@ -118,6 +131,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_text_sets_one_variable),
         cmocka_unit_test(test_likely_mistakes_get_a_warning_for_check_only),
+        cmocka_unit_test(test_the_environment_of_a_unit_is_split_into_words),
         cmocka_unit_test(test_only_small_text_files_are_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
