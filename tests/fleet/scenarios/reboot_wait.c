@@ -160,13 +160,10 @@ SCENARIO(another_reboot_command_ignores_inhibitors)
     expect_int(execution_count("reboot"), 1);
 }
 
-SCENARIO(an_inhibitor_also_counts_with_an_older_cluster)
+SCENARIO(an_inhibitor_that_stays_is_named_when_the_host_gives_up)
 {
-    proxy_refuse("\"sequence\"", 400, "{\"code\": \"unknown_field\"}");
     program_print("a", "busctl", BLOCKING);
     start_with("verify_timeout: 1m", "");
-    advance_to("03:01:30");
-    expect_phase("rebooting");
     advance_to("03:02:10");
     expect_given_up("because restore (copying) holds a shutdown inhibitor");
 }

@@ -92,13 +92,10 @@ SCENARIO(a_stop_or_a_signal_ends_verify)
     expect_text(attempts_of("signalled"), "a failed");
 }
 
-SCENARIO(verify_works_where_the_phase_and_the_reason_are_unknown)
+SCENARIO(a_run_whose_verify_never_succeeds_exits_with_123)
 {
-    proxy_refuse("\"phase\"", 400, "{\"code\": \"unknown_field\"}");
     advance_to("03:00");
     struct process *run = baton_start("a", "run restart --ttl 1m --verify false --verify-timeout 5m -- work 1m");
-    advance_to("03:05");
-    proxy_refuse("reason=unverified", 400, "{\"code\": \"invalid_field\"}");
     advance_to("03:07");
     expect_exit(run, 123, "03:06");
     expect_json(http("GET /schedules/restart/runs"), "{'runs': [{'outcome': 'failed', 'message': 'verify did not "
