@@ -38,10 +38,15 @@ SCENARIO(history_has_all_pages_of_rounds)
     expect_json(http("GET /schedules/patch/rounds"), "{'more': true}");
     expect_json(http("GET /schedules/patch/rounds?before=unknown"), "{'rounds': [], 'more': false}");
     expect_int(count_of(baton_ok("history patch"), "missed"), (int64_t)HOSTS * ROUNDS);
-    const char *rounds = baton_ok("firings patch");
-    expect_int(count_of(rounds, "\n"), ROUNDS);
-    proxy_refuse("before=", 400, "{\"code\": \"unknown_field\"}"); /* as a 0.6.0 node does */
-    expect_text(baton_ok("firings patch"), rounds);
+    expect_int(count_of(baton_ok("firings patch"), "\n"), ROUNDS);
+}
+
+SCENARIO(a_command_names_a_field_that_the_node_does_not_know)
+{
+    proxy_refuse("limit=", 400, "{'code': 'unknown_field', 'field': 'limit'}");
+    const struct process *refused = baton("firings patch --limit 1");
+    expect_int(refused->exit_code, 64);
+    expect_contains(errors_of(refused), "\"limit\", and may need an upgrade");
 }
 
 SCENARIO(a_purge_removes_a_halted_job_with_its_former_hosts)

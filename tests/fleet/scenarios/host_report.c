@@ -117,8 +117,6 @@ SCENARIO(the_report_has_hosts_without_an_agent_and_explains_other_names)
     expect_contains(errors_of(baton("report patch@a")), "see baton history patch@a");
     expect_int(baton("report --rebooted-since soon")->exit_code, 64);
     expect_contains(errors_of(baton("report patch*")), "is not a job's name");
-    proxy_refuse("/report", 404, "{\"code\": \"not_found\"}");
-    expect_contains(errors_of(baton("report")), "upgrade all nodes");
 }
 
 /* The job of the recipe "Mail a report after each round". */
