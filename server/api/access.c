@@ -1,5 +1,5 @@
-/* access: the role that each route requires of an API token, and the routes that need a newer feature version. The
- * first switch has no default case, so the compiler reports a route that is missing from it. */
+/* access: the role that each route requires of an API token. The switch has no default case, so the compiler reports a
+ * route that is missing from it. */
 #include "api/api.h"
 
 enum api_access api_route_access(enum api_route route)
@@ -74,26 +74,4 @@ enum api_access api_route_access(enum api_route route)
         break;
     }
     return API_ACCESS_ADMIN;
-}
-
-bool api_route_is_of_fleet(enum api_route route)
-{
-    switch (route) {
-    case API_HEARTBEAT:
-    case API_HOST_LIST:
-    case API_HOST_GET:
-    case API_JOB_LIST:
-    case API_JOB_GET:
-    case API_ROUNDS:
-    case API_HOST_DELETE:
-    case API_DRAIN_PUT:
-    case API_DRAIN_DELETE:
-    case API_NOTIFIER_PUT:
-    case API_NOTIFIER_GET:
-    case API_STOP:
-    case API_HALT_DELETE:
-        return true;
-    default:
-        return false;
-    }
 }

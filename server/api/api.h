@@ -134,8 +134,6 @@ enum api_access {
     API_ACCESS_ADMIN,
 };
 enum api_access api_route_access(enum api_route route);
-/* Whether the route requires the feature version RULES_VERSION_FLEET. */
-bool api_route_is_of_fleet(enum api_route route);
 
 /* A client can filter a stream by event type. The types are the values of enum event_kind, and the values below. The
  * events below are local to a node, and come from no log entry. */
@@ -179,10 +177,7 @@ struct api_inline_timetable {
     bool is_given;
     bool has_replace;
     bool replace;
-    /* The request's field `calendar`. If the cluster's feature version is too old for timetables, the service normally
-     * drops the timetable and goes on with the acquire. With this flag, or for a timetable @manual or @at, it refuses
-     * the request instead. */
-    bool calendar;
+    bool calendar; /* has no effect; the field is accepted because clients send it */
     /* If this is set, an invalid timetable fails the request instead of being dropped. It is set for forms, because
      * their one-line response has no place for `problem`. */
     bool must_be_valid;
@@ -233,7 +228,7 @@ struct api_request {
     bool release;
     /* Whether the response to an acquire also gets the optional fields about the firing, such as `attempts_left` (see
      * render_acquire_notes). This is set if the request has a timetable, or the field `constraints`, `provisional` or
-     * `standby`. The service may clear it if the feature version is too old for timetables. */
+     * `standby`. */
     bool wants_notes;
     struct api_inline_timetable timetable;
     struct api_events events;                   /* for API_EVENTS */

@@ -6,7 +6,6 @@
 
 #include "api/fleetlock.h"
 #include "api/json.h"
-#include "core/model/feature_version.h"
 
 #define FIELD_SHOWN_BYTES 64u   /* an error response echoes at most this much of a field's name */
 #define DETAIL_BYTES      1024u /* enough for a message that contains the longest name twice */
@@ -143,17 +142,8 @@ void api_render_problem(enum api_code code, const char *field, const char *detai
 
 void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer *answer)
 {
-    const char *features = "Constraints, declines, forced triggers, reruns, @manual and @at";
-    if (needed >= RULES_VERSION_PLANNED_EXPIRY) {
-        features = "Locks that are left to expire (release=no)";
-    } else if (needed >= RULES_VERSION_CALENDAR) {
-        features = "Weekday offsets and periods with a start";
-    } else if (needed >= RULES_VERSION_ROUNDS) {
-        features = "Stages, reboots, phases, max_failures, percentages, triggers for the remaining hosts and "
-                   "resumes of one host";
-    }
     char detail[LIMIT_NAME_BYTES + 512];
-    (void)snprintf(detail, sizeof detail, "%s require cluster feature version %u: %s.", features, needed, awaited);
+    (void)snprintf(detail, sizeof detail, "This request requires cluster feature version %u: %s.", needed, awaited);
     if (answer->is_text) {
         api_render_problem(API_NOT_READY, NULL, detail, answer);
         return;

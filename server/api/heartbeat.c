@@ -225,8 +225,7 @@ bool api_heartbeat_narrow(struct api_request *request, const struct permit *perm
 /* ---- the response ---- */
 
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
-                          const struct api_triggers *triggers, struct api_cluster_facts cluster,
-                          struct api_answer *answer)
+                          const struct api_triggers *triggers, int64_t agreed_wall_ms, struct api_answer *answer)
 {
     char revision[2 * REVISION_BYTES + 1];
     (void)snprintf(revision, sizeof revision, "%016" PRIx64, notes->revision);
@@ -235,11 +234,12 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     json_put_number(&json, "interval_ms", INTERVAL_MS);
     json_put_number(&json, "declare_epoch", notes->declare_epoch);
     json_put_flag(&json, "drained", notes->is_drained);
-    json_put_flag_if_set(&json, "takes_details", cluster.takes_details);
-    json_put_flag_if_set(&json, "takes_host_facts", cluster.takes_host_facts);
-    json_put_flag_if_set(&json, "takes_rejected_prefix", cluster.takes_rejected_prefix);
-    if (cluster.agreed_wall_ms > 0) {
-        json_put_number(&json, "cluster_time_ms", (uint64_t)cluster.agreed_wall_ms);
+    /* An agent of release 1.0.0 leaves out parts of its report unless it sees these three fields. */
+    json_put_flag(&json, "takes_details", true);
+    json_put_flag(&json, "takes_host_facts", true);
+    json_put_flag(&json, "takes_rejected_prefix", true);
+    if (agreed_wall_ms > 0) {
+        json_put_number(&json, "cluster_time_ms", (uint64_t)agreed_wall_ms);
     }
     json_put_number(&json, "ignored", request->n_ignored_jobs);
     json_begin(&json, "triggers", '[');

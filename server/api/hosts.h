@@ -22,15 +22,9 @@ struct api_triggers {
     size_t n;
     bool has_more;
 };
-struct api_cluster_facts {
-    bool takes_details;
-    bool takes_host_facts;
-    bool takes_rejected_prefix;
-    int64_t agreed_wall_ms; /* the wall-clock time that a majority of voters agrees on; 0: there is none */
-};
+/* `agreed_wall_ms` is the wall-clock time that a majority of voters agrees on, or 0 if there is none. */
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
-                          const struct api_triggers *triggers, struct api_cluster_facts cluster,
-                          struct api_answer *answer);
+                          const struct api_triggers *triggers, int64_t agreed_wall_ms, struct api_answer *answer);
 
 /* ---- status/hosts.c ---- */
 

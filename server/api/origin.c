@@ -1,5 +1,4 @@
-/* origin: parses who sent an admin request and why, from the headers Baton-Actor and Baton-Reason. These values are
- * sent as headers because older nodes ignore unknown headers, but reject unknown body fields. */
+/* origin: parses who sent an admin request and why, from the headers Baton-Actor and Baton-Reason. */
 #include "api/json.h"
 #include "api/request.h"
 

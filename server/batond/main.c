@@ -41,7 +41,7 @@ static void signals_catch(void)
 static void print_versions(void)
 {
     (void)printf("batond %s\nlibraft %s\ndata format %u, rules %u, protocol %u\n", BATON_VERSION, BATON_LIBRAFT_VERSION,
-                 STORAGE_FORMAT, (unsigned)rules_version_newest(), PROTOCOL_VERSION_NEWEST);
+                 STORAGE_FORMAT, (unsigned)rules_version_newest(), PROTOCOL_VERSION);
 }
 
 int main(int argc, char *argv[])

@@ -18,8 +18,8 @@ _Static_assert(FOUNDING_NONE == (int)WIRE__FOUNDING_STATE__FOUNDING_NONE, "numbe
 
 void frame_hello_set_versions(struct frame_hello *hello)
 {
-    hello->protocol_oldest = PROTOCOL_VERSION_OLDEST;
-    hello->protocol_newest = PROTOCOL_VERSION_NEWEST;
+    hello->protocol_oldest = PROTOCOL_VERSION;
+    hello->protocol_newest = PROTOCOL_VERSION;
     hello->rules_oldest = RULES_VERSION_FIRST;
     hello->rules_newest = rules_version_newest();
     hello->state_oldest = SNAPSHOT_FORMAT_OLDEST;

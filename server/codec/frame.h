@@ -19,11 +19,7 @@
 #include "core/model/outcome.h"
 #include "core/model/permit.h"
 
-#define PROTOCOL_VERSION_OLDEST 1u
-/* Protocol 2 adds acquires that wait for a lock, the permissions of API tokens (`permit`), counts of waiting acquires,
- * and cancellations. A receiver that speaks only protocol 1 would close the connection on any of them, so they are sent
- * only under feature version 2 or later. */
-#define PROTOCOL_VERSION_NEWEST 2u
+#define PROTOCOL_VERSION 2u
 
 enum frame_kind {
     FRAME_HELLO = 1,
@@ -43,13 +39,13 @@ enum frame_kind {
     FRAME_SNAPSHOT_CHUNK,
     FRAME_SNAPSHOT_ACK,
     FRAME_CANCEL,
-    FRAME_WATERMARK, /* sent only to a member whose hello shows support for feature version 4 */
-    FRAME_CLOCK,     /* sent only to a member that supports feature version 4 */
-    FRAME_CONFIRM,   /* sent only to a member that supports feature version 4 */
-    FRAME_ZONES,     /* sent only to a member that supports feature version 5 */
-    FRAME_SEEN,      /* sent only while feature version 5 or later is in force */
-    FRAME_HEALTH,    /* sent only to a member that supports feature version 7 */
-    FRAME_KINDS,     /* one past the last kind */
+    FRAME_WATERMARK,
+    FRAME_CLOCK,
+    FRAME_CONFIRM,
+    FRAME_ZONES,
+    FRAME_SEEN,
+    FRAME_HEALTH,
+    FRAME_KINDS, /* one past the last kind */
 };
 
 /* The IP address (`host`) from which the member `name` is connected to the sender. The receiver can dial it if DNS
@@ -80,12 +76,11 @@ struct frame_hello {
     struct slice to;           /* the name of the member that the sender expects to reach */
     struct slice http_address; /* advertised HOST:PORT */
     bool keyed;                /* the sender has a cluster key */
-    /* A sender of release 0.1.0 omits the following fields, which then decode as zero. */
     uint64_t node_id;          /* the sender's id in libraft; 0 before it has one */
     struct slice raft_address; /* HOST:PORT at which members reach the sender */
     struct slice version;      /* the version of the sender's build */
     bool removed;              /* in a reply: the receiver has been removed from the cluster */
-    /* Hints are sent only in a reply, and only to a member that supports feature version 4. */
+    /* Hints are sent only in a reply. */
     const struct frame_member_address *hints;
     size_t n_hints; /* at most LIMIT_MEMBERS */
 };

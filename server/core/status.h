@@ -496,7 +496,6 @@ bool freeze_is_of_restore(const struct freeze_view *freeze);
 
 #define STATUS_REMOVAL_MS (7 * 86400000LL)
 
-bool status_has_removals(const struct lock_table *table); /* true if the feature version records removals */
 /* Visits the removals of the last STATUS_REMOVAL_MS, oldest first. */
 void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
                            void (*visit)(void *arg, const struct removal_image *removal), void *arg);

@@ -110,8 +110,8 @@ static void count_agent(struct fleet_metrics *metrics, const struct host_view *h
     }
 }
 
-/* Writes a sample for each node that runs on the rebooting `host` under another name. Alert rules, including those of
- * 0.6.0, look for the node's name in the label `host`. */
+/* Writes a sample for each node that runs on the rebooting `host` under another name. Alert rules look for
+ * the node's name in the label `host`. */
 static void put_rebooting_nodes(const struct host_step *step, struct slice host)
 {
     struct slice node;

@@ -19,14 +19,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/model/feature_version.h"
 #include "peer/peer_internal.h"
 
 static struct slice optional_text(const char *text)
 {
     return text[0] != 0 ? slice_of(text) : (struct slice){0};
 }
-
-enum { HINTS_RULES = 4 }; /* the first feature version whose builds understand address hints in a hello */
 
 enum hello_kind { HELLO_PLAIN, HELLO_ACCEPTING, HELLO_REMOVED };
 
@@ -51,7 +50,7 @@ static void handshake_send_hello(struct stream *stream, struct slice to, enum he
     hello->removed = kind == HELLO_REMOVED;
     hello->keyed = set_is_keyed(set);
     struct frame_member_address hints[LIMIT_MEMBERS];
-    if (kind == HELLO_ACCEPTING && !stream->founding && stream->hello.rules_newest >= HINTS_RULES) {
+    if (kind == HELLO_ACCEPTING && !stream->founding) {
         hello->hints = hints;
         hello->n_hints = hints_collect(stream, hints);
     }
@@ -209,11 +208,18 @@ static bool hello_check_range(struct stream *stream, const char *does, struct ve
     return false;
 }
 
-/* Checks that the two nodes share a protocol version and a snapshot format. Feature versions aren't compared here: the
- * one in force is part of the replicated state, and the replica raises it when every member supports the newer one. */
+/* Checks that the sender supports RULES_VERSION_FLOOR, and that the two nodes share a protocol version and a snapshot
+ * format. Above the floor, the nodes' feature versions may differ: the version in force is part of the replicated
+ * state, and the replica raises it when every member supports the newer one. */
 static bool hello_check_versions(struct stream *stream)
 {
     const struct frame_hello *hello = &stream->hello;
+    if (hello->rules_newest < RULES_VERSION_FLOOR) {
+        stream_refuse(stream, NOTE_REFUSED, "%s",
+                      "its batond is older than 1.0.0: stop all nodes that run such a release, and upgrade them "
+                      "together");
+        return false;
+    }
     struct frame_hello own = {0};
     frame_hello_set_versions(&own);
     return hello_check_range(stream, "speaks protocol",

@@ -191,8 +191,8 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
 }
 
 /* Appends the host's message about why it can't start the job, unless the message ends with the job's description,
- * which is shown anyway. That is the case for the placeholder job with which an agent reports an invalid crontab if the
- * agent or the node is of an older release. */
+ * which is shown anyway. That is the case for a stored placeholder job, with which agents before release 1.0.0
+ * reported an invalid crontab. */
 static void describe_obstacle(const struct job_status *job, struct buffer *text)
 {
     const struct slice message = job->cause.message;

@@ -46,7 +46,8 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct pr
         return;
     }
     bool has_log = status->role != REPLICA_STARTING && status->role != REPLICA_FOUNDING;
-    if (!has_log && status->waiting != NULL) {
+    bool lacks_leader = has_log && status->leader == NULL;
+    if (status->waiting != NULL && !lacks_leader) {
         reason_add(list, facts->node, "waiting", "This node is waiting %s.", status->waiting);
     } else if (status->leader == NULL) {
         reason_add(list, NULL, "no_leader",

@@ -32,6 +32,7 @@
 #include "replica/snapshot/snapshot.h"
 #include "replica/startup.h"
 #include "replica/state/cluster_time.h"
+#include "replica/state/feature_version.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 #include "replica/timetables/ticks.h"
@@ -79,7 +80,8 @@ static bool is_ready(const struct replica *replica)
     if (raft->state == RAFT_LEADER) {
         return replica->clock.ready;
     }
-    return replica_leader_id(replica) != 0 && replica->has_ready_index && raft->last_applied >= replica->ready_index;
+    return replica_leader_id(replica) != 0 && replica->has_ready_index && raft->last_applied >= replica->ready_index &&
+           feature_version_may_serve(replica);
 }
 
 static void note_leader(struct replica *replica, uint64_t leader)

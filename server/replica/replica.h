@@ -136,10 +136,10 @@ bool replica_join_is_open(const struct storage_identity *identity);
 struct operation {
     struct command command; /* the slices stay valid until `done` */
     /* How long an acquire may wait in the leader's queue (wait/queue.h) while a temporary refusal, such as lock_held,
-     * applies. When the wait ends, the refusal is the outcome. 0: don't wait. Needs feature version 2. */
+     * applies. When the wait ends, the refusal is the outcome. 0: don't wait. */
     uint64_t wait_ms;
     /* What the client's API token allows; valid until `done`. NULL if this node requires no API tokens. The caller has
-     * already checked it with permit_refuse, and the leader checks a forwarded one again. Needs feature version 2. */
+     * already checked it with permit_refuse, and the leader checks a forwarded one again. */
     const struct permit *permit;
     /* Only for an acquire without a wait, whose idempotency key makes a second copy harmless. If the outcome is
      * unknown, the replica submits the command again, until the commit timeout of the first attempt. The operation then
@@ -269,7 +269,7 @@ struct replica_member_status {
     bool has_contact;                  /* the member was heard from since startup; true for this node */
     uint64_t last_contact_ms;          /* the age of its last frame, ignoring periodic reports; 0 for this node */
     uint32_t rules_newest;             /* the newest feature version that its build supports; 0: not known yet */
-    const char *version;               /* its build's version; NULL: not known, or 0.1.0 */
+    const char *version;               /* its build's version; NULL: not known */
     int64_t clock_offset_ms;           /* how far its wall clock is ahead of the agreed time; 0: not known */
     const char *differing_zone;        /* a time zone in use whose rules differ from this node's; NULL: none known */
     const struct frame_health *health; /* its latest report; NULL if that has expired, and for this node */
@@ -283,7 +283,8 @@ struct replica_status {
     uint64_t commit_index;
     uint64_t applied_index;
     /* This node has applied what was committed when it first knew a leader. If a snapshot from the leader didn't fit
-     * on its disk, it must have reached that snapshot's index too. */
+     * on its disk, it must have reached that snapshot's index too. Its table must be at RULES_VERSION_FLOOR or
+     * above. */
     bool caught_up;
     bool ready;             /* this node knows a leader and has caught up */
     const char *waiting;    /* what the node is waiting for, such as "for a leader"; or NULL */
@@ -305,7 +306,7 @@ struct replica_status {
     uint32_t snapshot_busy_ms; /* how long a due snapshot has been delayed; 0: none is delayed */
     bool clock_is_agreed;      /* the `is_agreed` of replica_wall_time */
     /* Whether the voters' wall clocks agree. It leaves REPLICA_CLOCK_MAJORITY only after a cluster with a leader has
-     * had no majority of agreeing clocks for some seconds, and never before feature version 4. */
+     * had no majority of agreeing clocks for some seconds. */
     enum replica_clock_agreement clock_agreement;
     struct slice unusable_timetable; /* a schedule whose timetable this leader can't evaluate; absent: none */
     const char *unusable_reason;

@@ -136,6 +136,12 @@ static uint32_t snapshot_busy_ms(const struct replica *replica)
     return ms == 0 ? 1 : ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
 }
 
+static bool has_applied_ready_index(const struct replica *replica)
+{
+    return replica->stage == STAGE_RUNNING && replica->has_ready_index &&
+           replica->raft.last_applied >= replica->ready_index;
+}
+
 static const char *waiting(struct replica *replica)
 {
     if (replica->stage == STAGE_FOUNDING && replica->founding != NULL) {
@@ -145,7 +151,13 @@ static const char *waiting(struct replica *replica)
     if (replica->stage == STAGE_LOADING) {
         return "for the snapshot to be loaded";
     }
-    return replica->stage == STAGE_RUNNING && replica->seen_leader == 0 ? "for a leader" : NULL;
+    if (replica->stage == STAGE_RUNNING && replica->seen_leader == 0) {
+        return "for a leader";
+    }
+    if (has_applied_ready_index(replica) && !feature_version_may_serve(replica)) {
+        return "for the leader to raise the cluster's feature version; if this lasts, upgrade the leader";
+    }
+    return NULL;
 }
 
 static uint64_t operations_queued(const struct replica *replica)
@@ -171,8 +183,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->term = replica->raft.current_term;
     status->commit_index = replica->raft.commit_index;
     status->applied_index = replica->raft.last_applied;
-    status->caught_up = replica->stage == STAGE_RUNNING && replica->has_ready_index &&
-                        replica->raft.last_applied >= replica->ready_index;
+    status->caught_up = has_applied_ready_index(replica) && feature_version_may_serve(replica);
     status->ready = replica->stage == STAGE_RUNNING && replica->seen_ready;
     status->waiting = waiting(replica);
     status->snapshot_busy = replica->snapshots->busy_reported;

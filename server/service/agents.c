@@ -3,7 +3,6 @@
 
 #include "api/hosts.h"
 #include "core/hosts.h"
-#include "core/model/feature_version.h"
 #include "service/service_private.h"
 
 enum { MINUTE_MS = 60000 };
@@ -42,16 +41,8 @@ void request_render_heartbeat(const struct request *request, const struct fleet_
             timetables[triggers.n++] = view;
         }
     }
-    bool takes_details =
-        table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_REPORTS) == NULL;
-    bool takes_host_facts =
-        table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_HOST_FACTS) == NULL;
-    bool takes_rejected_prefix =
-        table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_REJECTION_PREFIXES) == NULL;
     const struct replica_wall_time now = replica_wall_time(request->service->replica);
-    const struct api_cluster_facts cluster = {takes_details, takes_host_facts, takes_rejected_prefix,
-                                              now.is_agreed ? now.ms : 0};
-    api_render_heartbeat(&request->parsed, notes, &triggers, cluster, answer);
+    api_render_heartbeat(&request->parsed, notes, &triggers, now.is_agreed ? now.ms : 0, answer);
 }
 
 /* ---- logging state changes ---- */

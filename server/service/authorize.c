@@ -13,7 +13,6 @@
 #include "auth/scoped_jobs.h"
 #include "base/check.h"
 #include "core/capacity.h"
-#include "core/model/feature_version.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
 #include "service/response.h"
@@ -195,9 +194,7 @@ static bool bind_heartbeat(struct request *request, struct heartbeat_command *he
 {
     const struct token *token = request->token;
     heartbeat->max_agents = token->max_agents == TOKEN_NO_QUOTA ? 0 : token->max_agents;
-    struct replica *replica = request->service->replica;
-    if (heartbeat->revision == 0 && replica != NULL &&
-        replica_rules_wait_for(replica, RULES_VERSION_FLEET_QUOTAS) == NULL) {
+    if (heartbeat->revision == 0) {
         heartbeat->max_host_agents = token->max_host_agents == TOKEN_NO_QUOTA ? 0 : token->max_host_agents;
         heartbeat->max_listed_jobs = token->max_listed_jobs == TOKEN_NO_QUOTA ? 0 : token->max_listed_jobs;
     }

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "core/model/feature_version.h"
 #include "service/acquire_batch.h"
 #include "service/response.h"
 #include "service/service_private.h"
@@ -205,31 +204,14 @@ static bool is_dismissed_standby(const struct request *request)
     return status.ready;
 }
 
-/* Returns the detail text for a 503 not_ready. If the command needs a feature version that the cluster lacks, the text
- * names the member that holds the cluster back. If the leader has dismissed a standby, the text says so. Otherwise it
- * is general advice. */
 static const char *not_ready_detail(const struct request *request)
 {
-    struct service *service = request->service;
-    const char *rules = NULL;
-    if (api_route_kind(request->parsed.route) == API_KIND_WRITE && !service->stopping) {
-        struct command command = request->parsed.command;
-        /* Ignore the command's actor and reason, because the replica drops them if the cluster is too old for them. */
-        command.origin = (struct origin){0};
-        uint32_t needed = rules_version_needed(&command);
-        bool is_newer = request->parsed.wait_ms > 0 || request->token != NULL;
-        if (is_newer && needed < RULES_VERSION_GROUPS) { /* wait_ms and API tokens need this version too */
-            needed = RULES_VERSION_GROUPS;
-        }
-        rules = replica_rules_wait_for(service->replica, needed);
-        if (rules == NULL && is_dismissed_standby(request)) {
-            return "The leader is checking which standbys are still reachable, and nothing was changed. Send the "
-                   "request again to keep standing by.";
-        }
+    if (!request->service->stopping && is_dismissed_standby(request)) {
+        return "The leader is checking which standbys are still reachable, and nothing was changed. Send the request "
+               "again to keep standing by.";
     }
-    return rules != NULL ? rules
-                         : "This node can't serve yet, so nothing was changed. Send the request to another node, or "
-                           "see GET /health for the reason.";
+    return "This node can't serve yet, so nothing was changed. Send the request to another node, or see GET /health "
+           "for the reason.";
 }
 
 static bool node_awaits_leader(const struct service *service)

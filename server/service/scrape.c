@@ -9,7 +9,6 @@
 
 #include "auth/scoped_list.h"
 #include "base/check.h"
-#include "core/model/feature_version.h"
 #include "metrics/schedule_metrics.h"
 #include "problems/members.h"
 #include "service/problem_search.h"
@@ -44,15 +43,15 @@ static struct lock_table *service_table(const struct service *service)
     return service->replica == NULL ? NULL : replica_table(service->replica);
 }
 
-/* Returns the lock table if this node is the leader, and so exports the series about schedules. Otherwise returns
- * NULL. */
+/* Returns the lock table if this node is the leader, and so exports the series about schedules. Returns NULL otherwise,
+ * and while a new leader is still replaying its log. */
 static struct lock_table *table_to_tell(const struct service *service)
 {
     struct replica_status status = {.role = REPLICA_STARTING};
     if (service->replica != NULL) {
         replica_status(service->replica, &status);
     }
-    return status.role == REPLICA_LEADER ? service_table(service) : NULL;
+    return status.role == REPLICA_LEADER && status.ready ? service_table(service) : NULL;
 }
 
 /* Appends the `baton_problem` series. They come from `search` if it is complete and this node is still the leader.
@@ -132,15 +131,10 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
 /* ---- gathering in portions ---- */
 
 /* Gathers the states of jobs and hosts, and then the problems, for about STATUS_PORTION_NS. Returns true when both are
- * complete, and false if another call is needed. A cluster below RULES_VERSION_FLEET has nothing to gather. */
+ * complete, and false if another call is needed. */
 static bool scrape_gather_fleet(struct service *service, struct lock_table *table, const struct permit *permit,
                                 struct fleet_metrics *fleet)
 {
-    struct lock_table_counts counts;
-    lock_table_count(table, &counts);
-    if (counts.rules_version < RULES_VERSION_FLEET) {
-        return true;
-    }
     const struct status_time now = service_status_time(service);
     uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
     struct problem_search *search = &service->scrapes->search;
@@ -236,7 +230,7 @@ void request_scrape(struct request *request)
     }
     bool is_empty = counts.schedules == 0 && counts.agents == 0 && counts.drains == 0;
     if (is_empty || service->stopping) {
-        const struct schedule_metrics none = {.fleet.is_done = is_empty && counts.rules_version >= RULES_VERSION_FLEET};
+        const struct schedule_metrics none = {.fleet.is_done = is_empty && table != NULL};
         scrape_answer(request, &none, NULL, &(struct scrape_text){0});
         return;
     }

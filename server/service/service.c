@@ -11,7 +11,6 @@
 
 #include "auth/csrf.h"
 #include "base/check.h"
-#include "core/model/feature_version.h"
 #include "problems/node.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
@@ -123,24 +122,6 @@ static void request_refuse_closed(struct request *request)
     request_refuse(request, API_NOT_READY, detail);
 }
 
-/* If the route needs a feature version that the cluster lacks, returns a message that names the member that holds the
- * cluster back. Returns NULL otherwise, and also while the cluster's version is not known. */
-static const char *request_awaited_upgrade(const struct request *request)
-{
-    if (!api_route_is_of_fleet(request->parsed.route)) {
-        return NULL;
-    }
-    return replica_rules_wait_for(request->service->replica, RULES_VERSION_FLEET);
-}
-
-static void request_refuse_too_old(struct request *request)
-{
-    char detail[LIMIT_NAME_BYTES + 512];
-    (void)snprintf(detail, sizeof detail, "This endpoint requires cluster feature version %u: %s.", RULES_VERSION_FLEET,
-                   request_awaited_upgrade(request));
-    request_refuse(request, API_NOT_FOUND, detail);
-}
-
 static void request_dispatch(struct request *request)
 {
     const struct service *service = request->service;
@@ -151,8 +132,6 @@ static void request_dispatch(struct request *request)
         request_hand_out(request);
     } else if (service->stopping || service->replica == NULL) {
         request_refuse_closed(request);
-    } else if (request_awaited_upgrade(request) != NULL) {
-        request_refuse_too_old(request);
     } else if (request->parsed.route == API_BACKUP) {
         request_back_up(request);
     } else if (request->parsed.route == API_ACQUIRE_BATCH) {

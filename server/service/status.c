@@ -332,7 +332,6 @@ static bool page_step(struct job_page *page, const struct request *request, stru
                                                  .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
                                                  .wall_ms = page->wall_ms,
                                                  .is_restored = status_is_restored(table),
-                                                 .lists_removals = status_has_removals(table),
                                                  .is_first = request->parsed.list.after_id.len == 0,
                                                  .jobs_quiet_wall_ms = page->scan.quiet_since_wall_ms,
                                                  .hosts_quiet_wall_ms = page->search.quiet_since_wall_ms,

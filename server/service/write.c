@@ -1,6 +1,6 @@
 /* write: submits a request's command to the replica, and responds when its outcome is known.
  *
- * request_propose drops a stale request, adapts the command to the cluster's feature version (declare.h), and decides
+ * request_propose drops a stale request, completes and checks the command (declare.h), and decides
  * whether an acquire may wait (waiters.h). request_submit gives an acquire an idempotency key if the client sent none,
  * and calls replica_submit. The HTTP request then stays open.
  *
@@ -15,7 +15,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "core/model/feature_version.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
 #include "service/declare.h"
@@ -390,16 +389,14 @@ static void request_make_key(struct request *request, struct slice *key)
 }
 
 /* Replaces the occurrence @minute, @hour or @day by the current minute, hour or day. If the client sent its own key,
- * the command also carries the period, so that the state machine recognizes a retry that arrives in a later period.
- * While a member is too old to decode the period, it is left out, and such a retry gets idempotency_conflict. */
+ * the command also carries the period, so that the state machine recognizes a retry that arrives in a later period. */
 static void request_expand_occurrence(struct request *request)
 {
     struct service *service = request->service;
     struct acquire_command *acquire = &request->parsed.command.acquire;
     uint32_t period_s = api_expand_occurrence(&acquire->occurrence, replica_wall_time(service->replica).ms,
                                               request->expanded_occurrence);
-    if (period_s != 0 && !request->key_is_made &&
-        replica_rules_wait_for(service->replica, RULES_VERSION_ISO_8601) == NULL) {
+    if (period_s != 0 && !request->key_is_made) {
         acquire->occurrence_period_s = period_s;
     }
 }
@@ -532,7 +529,7 @@ void request_propose(struct request *request)
         request_answer_outcome(request, &(struct outcome){.code = OUTCOME_CAPACITY, .field = "max_agents"});
         return;
     }
-    if (!request_prepare_declaration(request) || !request_prepare_origin(request)) {
+    if (!request_prepare_command(request)) {
         return;
     }
     enum wait_admission admission = request->parsed.wait_ms > 0 ? waiter_admit(request) : WAIT_TRY_ONCE;

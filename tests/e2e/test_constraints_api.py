@@ -222,7 +222,6 @@ def test_a_token_neither_names_nor_sees_the_jobs_of_another_team() -> None:
 def test_a_halt_survives_a_restart_a_snapshot_and_a_restore() -> None:
     node, restored, path = new_node("saved"), new_node("restored"), os.path.join(ROOT, unique("backup"))
     node.start().wait_ready()
-    wait_for(lambda: node.request("GET", "/hosts").status == 200, "feature version 5")
     join(node, "compact", "a", "b", "c")
     done(release(node, granted(ask(node, "compact", "a")), outcome="failed"))
     wait_for(lambda: 'msg="job halted" schedule=compact@a' in node.log, "the leader logs the halt")

@@ -4,7 +4,7 @@ import subprocess
 
 import harness
 import marks
-from harness import Answer, check, equal, unique, wait_for
+from harness import Answer, check, equal, unique
 from ledger import granted
 from runs import environment
 from test_backup import new_node
@@ -56,7 +56,6 @@ def test_baton_run_overlaps_only_if_allowed() -> None:
 def test_overlap_is_bounded_and_survives_a_snapshot() -> None:
     node = new_node("overlap")
     node.start().wait_ready()
-    wait_for(lambda: node.request("GET", "/hosts").status == 200, "feature version 5")
     for _ in range(255):
         granted(node.acquire("dispatch", holder="a", ttl_ms=600000, overlap=True))
     grow_until_snapshot(node)

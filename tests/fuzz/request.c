@@ -42,8 +42,7 @@ static void check_outcome(const struct api_request *request, const struct outcom
     api_answer_init(&answer);
     if (request->route == API_HEARTBEAT && outcome->code == OUTCOME_DONE) {
         const struct api_triggers none = {0};
-        api_render_heartbeat(request, &outcome->fleet, &none, (struct api_cluster_facts){.takes_details = true},
-                             &answer);
+        api_render_heartbeat(request, &outcome->fleet, &none, 0, &answer);
     } else {
         api_render_outcome(request, outcome, &answer);
     }

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "audit_private.h"
-#include "core/model/feature_version.h"
 
 struct grant *audit_find_grant(struct audit *audit, uint64_t token)
 {
@@ -35,11 +34,9 @@ void audit_believe_asked(struct audit *audit, const struct contract_command *com
         const struct contract_renewal *renewal = &command->renewals[i];
         grant = audit_find_grant(audit, renewal->token);
         if (grant != NULL) {
-            uint64_t ttl_ms = renewal->has_ttl ? renewal->ttl_ms : grant->granted_ttl_ms;
             grant->unheard =
                 audit_grow(grant->unheard, grant->n_unheard, &grant->unheard_capacity, sizeof *grant->unheard);
-            grant->unheard[grant->n_unheard++] =
-                (struct unheard){.asked_ns = now_ns, .from_ns = now_ns, .ttl_ms = ttl_ms};
+            grant->unheard[grant->n_unheard++] = (struct unheard){.asked_ns = now_ns, .from_ns = now_ns};
         }
     }
 }
@@ -114,16 +111,10 @@ void audit_believe_heard(struct audit *audit, const struct audit_answer *answer,
 
 /* ---- applied commands ---- */
 
-/* A client relies on its last response, as libbaton does, even if it abandoned a renewal before. Only a grant from
- * before feature version 4 may be shortened by such a renewal. */
+/* A client relies on its last response, as libbaton does, even if it abandoned a renewal before. */
 static bool is_believed(const struct audit *audit, const struct grant *grant)
 {
-    uint64_t until_ns = grant->belief_ns;
-    for (size_t i = 0; grant->may_be_shortened && i < grant->n_unheard; i++) {
-        uint64_t own_ns = believe_until(grant->unheard[i].from_ns, grant->unheard[i].ttl_ms);
-        until_ns = own_ns < until_ns ? own_ns : until_ns;
-    }
-    return !grant->given_back && !grant->declared_dead && until_ns > audit->world->now_ns;
+    return !grant->given_back && !grant->declared_dead && grant->belief_ns > audit->world->now_ns;
 }
 
 static uint32_t slots_of(const struct audit *audit, const char *schedule)
@@ -193,10 +184,8 @@ static void add_grant(struct audit *audit, const struct ask *ask, const struct c
     struct grant *grant = &audit->grants[audit->n_grants++];
     *grant = (struct grant){
         .token = run->token,
-        .granted_ttl_ms = run->ttl_ms,
         .ttl_ms = run->deadline_ms - run->granted_ms,
         .deadline_ms = run->deadline_ms,
-        .may_be_shortened = audit->rules_in_force < RULES_VERSION_MONOTONIC_DEADLINE,
         .set_ns = ask->first_ns,
     };
     memcpy(grant->schedule, run->schedule, sizeof grant->schedule);

@@ -18,12 +18,10 @@
 
 #define AUDIT_CLOCK_ERROR_MS 3000 /* the tolerance between voters, and the error of a correct clock */
 
-/* A renewal whose response the client has not received. It may take effect at any time after it was sent. Before
- * feature version 4, it may set an earlier deadline than the one that the holder knows. */
+/* A renewal whose response the client has not received. It may take effect at any time after it was sent. */
 struct unheard {
     uint64_t asked_ns;
     uint64_t from_ns; /* the earliest time at which its effect can still matter */
-    uint64_t ttl_ms;
 };
 
 /* What the audit knows about one grant. Times in nanoseconds are real time. */
@@ -32,10 +30,8 @@ struct grant {
     char schedule[CONTRACT_TEXT];
     char group[CONTRACT_TEXT];
     char holder[CONTRACT_TEXT];
-    uint64_t granted_ttl_ms;
     uint64_t ttl_ms;         /* of the grant or the renewal that set the deadline */
     uint64_t deadline_ms;    /* in cluster time */
-    bool may_be_shortened;   /* granted before feature version 4 */
     uint64_t set_ns;         /* the earliest time at which the deadline can have been set */
     uint64_t belief_ns;      /* until then its holder may believe that it has the slot */
     size_t belief_by;        /* the application that set belief_ns; older ones don't change it */
@@ -156,8 +152,7 @@ struct audit {
     struct contract_model *model;
     struct contract_promise *promise; /* NULL unless the run is --rolling */
     uint64_t next_member_id;          /* tracked here, because the model has no Raft members */
-    uint32_t rules_in_force;
-    uint32_t rules_version; /* the feature version for fingerprints, the same for all builds */
+    uint32_t rules_version;           /* the feature version for fingerprints, the same for all builds */
 
     struct ask *asks;
     size_t n_asks;

@@ -5,7 +5,6 @@
 
 #include "audit_private.h"
 #include "base/checksum.h"
-#include "core/model/feature_version.h"
 #include "core/model/released_outcome.h"
 
 #define TERMS_STEP   64u
@@ -125,7 +124,7 @@ void audit_begins(struct audit *audit, struct lock_table *table, const struct ap
     move_time(audit, &entry);
     audit->hearing.now_ms = contract_model_time(audit->model).now_ms;
     audit_check_wall_clock(audit, context);
-    if (context->wall_is_agreed && audit->rules_in_force >= RULES_VERSION_WALL_END) {
+    if (context->wall_is_agreed) {
         audit_end_drains_by_wall(audit, context->wall_ms);
     }
 }
@@ -170,7 +169,6 @@ static void came_out_of_cluster(struct audit *audit, const struct command *comma
     }
     if (command->kind == COMMAND_RULES) {
         contract_model_set_rules(audit->model, command->rules.version);
-        audit->rules_in_force = command->rules.version;
     } else if (command->kind == COMMAND_LEADER && command->leader.member_id_floor > audit->next_member_id) {
         audit->next_member_id = command->leader.member_id_floor;
     }

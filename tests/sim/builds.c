@@ -1,4 +1,4 @@
-/* Rolling upgrades: members start with a build of an older feature version, and get the newest one by one. The
+/* Rolling upgrades: members start with the build of RULES_VERSION_FLOOR, and get the newest one by one. The
  * linker's --wrap (CMakeLists.txt) routes rules_version_newest() here, which returns the version of the node whose
  * code is running. */
 #include "cluster.h"
@@ -26,21 +26,13 @@ void builds_leave(struct member *member)
     member->cluster->world.current = NULL;
 }
 
-/* Even seeds start at the first feature version. Odd seeds cycle through the older versions that have timetables. */
-static uint32_t old_build(uint64_t seed)
-{
-    uint32_t n_versions = __real_rules_version_newest() - RULES_VERSION_FIRINGS;
-    return seed % 2 == 0 ? RULES_VERSION_FIRST : RULES_VERSION_FIRINGS + (uint32_t)(seed / 2 % n_versions);
-}
-
 void builds_open(struct cluster *cluster)
 {
     bool are_old = !cluster->options->is_rolling && rng_chance(&cluster->rng, 250);
-    uint32_t old = old_build(cluster->world.seed);
     running = &cluster->world;
     cluster->upgrades = are_old;
     for (unsigned i = 0; i < MEMBERS; i++) {
-        cluster->members[i].build = are_old ? old : __real_rules_version_newest();
+        cluster->members[i].build = are_old ? RULES_VERSION_FLOOR : __real_rules_version_newest();
     }
 }
 

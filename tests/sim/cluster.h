@@ -228,7 +228,7 @@ struct cluster {
     unsigned n_runners; /* 0 unless it is a rolling run */
     struct runner runners[RUNNERS];
     struct process processes[PROCESSES];
-    unsigned n_processes;                  /* 0: the agents send no heartbeats, like those of 0.4.0 */
+    unsigned n_processes;                  /* 0: the agents send no heartbeats */
     struct job_timetable rolled_out[JOBS]; /* the timetables that are being rolled out to the agents */
     unsigned changes_per_mille;            /* chance of a timetable change at each firing of an agent */
     bool has_wrong_clock;                  /* exactly one member's wall clock is wrong */

@@ -2,7 +2,6 @@
 #include <stdlib.h>
 
 #include "cluster.h"
-#include "core/model/feature_version.h"
 #include "core/model/released_outcome.h"
 
 /* A request without a response after this long fails the run. It covers two election timeouts, the commit timeout
@@ -185,15 +184,6 @@ static void read_done(struct replica_read *read, enum operation_status status)
     request_answer(request, status, NULL);
 }
 
-/* An older build lacks the newer routes and fields, so no such command reaches its replica. */
-static bool api_accepts(uint32_t build, const struct contract_command *command)
-{
-    if (command->body.lets_expire) {
-        return build >= RULES_VERSION_PLANNED_EXPIRY;
-    }
-    return command->kind < CONTRACT_HEARTBEAT || build >= RULES_VERSION_FLEET;
-}
-
 static void request_arrives(void *arg)
 {
     struct request *request = arg;
@@ -203,8 +193,6 @@ static void request_arrives(void *arg)
     bool is_dropped = request->is_delayed && member->cluster->quiet; /* the final checks need a state at rest */
     if (member->state != MEMBER_UP || member->replica == NULL || is_dropped) {
         request_answer(request, OPERATION_NO_LEADER, NULL); /* the member no longer accepts requests */
-    } else if (request->sending != NULL && !api_accepts(member->node->build, &request->sending->command)) {
-        request_answer(request, OPERATION_NOT_READY, NULL);
     } else if (request->sending == NULL) {
         request->read.done = read_done;
         request->read.data = request;

@@ -30,7 +30,6 @@ struct api_jobs_summary {
      * of them has a problem on record. */
     int64_t jobs_quiet_wall_ms;
     int64_t hosts_quiet_wall_ms;
-    bool lists_removals;
     bool is_restored;
     bool is_first; /* whether this is the first page, which alone has the problems of hosts and of the cluster */
     struct problem_list *problems;

@@ -10,7 +10,7 @@
  * (acquire_constraints.c). If the grant expires in that time, its run fails as `unverified`.
  *
  * A delayed request must not undo a later one. So only a request with a sequence number can take a grant back to
- * WAITING_TO_REBOOT, or shorten it to the reboot's deadline. Clients of version 0.6.0 send no sequence numbers. For
+ * WAITING_TO_REBOOT, or shorten it to the reboot's deadline. A client need not send sequence numbers. Without
  * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING. */
 #include "core/commands/phase.h"
 

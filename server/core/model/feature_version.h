@@ -14,6 +14,10 @@
 
 #include "core/model/command.h"
 
+/* The version of release 1.0.0, and the lowest at which a node serves requests. Lower versions occur only in stored
+ * data and at the start of a new log, so only apply, load and the codec test for them. */
+#define RULES_VERSION_FLOOR 10u
+
 /* Locks with a TTL, occurrences, policies and revocation. Every log starts at this version, whichever build wrote
  * it. */
 #define RULES_VERSION_FIRST              1u

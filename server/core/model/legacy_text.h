@@ -1,7 +1,7 @@
 /* legacy_text: the only place where the server parses a human-readable message to learn a fact.
  *
- * State from before feature version 7, and requests from clients up to 0.6.0, carry some facts only in the wording of a
- * message. Each function here returns the structured field if that is set, and parses the message otherwise. The
+ * State from before feature version 7, and requests without the optional fields, carry some facts only in the wording
+ * of a message. Each function here returns the structured field if that is set, and parses the message otherwise. The
  * wordings that it looks for are those of released programs, so they must stay even if a message is reworded.
  *
  * A `refusal_note` records why an acquire was refused. */

@@ -55,8 +55,7 @@ static bool notifier_find_fault(struct derivation *derivation, struct notifier_f
 {
     const struct schedule_image *image = &derivation->table->draft.image;
     struct report report;
-    if (derivation->table->numbers.rules_version < RULES_VERSION_NOTIFIER_WORK ||
-        !report_parse(image->notifier_state, &report)) {
+    if (!report_parse(image->notifier_state, &report)) {
         return false;
     }
     *fault = (struct notifier_fault){.id = image->id, .is_held = image->n_grants > 0, .error = report.error};

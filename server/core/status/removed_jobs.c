@@ -1,12 +1,6 @@
 /* Lists the jobs that were removed from all hosts within the last week. */
-#include "core/model/feature_version.h"
 #include "core/status.h"
 #include "core/store/removals.h"
-
-bool status_has_removals(const struct lock_table *table)
-{
-    return table->numbers.rules_version >= RULES_VERSION_REMOVALS;
-}
 
 void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
                            void (*visit)(void *arg, const struct removal_image *removal), void *arg)

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "core/ledger/declarers.h"
-#include "core/model/feature_version.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
@@ -263,12 +262,11 @@ int64_t participant_absence_wall_ms(struct derivation *derivation)
     if (agents_tally(table, agent->host, image->id, slice_of(NULL)).n_down > 0) {
         return agent->since_wall_ms;
     }
-    /* Don't cache the result. It depends on the feature version and on the constraints of other participants, and a
-     * change of either would not invalidate this schedule's entry in the status cache. */
+    /* Don't cache the result. It depends on the constraints of other participants, and a change of those
+     * would not invalidate this schedule's entry in the status cache. */
     derivation->until_ms = 0;
     int64_t due_wall_ms = agent->since_wall_ms + STATUS_STOPPED_MS;
-    bool counts = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
-                  job_constraints(table, schedule_job(image), &image->rolling.constraints).halts;
+    bool counts = job_constraints(table, schedule_job(image), &image->rolling.constraints).halts;
     return counts && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
 }
 

@@ -5,8 +5,8 @@
  * arrive. The following rules only delay, repeat or drop messages and time-outs, so they cannot affect Raft's safety:
  *
  * - The election timer restarts when a vote has been written. Writing only a term pauses the timer without restarting
- *   it, because a candidate of release 0.3.0 that can't win raises the term at each time-out, and would keep the others
- *   from ever campaigning.
+ *   it, because a candidate that raises the term again and again without winning would otherwise keep the others from
+ *   ever campaigning.
  * - A voter that grants a pre-vote writes its vote at once, in parallel with the candidate's write.
  * - A candidate doesn't time out while the voters that responded to its pre-vote can still complete a majority. It
  *   repeats its vote request meanwhile, which also keeps the voters that have already voted from timing out.

@@ -6,8 +6,7 @@
 #include "replica/cluster/failover.h"
 #include "replica/state/member.h"
 
-/* The values of the `capacity` field of an AppendEntries result. Releases up to 0.3.0 always send 0xffff, and ignore
- * what they receive. */
+/* The values of the `capacity` field of an AppendEntries result. */
 enum { CAPACITY_UNFIT = 0, CAPACITY_RECOVERING = 1, CAPACITY_FIT = 2 };
 
 /* How long the disk reserve must have been back before this node reports itself as fit, so that a full leader hands

@@ -3,26 +3,22 @@
  * that it has stored. No crash or log truncation lowers either. A process that starts below the watermark of an earlier
  * process of the same member was therefore rolled back.
  *
- * Each member sends every other member a frame with its own watermark, and the one that it keeps for the recipient,
- * provided that the builds of both support WATERMARK_VERSION. That frame is the first on the stream (the connection to
- * the member), so a rolled-back node learns of the rollback before it gets any Raft message from a member that knows.
- * It then stops taking part in Raft, and exits once the others have had time to receive its own frame. They report it
- * as rolled back until it is replaced or has its data again.
+ * Each member sends every other member a frame with its own watermark, and the one that it keeps for the recipient.
+ * That frame is the first on the stream (the connection to the member), so a rolled-back node learns of the rollback
+ * before it gets any Raft message from a member that knows. It then stops taking part in Raft, and exits once the
+ * others have had time to receive its own frame. They report it as rolled back until it is replaced or has its data
+ * again.
  *
  * The leader also notices when a member rejects entries that it has acknowledged in this term. That covers uncommitted
- * entries, and members whose build sends no watermarks. */
+ * entries. */
 #include "replica/cluster/rollback.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "core/model/feature_version.h"
-
-/* A build that supports this feature version accepts FRAME_WATERMARK, whichever version the cluster has in force. */
-#define WATERMARK_VERSION 4u
-#define REPORT_MS         250u /* the least time between two reports, unless the term has risen */
-#define EXIT_DELAY_MS     1000u
+#define REPORT_MS     250u /* the least time between two reports, unless the term has risen */
+#define EXIT_DELAY_MS 1000u
 
 static uint64_t larger(uint64_t a, uint64_t b)
 {
@@ -79,7 +75,7 @@ static struct frame_position own_watermark(const struct replica *replica)
 
 static void report_to(struct replica *replica, struct member *member)
 {
-    if (member->peer == NULL || !member->watermark.is_understood) {
+    if (member->peer == NULL) {
         return;
     }
     struct frame frame = {
@@ -103,8 +99,6 @@ void rollback_report(struct replica *replica)
 
 void rollback_stream_up(struct replica *replica, struct member *member)
 {
-    member->watermark.is_understood =
-        member->rules_newest >= WATERMARK_VERSION && rules_version_newest() >= WATERMARK_VERSION;
     report_to(replica, member);
 }
 

@@ -1,7 +1,5 @@
 #include "replica/cluster/voter_facts.h"
 
-#include "core/model/feature_version.h"
-#include "replica/state/feature_version.h"
 #include "replica/state/member.h"
 
 void voter_facts_resolve(struct replica *replica, struct reboot_request *request,
@@ -10,9 +8,6 @@ void voter_facts_resolve(struct replica *replica, struct reboot_request *request
     const struct raft_configuration *configuration = &replica->raft.configuration;
     request->voters = voters;
     request->n_voters = 0;
-    if (feature_version_in_force(replica) < RULES_VERSION_REBOOT_WAIT) {
-        return;
-    }
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct member *member = member_by_id(replica, configuration->servers[i].id);
         if (configuration->servers[i].role == RAFT_VOTER && member != NULL) {

@@ -6,9 +6,8 @@
 #include "replica/state/state.h"
 
 /* Lists the voters, and whether each is up, in the `request` of a lock renewal by which a host asks to reboot
- * (PHASE_REBOOTING). A voter is up if it responds and has caught up. The list is empty while the cluster's feature
- * version is below RULES_VERSION_REBOOT_WAIT. The caller provides the array `voters`, to which `request` then
- * points. */
+ * (PHASE_REBOOTING). A voter is up if it responds and has caught up. The caller provides the array `voters`, to
+ * which `request` then points. */
 void voter_facts_resolve(struct replica *replica, struct reboot_request *request,
                          struct voter_fact voters[LIMIT_MEMBERS]);
 

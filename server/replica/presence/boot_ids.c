@@ -1,8 +1,6 @@
 #include "replica/presence/boot_ids.h"
 
 #include "core/hosts.h"
-#include "core/model/feature_version.h"
-#include "replica/state/feature_version.h"
 #include "replica/state/health.h"
 
 static struct slice member_boot_id(const struct replica *replica, const struct member *member)
@@ -18,7 +16,7 @@ bool boot_ids_collect(struct replica *replica, struct command *command)
 {
     raft_index last = raft_last_index(&replica->raft);
     bool is_in_flight = replica->raft.last_applied < replica->boot_id_entry && replica->boot_id_entry <= last;
-    if (is_in_flight || feature_version_in_force(replica) < RULES_VERSION_HOST_FACTS) {
+    if (is_in_flight) {
         return false;
     }
     for (size_t i = 0; i < replica->members.n; i++) {

@@ -6,8 +6,7 @@
 #include "replica/state/state.h"
 
 /* Fills in a command that stores one member's changed boot id. The caller must propose it in the next entry. Returns
- * false if no command is needed (lock_table_node_needs_update decides), the previous one is still in flight, or the
- * cluster's feature version is below RULES_VERSION_HOST_FACTS. */
+ * false if no command is needed (lock_table_node_needs_update decides), or the previous one is still in flight. */
 bool boot_ids_collect(struct replica *replica, struct command *command);
 
 #endif

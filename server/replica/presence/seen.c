@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "base/checksum.h"
-#include "core/model/feature_version.h"
 #include "replica/state/member.h"
 
 #define TELL_EVERY_NS (1000u * NS_PER_MS)
@@ -79,9 +78,8 @@ int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_i
     return sighting != NULL && sighting->wall_ms > agent->seen_wall_ms ? sighting->wall_ms : agent->seen_wall_ms;
 }
 
-/* Sends the other members the keys of the agents whose heartbeats this node has recorded since the last call.
- * Members whose build is too old for FRAME_SEEN are skipped. A lost frame isn't repeated, because it only leaves a
- * member with an older time. */
+/* Sends the other members the keys of the agents whose heartbeats this node has recorded since the last call. A lost
+ * frame isn't repeated, because it only leaves a member with an older time. */
 static void tell_members(struct replica *replica)
 {
     struct buffer keys;
@@ -96,7 +94,7 @@ static void tell_members(struct replica *replica)
     const struct frame frame = {.kind = FRAME_SEEN, .seen = {.keys = (const void *)keys.base, .n_keys = n}};
     for (size_t i = 0; n > 0 && i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
-        if (member->peer != NULL && member->rules_newest >= RULES_VERSION_FLEET && !peer_send(member->peer, &frame)) {
+        if (member->peer != NULL && !peer_send(member->peer, &frame)) {
             continue;
         }
     }

@@ -39,11 +39,11 @@
 /* ---- the time of an entry ---- */
 
 /* The wall-clock time doesn't count as agreed until the leader's clock is ready, because the leader's first entry
- * repeats an old cluster time. Nor does it count as agreed below RULES_VERSION_FIRINGS. */
+ * repeats an old cluster time. */
 struct stamp stamp_now(struct replica *replica)
 {
     struct stamp stamp = {.now_ms = clock_now_ms(replica), .wall = replica_wall_time(replica)};
-    stamp.wall.is_agreed &= replica->clock.ready && feature_version_in_force(replica) >= RULES_VERSION_FIRINGS;
+    stamp.wall.is_agreed &= replica->clock.ready;
     return stamp;
 }
 
@@ -90,7 +90,6 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
                         const struct item *item)
 {
     struct command command = *asked;
-    feature_version_fit_origin(feature_version_in_force(replica), &command);
     reconfigure_complete(replica, &command);
     struct voter_fact voters[LIMIT_MEMBERS];
     if (command.kind == COMMAND_RENEW && command.renew.phase == PHASE_REBOOTING) {
@@ -172,7 +171,7 @@ static bool pack_overturned(struct replica *replica, struct packing *packing)
 }
 
 /* Packs the next forwarded operation. Returns false if there is none or the entry is full. The leader checks the
- * feature version itself: the follower may have checked against a newer table or, in another release, not at all. */
+ * feature version itself: the follower may have checked against a newer table, or left the check to the leader. */
 static bool pack_foreign(struct replica *replica, struct packing *packing)
 {
     struct operations *operations = replica->operations;
@@ -297,6 +296,8 @@ static void batch_propose_one(struct replica *replica, struct batch *batch, cons
     buffer_close(&commands.bytes);
 }
 
+/* Proposes a new leader's first entry. The entry also raises an older table to RULES_VERSION_FLOOR, so the leader never
+ * serves below that version. The raise has no effect if an earlier entry, not yet applied, has already made it. */
 static void propose_leader(struct replica *replica)
 {
     struct batch *batch = batch_new(replica);
@@ -305,9 +306,16 @@ static void propose_leader(struct replica *replica)
         uint64_t id = replica->raft.configuration.servers[i].id;
         floor = id > floor ? id : floor;
     }
-    struct command command = {.kind = COMMAND_LEADER, .leader = {.member_id_floor = floor + 1}};
+    const struct command leader = {.kind = COMMAND_LEADER, .leader = {.member_id_floor = floor + 1}};
+    const struct command raise = {.kind = COMMAND_RULES, .rules = {.version = RULES_VERSION_FLOOR}};
+    struct entry_commands commands = {0};
+    CHECK(entry_commands_add(&commands, &leader));
+    if (!feature_version_may_serve(replica)) {
+        CHECK(entry_commands_add(&commands, &raise));
+    }
     replica->clock.leader_batch = batch->number;
-    batch_propose_one(replica, batch, &command, stamp_now(replica));
+    batch_propose(replica, batch, &commands, stamp_now(replica));
+    buffer_close(&commands.bytes);
 }
 
 static void propose_rules(struct replica *replica, uint32_t version)

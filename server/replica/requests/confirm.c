@@ -3,8 +3,6 @@
  * a newer term. */
 #include "replica/requests/confirm.h"
 
-#include "core/model/feature_version.h"
-
 uint64_t confirm_next_round(const struct replica *replica)
 {
     return replica->confirm->started + 1;
@@ -52,7 +50,7 @@ uint64_t confirm_newest_round(struct replica *replica)
 static void send_frame(const struct member *member, struct frame_confirm confirm)
 {
     const struct frame frame = {.kind = FRAME_CONFIRM, .confirm = confirm};
-    if (member->peer == NULL || member->rules_newest < RULES_VERSION_FIRINGS || !peer_send(member->peer, &frame)) {
+    if (member->peer == NULL || !peer_send(member->peer, &frame)) {
         return; /* a lost frame does no harm, because a later round replaces this one */
     }
 }

@@ -2,7 +2,7 @@
  * this before it refuses an acquire without a log entry. Linearizable reads don't use it (read_index.h).
  *
  * A member responds only if its term is not above the leader's. So once a majority of the voters has responded to a
- * round, no newer leader can have been elected before that round started. Rounds need feature version 4. */
+ * round, no newer leader can have been elected before that round started. */
 #ifndef BATON_REPLICA_REQUESTS_CONFIRM_H
 #define BATON_REPLICA_REQUESTS_CONFIRM_H
 

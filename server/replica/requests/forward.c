@@ -31,7 +31,7 @@
 
 /* ---- on the follower ---- */
 
-static size_t fill_frame(const struct replica *replica, const struct member *leader, struct frame_operation **filled)
+static size_t fill_frame(const struct replica *replica, struct frame_operation **filled)
 {
     const struct operations *operations = replica->operations;
     size_t capacity = 64;
@@ -44,7 +44,6 @@ static size_t fill_frame(const struct replica *replica, const struct member *lea
         struct frame_operation next = {
             .number = operations->next_number + n + 1, .command = operation->command, .permit = operation->permit};
         next.wait_ms = operation->waiter == NULL ? 0 : wait_ops_left_ms(replica, operation->waiter);
-        feature_version_fit_origin(leader->rules_newest, &next.command);
         bytes += frame_operation_size(&next);
         if (bytes > LIMIT_FRAME_OPERATIONS_BYTES) {
             break;
@@ -65,7 +64,7 @@ static bool send_frame(struct replica *replica, struct member *leader)
 {
     struct operations *operations = replica->operations;
     struct frame_operation *list;
-    size_t n = fill_frame(replica, leader, &list);
+    size_t n = fill_frame(replica, &list);
     struct frame frame = {
         .kind = FRAME_OPERATIONS,
         .operations = {.sequence = operations->next_sequence + 1, .operations = list, .n_operations = n},
@@ -109,8 +108,8 @@ static bool may_linger(const struct replica *replica)
 void forward_send(struct replica *replica)
 {
     struct member *leader = replica_leader(replica);
-    if (leader == NULL || !member_reachable(leader) || replica_now_ns(replica) < replica->operations->hold_ns ||
-        may_linger(replica)) {
+    if (leader == NULL || !member_reachable(leader) || !feature_version_may_serve(replica) ||
+        replica_now_ns(replica) < replica->operations->hold_ns || may_linger(replica)) {
         return;
     }
     while (replica->operations->queued.first != NULL && send_frame(replica, leader)) {

@@ -4,7 +4,8 @@
  * in `operation_answer`, which calls the operation's `done`.
  *
  * A command that needs a newer feature version than the cluster's is refused here, before it is proposed or forwarded.
- * The leader checks forwarded commands again. */
+ * The leader checks forwarded commands again. While this node's table is below RULES_VERSION_FLOOR, operations stay
+ * queued as they do without a leader. */
 #include "replica/requests/operations.h"
 
 #include <stdlib.h>
@@ -131,7 +132,7 @@ static void answer_refused(struct replica *replica)
 
 /* Whether an operation that seems to need a newer feature version may stay queued. A node that has restarted knows
  * only the feature version of its snapshot until a leader tells it what is committed. So an operation with
- * `waits_for_leader` is checked by the leader instead, unless the leader's build is older and may not decode it. */
+ * `waits_for_leader` is checked by the leader instead, unless the leader's build is too old to decode it. */
 static bool leader_checks_version(struct replica *replica, const struct operation *operation)
 {
     if (!operation->waits_for_leader) {
@@ -141,24 +142,24 @@ static bool leader_checks_version(struct replica *replica, const struct operatio
         return !replica->clock.ready; /* a new leader proposes no operation until its table is current */
     }
     const struct member *leader = replica_leader(replica);
-    return leader == NULL || !member_reachable(leader) || leader->rules_newest >= rules_version_newest();
+    return leader == NULL || !member_reachable(leader) ||
+           leader->rules_newest >= rules_version_needed(&operation->command);
 }
 
-/* Refuses the queued operations whose command, wait or permit needs a newer feature version than the cluster's. */
+/* Refuses the queued operations whose command needs a newer feature version than the cluster's. */
 static void refuse_newer(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    if (!replica_running(replica) ||
-        (feature_version_allows_wait(replica) && feature_version_in_force(replica) == rules_version_newest())) {
-        return; /* the replica isn't running, or every feature of this build is in force */
+    if (!replica_running(replica) || !feature_version_may_serve(replica)) {
+        return; /* no operation leaves the queue yet */
+    }
+    if (feature_version_in_force(replica) == rules_version_newest()) {
+        return;
     }
     for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
          operation = next) {
         next = operation_of(operation->link.next);
-        bool is_newer = operation->waiter != NULL || operation->permit != NULL;
-        bool is_too_new = !feature_version_allows(replica, &operation->command) ||
-                          (is_newer && !feature_version_allows_wait(replica));
-        if (is_too_new && !leader_checks_version(replica, operation)) {
+        if (!feature_version_allows(replica, &operation->command) && !leader_checks_version(replica, operation)) {
             chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_NOT_READY);
         }
@@ -187,6 +188,12 @@ void operations_leadership_lost(struct replica *replica)
 }
 
 /* ---- timeouts ---- */
+
+enum operation_status operations_unserved_status(const struct replica *replica)
+{
+    bool awaits_floor = replica->seen_leader != 0 && !feature_version_may_serve(replica);
+    return replica->stage != STAGE_RUNNING || awaits_floor ? OPERATION_NOT_READY : OPERATION_NO_LEADER;
+}
 
 /* Whether the operation waits for a leader until its commit timeout. After an unknown outcome it does, because ending
  * it early would only tell its client that the outcome is unknown. `waits_for_leader` has no effect on a node that is
@@ -220,8 +227,8 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
             chain_append(&expired, &operation->link);
         }
     }
-    enum operation_status none = replica->stage == STAGE_RUNNING ? OPERATION_NO_LEADER : OPERATION_NOT_READY;
-    answer_list(replica, &expired, operations->leaderless_ns != 0 ? none : OPERATION_OVERLOADED);
+    answer_list(replica, &expired,
+                operations->leaderless_ns != 0 ? operations_unserved_status(replica) : OPERATION_OVERLOADED);
 }
 
 /* Cancels the queued operations whose clients have gone. Such a client may have retried at another node and moved on,
@@ -244,7 +251,8 @@ void operations_tick(struct replica *replica)
     struct operations *operations = replica->operations;
     uint64_t now_ns = replica_now_ns(replica);
     struct member *leader = replica_leader(replica);
-    bool served = (leader != NULL && member_reachable(leader)) || replica_leads(replica);
+    bool can_forward = leader != NULL && member_reachable(leader) && feature_version_may_serve(replica);
+    bool served = can_forward || replica_leads(replica);
     operations->leaderless_ns = served ? 0 : operations->leaderless_ns != 0 ? operations->leaderless_ns : now_ns;
     if (!served) {
         cancel_abandoned(replica);

@@ -29,7 +29,7 @@ struct operations {
     uint64_t undecided; /* the number of unfinished own and forwarded operations, except acquires with a wait */
     uint64_t next_batch, next_number, next_sequence;
     uint32_t rules_proposed; /* the feature version that this leader has proposed; 0: none */
-    uint64_t leaderless_ns;  /* since when no leader has been available; 0: one is */
+    uint64_t leaderless_ns;  /* since when this node could not pass requests to a leader; 0: it can */
     uint64_t hold_ns;        /* after an operation was queued again, forwarding resumes at this time */
     uint64_t forwarded_ns;   /* when the last frame of operations went to the leader */
 };
@@ -52,6 +52,8 @@ void operation_answer(struct replica *replica, struct operation *operation, enum
 void operation_refuse(struct replica *replica, struct operation *operation, enum operation_status status);
 void operations_turn(struct replica *replica);
 void operations_tick(struct replica *replica);
+/* Returns the status for an operation or a read that has waited for a leader in vain. */
+enum operation_status operations_unserved_status(const struct replica *replica);
 void operations_leadership_lost(struct replica *replica);
 /* Ends every remaining operation. Called when the replica is closing and can't wait for outcomes any longer. */
 void operations_answer_all(struct replica *replica);

@@ -200,11 +200,10 @@ void reads_take_request(struct replica *replica, struct member *member, const st
  * schedule ids, which are stored in `ids`, an array of that length. */
 static size_t fill_question(const struct replica *replica, struct frame_read_index *question, struct slice *ids)
 {
-    bool may_ask = feature_version_allows_wait(replica); /* otherwise no acquire can be waiting */
     size_t n = 0;
     for (struct replica_read *read = read_of(replica->reads->waiting.first); read != NULL;
          read = read_of(read->link.next)) {
-        bool asks = may_ask && slice_is_present(read->waiting_of);
+        bool asks = slice_is_present(read->waiting_of);
         if (asks && question->n_waiting_of == LIMIT_READ_COUNTS) {
             break;
         }
@@ -277,7 +276,8 @@ void reads_turn(struct replica *replica)
         reads->asks = 0; /* the requests went to a former leader */
         ask_again(reads, 0);
     }
-    if (leader != NULL && member_reachable(leader) && reads->waiting.first != NULL && reads->asks < READ_ASKS &&
+    if (leader != NULL && member_reachable(leader) && feature_version_may_serve(replica) &&
+        reads->waiting.first != NULL && reads->asks < READ_ASKS &&
         replica_now_ns(replica) >= replica->operations->hold_ns) {
         ask(replica, leader);
     }
@@ -342,8 +342,7 @@ static void answer_until(struct replica *replica, struct chain *list, uint64_t n
     while (list->first != NULL && read_of(list->first)->deadline_ns <= now_ns) {
         struct replica_read *read = read_of(list->first);
         chain_remove(&read->link);
-        bool started = replica->stage == STAGE_RUNNING;
-        answer(replica, read, started ? OPERATION_NO_LEADER : OPERATION_NOT_READY);
+        answer(replica, read, operations_unserved_status(replica));
     }
 }
 

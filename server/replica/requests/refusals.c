@@ -6,11 +6,9 @@
 #include <stdlib.h>
 
 #include "base/checksum.h"
-#include "core/model/feature_version.h"
 #include "replica/requests/confirm.h"
 #include "replica/requests/forward.h"
 #include "replica/requests/operations.h"
-#include "replica/state/feature_version.h"
 #include "replica/timetables/facts.h"
 
 /* Returns the refusal that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
@@ -63,8 +61,7 @@ bool refusals_take(struct replica *replica, struct stamp stamp, const struct com
         return false;
     }
     const struct acquire_command *acquire = &resolved->acquire;
-    if ((!has_held_copy(replica, acquire) && !is_refused(replica, stamp, acquire, NULL)) ||
-        feature_version_in_force(replica) < RULES_VERSION_FIRINGS) {
+    if (!has_held_copy(replica, acquire) && !is_refused(replica, stamp, acquire, NULL)) {
         return false;
     }
     struct refusal *refusal = malloc(sizeof *refusal);

@@ -19,7 +19,6 @@
 #include "replica/requests/wait_cancel.h"
 #include "replica/requests/wait_scheduler.h"
 #include "replica/requests/wait_window.h"
-#include "replica/state/feature_version.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 #include "replica/timetables/facts.h"
@@ -137,11 +136,11 @@ static void arrive(struct replica *replica, struct waiter *waiter)
     replica_want_turn(replica);
 }
 
-/* Adds the waiter to the wait queue and returns true, if this node leads and the feature version supports waits.
- * Otherwise returns false, and the caller queues the operation like any other. */
+/* Adds the waiter to the wait queue and returns true, if this node leads. Otherwise returns false, and the caller
+ * queues the operation like any other. */
 static bool arrives(struct replica *replica, struct waiter *waiter)
 {
-    if (!replica_leads(replica) || !feature_version_allows_wait(replica)) {
+    if (!replica_leads(replica)) {
         return false;
     }
     arrive(replica, waiter);
@@ -169,8 +168,7 @@ static void take_queued(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     struct operation *next;
-    if (replica->waiters->n_states[WAITER_QUEUED] == 0 || !replica_leads(replica) ||
-        !feature_version_allows_wait(replica)) {
+    if (replica->waiters->n_states[WAITER_QUEUED] == 0 || !replica_leads(replica)) {
         return;
     }
     for (struct operation *operation = operation_of(operations->queued.first); operation != NULL; operation = next) {
@@ -355,7 +353,7 @@ void wait_ops_each(struct replica *replica, struct chain *chain, const void *arg
 }
 
 /* Ends the waiters whose clients must repeat their requests ("dismissed", wait/standbys.h) as OPERATION_NOT_READY,
- * which a follower of any release passes on to its client as a 503. On OPERATION_NO_LEADER, the follower would queue
+ * which a follower passes on to its client as a 503. On OPERATION_NO_LEADER, the follower would queue
  * the request again by itself. */
 static void answer_dismissed(struct replica *replica)
 {

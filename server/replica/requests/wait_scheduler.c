@@ -21,7 +21,6 @@
 
 #include "replica/requests/wait_ops.h"
 #include "replica/state/cluster_time.h"
-#include "replica/state/feature_version.h"
 #include "replica/state/state.h"
 #include "replica/timetables/facts.h"
 #include "replica/wait/queue.h"
@@ -477,9 +476,7 @@ static void record_refusals(struct replica *replica)
 static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    if (!feature_version_allows_wait(replica)) {
-        wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
-    } else if (waiter->is_last) {
+    if (waiter->is_last) {
         waiter_call(waiters, waiter, CALL_LAST);
     } else if (!others_wait(waiter)) {
         waiter_call(waiters, waiter, CALL_NEW);

@@ -12,7 +12,6 @@
  * clock_applied adds (first_ms). */
 #include "replica/state/cluster_time.h"
 
-#include "core/model/feature_version.h"
 #include "replica/state/state.h"
 
 #define TICK_PENDING_NS (1000ull * NS_PER_MS) /* the two idle limits of clock_tick_due */
@@ -99,11 +98,10 @@ void clock_applied(struct replica *replica, uint64_t batch)
     }
     clock->base_state_ms = state_time_ms(replica);
     clock->base_mono_ns = replica_now_ns(replica);
-    /* From RULES_VERSION_FIRINGS on, the clock's first reading is 1 ms after the base. The table records an outage at
-     * the state time where it began (core/store/downtime.h), so this leader's grants need a later time to count as made
-     * after the outage. Older locks normally lose nothing by this, because the election takes longer than 1 ms and is
-     * not counted in cluster time. */
-    clock->first_ms = clock->base_state_ms + (count(replica).rules_version >= RULES_VERSION_FIRINGS);
+    /* The clock's first reading is 1 ms after the base. The table records an outage at the state time where it began
+     * (core/store/downtime.h), so this leader's grants need a later time to count as made after the outage. Older locks
+     * normally lose nothing by this, because the election takes longer than 1 ms and is not counted in cluster time. */
+    clock->first_ms = clock->base_state_ms + 1;
     clock->ready = true;
     replica_want_turn(replica);
 }

@@ -5,8 +5,11 @@
  * spares (non-voters that get no log entries). A disconnected member counts with its last hello, and a member that
  * has sent none blocks the raise.
  *
- * The leader ignores a member that has been unreachable for ten minutes. Otherwise, a dead member could block the very
- * version that is needed to replace it. If it returns with an old build, it exits and asks for an upgrade. */
+ * The leader ignores a member that has been unreachable for ten minutes. Otherwise, a dead member would block the
+ * raise until somebody removes it. If it returns with an old build, it exits and asks for an upgrade.
+ *
+ * The raise to RULES_VERSION_FLOOR waits for no member, because the handshake refuses every build that lacks that
+ * version. It is part of a new leader's first entry (requests/batches.c). */
 #include "replica/state/feature_version.h"
 
 #include <stdio.h>
@@ -24,27 +27,14 @@ uint32_t feature_version_in_force(const struct replica *replica)
     return counts.rules_version;
 }
 
+bool feature_version_may_serve(const struct replica *replica)
+{
+    return replica->table != NULL && feature_version_in_force(replica) >= RULES_VERSION_FLOOR;
+}
+
 bool feature_version_allows(const struct replica *replica, const struct command *command)
 {
-    uint32_t in_force = feature_version_in_force(replica);
-    if (rules_version_needed(command) <= in_force) {
-        return true;
-    }
-    struct command fitted = *command;
-    feature_version_fit_origin(in_force, &fitted);
-    return rules_version_needed(&fitted) <= in_force;
-}
-
-void feature_version_fit_origin(uint32_t version, struct command *command)
-{
-    if (version < RULES_VERSION_ACTIONS) {
-        command->origin = (struct origin){0};
-    }
-}
-
-bool feature_version_allows_wait(const struct replica *replica)
-{
-    return feature_version_in_force(replica) >= RULES_VERSION_GROUPS;
+    return rules_version_needed(command) <= feature_version_in_force(replica);
 }
 
 bool feature_version_fits(const struct lock_table *table, const struct entry *entry)

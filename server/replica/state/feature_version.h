@@ -8,14 +8,12 @@
 #include "replica/state/state.h"
 
 uint32_t feature_version_in_force(const struct replica *replica);
-/* True if the version in force supports the command, possibly after its origin is dropped. The table must be loaded. */
+/* True if the table is loaded and has reached RULES_VERSION_FLOOR. Until then, the node is not ready, and sends no
+ * request to the leader. A table is below the floor while the node replays an old or new log from its start, and under
+ * a leader of release 1.0.0 that still waits for a member before it raises the version. */
+bool feature_version_may_serve(const struct replica *replica);
+/* True if the version in force supports the command. The table must be loaded. */
 bool feature_version_allows(const struct replica *replica, const struct command *command);
-/* Drops the command's `origin` if feature version `version` doesn't support that field. A follower that forwards a
- * command passes the newest version that the leader's build supports, because the follower's table may be behind. */
-void feature_version_fit_origin(uint32_t version, struct command *command);
-/* True if the version in force supports acquires with a wait. The same version introduced permits, which carry the
- * rights of a client's API token to the leader. */
-bool feature_version_allows_wait(const struct replica *replica);
 /* Returns the version that the leader should propose now, or 0. `proposed` is the newest that it has already
  * proposed. */
 uint32_t feature_version_due(struct replica *replica, uint32_t proposed);

@@ -1,7 +1,5 @@
 #include "replica/state/health.h"
 
-/* A member accepts FRAME_HEALTH if its build supports this feature version, even while a lower version is in force. */
-#define HEALTH_VERSION 7u
 #define REPORT_LIFE_NS (NS_PER_MS * 5 * REPLICA_HEALTH_EVERY_MS)
 
 void replica_send_health(struct replica *replica, const struct frame_health *report)
@@ -13,7 +11,7 @@ void replica_send_health(struct replica *replica, const struct frame_health *rep
     frame.health.boot_id = slice_of(replica->options.boot_id);
     for (size_t i = 0; i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
-        if (member->peer != NULL && member->rules_newest >= HEALTH_VERSION && !peer_send(member->peer, &frame)) {
+        if (member->peer != NULL && !peer_send(member->peer, &frame)) {
             continue; /* a lost report does no harm, because the next one replaces it */
         }
     }

@@ -21,15 +21,13 @@ struct member_watermark {
     struct frame_position position;
     uint8_t run_id[16];  /* the member's newest process that started at or above `position`; zero: none yet */
     bool is_violated;    /* the member's newest process started below `position` */
-    bool is_understood;  /* the process at the other end of the outbound stream accepts FRAME_WATERMARK */
     raft_term lost_term; /* the term in which the member rejected entries that it had acknowledged; 0: none */
 };
 
 /* The newest sample of a member's wall clock (state/wall_clock.c). A wall clock is stored as an "origin": its reading
  * minus this node's monotonic clock. The member's origin lies between `earliest_origin_ms` and `latest_origin_ms`. */
 struct member_clock {
-    bool is_understood;        /* the process at the other end of the outbound stream accepts FRAME_CLOCK */
-    bool is_answered;          /* a sample was taken since that stream came up */
+    bool is_answered;          /* a sample was taken since the outbound stream came up */
     uint64_t request;          /* the id of the newest request, which is the monotonic time of its sending */
     int64_t request_origin_ms; /* the origin of this node's own wall clock when that request was sent */
     int64_t earliest_origin_ms, latest_origin_ms;
@@ -55,7 +53,7 @@ struct member_pace {
 enum member_fitness {
     MEMBER_UNFIT = -2,          /* the member has no disk reserve, or is stopping */
     MEMBER_RECOVERING = -1,     /* its disk reserve has only just been restored */
-    MEMBER_FITNESS_UNKNOWN = 0, /* it hasn't reported its fitness yet, or its release never does */
+    MEMBER_FITNESS_UNKNOWN = 0, /* it hasn't reported its fitness yet */
     MEMBER_FIT = 1,
 };
 
@@ -67,7 +65,7 @@ struct member {
     bool has_announced;                     /* the Raft address in `address` comes from the member's hello frame */
     char advertised[LIMIT_NAME_BYTES + 16]; /* the HTTP address from its newest hello; empty: none yet */
     struct peer *peer;                      /* NULL for this node, and if a newer member has the same name */
-    char version[32];                       /* its release, from its newest hello; empty: none yet, or 0.1.0 */
+    char version[32];                       /* its release, from its newest hello; empty: none yet */
     uint32_t rules_newest;                  /* the newest feature version that it supports; 0: no hello yet */
     bool heard;                             /* the member has been heard from */
     uint64_t heard_ns;                      /* when it was last heard */

@@ -1,9 +1,9 @@
 /* wall_clock: samples the members' wall clocks, and derives the agreed time from them.
  *
- * Each member requests the time of the others once a second, and when a stream opens. Members whose build is too old
- * for that are left out. The remote clock was read at some point during the round trip, so a sample is an interval of
- * that width, which then advances with this node's monotonic clock. A slow response is dropped. So are all samples if
- * the local wall clock jumps relative to the monotonic clock, as it does after a suspend.
+ * Each member requests the time of the others once a second, and when a stream opens. The remote clock was read at some
+ * point during the round trip, so a sample is an interval of that width, which then advances with this node's monotonic
+ * clock. A slow response is dropped. So are all samples if the local wall clock jumps relative to the monotonic clock,
+ * as it does after a suspend.
  *
  * The agreed time is the median of the voters' clocks, provided that a majority is within REPLICA_CLOCK_TOLERANCE_MS of
  * it. Each interval contributes its point nearest to the local clock. So if all clocks are right, the agreed time is
@@ -16,12 +16,8 @@
 
 #include <stdlib.h>
 
-#include "core/model/feature_version.h"
-#include "replica/state/feature_version.h"
 #include "replica/state/state.h"
 
-/* A member accepts FRAME_CLOCK if its build supports this feature version, even while a lower version is in force. */
-#define CLOCK_VERSION        4u
 #define SAMPLE_EVERY_NS      (1000u * NS_PER_MS)
 #define SAMPLE_ROUND_TRIP_NS (1000u * NS_PER_MS) /* a slower response is dropped */
 #define SAMPLE_LIFE_NS       (5000u * NS_PER_MS)
@@ -54,7 +50,7 @@ static bool has_jumped(const struct reading *now, int64_t origin_ms)
 
 static void send_frame(const struct member *member, const struct frame_clock *clock)
 {
-    if (member->peer == NULL || !member->clock.is_understood) {
+    if (member->peer == NULL) {
         return;
     }
     const struct frame frame = {.kind = FRAME_CLOCK, .clock = *clock};
@@ -80,7 +76,6 @@ static void ask(const struct replica *replica, struct member *member)
 
 void wall_clock_stream_up(struct replica *replica, struct member *member)
 {
-    member->clock.is_understood = member->rules_newest >= CLOCK_VERSION && rules_version_newest() >= CLOCK_VERSION;
     member->clock.is_answered = false;
     ask(replica, member);
 }
@@ -223,13 +218,13 @@ int64_t wall_clock_offset_ms(struct replica *replica, const struct member *membe
 }
 
 /* Returns the state of agreement for the status and the log. The lack of a majority is reported only once it has lasted
- * for REPORT_AFTER_NS, while the cluster has a leader and a feature version that uses the agreed time. */
+ * for REPORT_AFTER_NS, while the cluster has a leader. */
 static enum replica_clock_agreement reported_agreement(struct replica *replica)
 {
     struct reading now = read_clocks(replica);
     int64_t wall_ms;
     enum replica_clock_agreement agreement = agree(replica, &now, &wall_ms);
-    if (!replica_running(replica) || replica->seen_leader == 0 || feature_version_in_force(replica) < CLOCK_VERSION) {
+    if (!replica_running(replica) || replica->seen_leader == 0) {
         replica->wall_clock.majority_ns = now.mono_ns;
     }
     return now.mono_ns - replica->wall_clock.majority_ns >= REPORT_AFTER_NS ? agreement : REPLICA_CLOCK_MAJORITY;

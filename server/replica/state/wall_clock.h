@@ -11,7 +11,7 @@ struct wall_clock {
     bool has_agreed;   /* a majority has agreed since this process started */
     int64_t origin_ms; /* the agreed time minus the monotonic time, at the last agreement */
     /* When a majority last agreed. The delay before the lack of a majority is reported runs from this time. The time is
-     * also reset while there is no leader, below feature version 4, and after this process was stalled. */
+     * also reset while there is no leader, and after this process was stalled. */
     uint64_t majority_ns;
     uint64_t sampled_ns;                 /* when the members' clocks were last requested */
     int64_t sampled_origin_ms;           /* the local wall clock minus the monotonic clock, at `sampled_ns` */

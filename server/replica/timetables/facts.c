@@ -3,7 +3,6 @@
  * command that it packs. */
 #include "replica/timetables/facts.h"
 
-#include "core/model/feature_version.h"
 #include "core/model/instant.h"
 #include "replica/state/feature_version.h"
 #include "replica/timetables/timetables.h"
@@ -91,7 +90,7 @@ static void resolve_instant(struct replica *replica, struct replica_wall_time no
     facts->hash = plan->hash;
     facts->previous_s = timetables_previous_s(&timetable, facts->instant_s);
     facts->next_s = timetables_next_s(&timetable, facts->instant_s);
-    if (facts->is_planned && timetables_have_local_times(replica)) {
+    if (facts->is_planned) {
         facts->local_s = timetables_local_s(&timetable, facts->instant_s);
     }
 }
@@ -102,8 +101,7 @@ static bool may_have_facts(const struct replica *replica, const struct acquire_c
 {
     struct lock_table_counts counts;
     lock_table_count(replica->table, &counts);
-    return counts.rules_version >= RULES_VERSION_FIRINGS && !acquire->is_endless &&
-           (counts.timetables > 0 || acquire->declaration != NULL);
+    return !acquire->is_endless && (counts.timetables > 0 || acquire->declaration != NULL);
 }
 
 static void refresh_firing(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
@@ -127,8 +125,7 @@ static void resolve_parents(struct replica *replica, struct replica_wall_time no
 {
     struct parent_query query;
     acquire->parents = (struct parent_facts){0};
-    if (feature_version_in_force(replica) < RULES_VERSION_ROLLING ||
-        !lock_table_parents(replica->table, acquire, &query)) {
+    if (!lock_table_parents(replica->table, acquire, &query)) {
         return;
     }
     struct parent_facts facts = {.hash = query.hash, .at_s = query.at_s != 0 ? query.at_s : acquire->facts.instant_s};
@@ -160,17 +157,17 @@ void facts_refresh(struct replica *replica, struct replica_wall_time now, struct
 /* Returns the `wait_age` for an acquire that doesn't go through the wait queue. WAIT_BRIEF lets the table refuse a
  * participant of a rolling job because another host should go first (core/ledger/stages.h). That does no harm to a
  * participant that stands by, because it then retries with a wait. */
-static enum wait_age wait_age_of(const struct replica *replica, const struct acquire_command *acquire)
+static enum wait_age wait_age_of(const struct acquire_command *acquire)
 {
     bool will_wait = acquire->is_standby && slice_is_present(acquire->constraints.job);
-    return will_wait && feature_version_in_force(replica) >= RULES_VERSION_ROUNDS ? WAIT_BRIEF : WAIT_NONE;
+    return will_wait ? WAIT_BRIEF : WAIT_NONE;
 }
 
 void facts_resolve(struct replica *replica, struct replica_wall_time now, struct command *command)
 {
     if (command->kind == COMMAND_ACQUIRE) {
         command->acquire.facts = (struct firing_facts){0};
-        command->acquire.wait_age = wait_age_of(replica, &command->acquire);
+        command->acquire.wait_age = wait_age_of(&command->acquire);
         facts_refresh(replica, now, &command->acquire);
     } else if (command->kind == COMMAND_PUT_TIMETABLE) {
         struct put_timetable_command *put = &command->put_timetable;

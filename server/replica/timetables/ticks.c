@@ -163,9 +163,7 @@ static void tick_fill(const struct replica *replica, const struct timetable *tim
 {
     const struct ticks *ticks = replica->timetables->ticks;
     tick_instants_fill(timetable, plan, now_ms, room, tick);
-    if (timetables_have_local_times(replica)) {
-        tick_instants_add_locals(timetable, room, tick);
-    }
+    tick_instants_add_locals(timetable, room, tick);
     if (tick->gap_count > 0 || (tick->n_instants > 0 && tick->instants_s[0] * 1000 < ticks->outage_to_ms)) {
         tick->outage_from_ms = ticks->outage_from_ms;
         tick->outage_to_ms = ticks->outage_to_ms;

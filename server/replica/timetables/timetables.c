@@ -3,9 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/model/feature_version.h"
 #include "cron/zone_rules.h"
-#include "replica/state/feature_version.h"
 #include "shared/time/timetable.h"
 
 void schedule_name_set(struct schedule_name *name, struct slice id)
@@ -91,9 +89,4 @@ int64_t timetables_local_s(const struct timetable *timetable, int64_t instant_s)
 {
     int64_t local_s = zone_rules_local_s(timetable, instant_s);
     return local_s > 0 && local_s < FIRING_NEVER_S ? local_s : 0;
-}
-
-bool timetables_have_local_times(const struct replica *replica)
-{
-    return feature_version_in_force(replica) >= RULES_VERSION_LOCAL_TIMES;
 }

@@ -54,7 +54,5 @@ int64_t timetables_previous_s(const struct timetable *timetable, int64_t before_
  * (core/ledger/local_time.h). Returns 0 if a change of zone rules can't move this timetable's firings, as in UTC, or if
  * the result is out of range. */
 int64_t timetables_local_s(const struct timetable *timetable, int64_t instant_s);
-/* True if the feature version in force supports the local times of firings. */
-bool timetables_have_local_times(const struct replica *replica);
 
 #endif

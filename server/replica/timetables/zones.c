@@ -13,7 +13,6 @@
 #include <string.h>
 
 #include "base/checksum.h"
-#include "core/model/feature_version.h"
 #include "cron/zone_rules.h"
 #include "replica/timetables/timetables.h"
 
@@ -107,7 +106,7 @@ static void send_list(const struct member *member, const struct zone_list *list)
     const struct frame frame = {
         .kind = FRAME_ZONES,
         .zones = {.from_s = list->from_s, .keys = list->keys, .digests = list->digests, .n_zones = list->n}};
-    if (member->peer != NULL && member->rules_newest >= RULES_VERSION_LOCAL_TIMES && !peer_send(member->peer, &frame)) {
+    if (member->peer != NULL && !peer_send(member->peer, &frame)) {
         return; /* the list is sent again after the next walk */
     }
 }
@@ -150,7 +149,7 @@ static struct zones *zones_of(struct replica *replica)
 {
     struct timetables *timetables = replica->timetables;
     struct timetable_plan plan;
-    if (timetables->zones == NULL && replica->members.n > 1 && rules_version_newest() >= RULES_VERSION_LOCAL_TIMES &&
+    if (timetables->zones == NULL && replica->members.n > 1 &&
         lock_table_plan_after(replica->table, (struct slice){0}, &plan)) {
         timetables->zones = calloc(1, sizeof *timetables->zones);
         CHECK(timetables->zones != NULL);

@@ -105,7 +105,7 @@ static void the_versions_of_this_build_are_ranges_that_a_hello_may_state(void **
     frame_encode(&frame, &f->body);
     assert_true(fixture_decode(f, FRAME_HELLO, buffer_slice(&f->body)));
     assert_frame_equal(&frame, &f->frame);
-    assert_int_equal(frame.hello.protocol_newest, PROTOCOL_VERSION_NEWEST);
+    assert_int_equal(frame.hello.protocol_newest, PROTOCOL_VERSION);
     assert_int_equal(frame.hello.rules_newest, rules_version_newest());
     assert_int_equal(frame.hello.state_newest, SNAPSHOT_FORMAT_NEWEST);
 }

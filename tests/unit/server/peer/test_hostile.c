@@ -237,8 +237,12 @@ static void spoil_to_by_leaving_it_out(struct frame_hello *hello)
 }
 static void spoil_protocol(struct frame_hello *hello)
 {
-    hello->protocol_oldest = PROTOCOL_VERSION_NEWEST + 1;
-    hello->protocol_newest = PROTOCOL_VERSION_NEWEST + 5;
+    hello->protocol_oldest = PROTOCOL_VERSION + 1;
+    hello->protocol_newest = PROTOCOL_VERSION + 5;
+}
+static void spoil_release(struct frame_hello *hello)
+{
+    hello->rules_newest = 9;
 }
 static void spoil_state(struct frame_hello *hello)
 {
@@ -265,10 +269,12 @@ static void test_hello_that_does_not_fit_is_refused_and_the_note_says_why(void *
         {"it has the same name as this node, n1", spoil_name_to_ours},
         {"n2 expects n3 at this address, but this is n1", spoil_to},
         {"n2 expects", spoil_to_by_leaving_it_out},
-        {"it speaks protocol 3 to 7, and this node speaks protocol 1 to 2: install the newer batond on this node",
+        {"it speaks protocol 3 to 7, and this node speaks protocol 2 to 2: install the newer batond on this node",
          spoil_protocol},
         {"it reads state format 3 to 7, and this node reads state format 1 to 2: install the newer batond on this node",
          spoil_state},
+        {"its batond is older than 1.0.0: stop all nodes that run such a release, and upgrade them together",
+         spoil_release},
         {"it has a cluster key and this node has none", spoil_key},
         {"same name as this node", spoil_run_id},
     };
@@ -609,10 +615,12 @@ static void test_dialled_peer_must_be_the_expected_member(void **state)
         {"the node at that address is n3", spoil_name_to_another_member},
         {"it has the same name as this node, n1", spoil_name_to_ours},
         {"n2 expects n3 at this address, but this is n1", spoil_to},
-        {"it speaks protocol 3 to 7, and this node speaks protocol 1 to 2: install the newer batond on this node",
+        {"it speaks protocol 3 to 7, and this node speaks protocol 2 to 2: install the newer batond on this node",
          spoil_protocol},
         {"it reads state format 3 to 7, and this node reads state format 1 to 2: install the newer batond on this node",
          spoil_state},
+        {"its batond is older than 1.0.0: stop all nodes that run such a release, and upgrade them together",
+         spoil_release},
         {"it has a cluster key and this node has none", spoil_key},
         {"same name as this node", spoil_run_id},
         {"its response is for a different connection", spoil_number},

@@ -121,7 +121,6 @@ static void a_removal_notice_under_another_key_is_ignored(void **state)
     members_close(pair.members, 2);
 }
 
-/* The hello of release 0.1.0 has neither the sender's id nor its address. */
 static void a_stranger_without_id_and_address_is_refused(void **state)
 {
     (void)state;

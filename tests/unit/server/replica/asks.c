@@ -11,26 +11,11 @@
 
 #define SILENCE_MS 500u
 
-static bool all_have_rules_2(void *arg)
-{
-    struct cluster *cluster = arg;
-    for (unsigned i = 0; i < cluster->n; i++) {
-        if (node_status(&cluster->nodes[i]).rules_version != 2) {
-            return false;
-        }
-    }
-    return true;
-}
-
 struct node *asks_begin(struct cluster *cluster, unsigned n, uint64_t seed)
 {
     cluster_open(cluster, n, seed);
-    for (unsigned i = 0; i < n; i++) {
-        node_set_rules(&cluster->nodes[i], 2);
-    }
     cluster_start_all(cluster);
     (void)cluster_wait_leader(cluster);
-    cluster_wait(cluster, 10000, all_have_rules_2, cluster, "rules 2");
     cluster_run(cluster, 1000); /* all streams are up */
     return cluster_wait_leader(cluster);
 }

@@ -25,12 +25,9 @@ static void begin_keyed(struct cluster *cluster, unsigned n, unsigned founders, 
         cluster->snapshot_entry_bytes = 4096;
         cluster->snapshot_trailing = 8;
     }
-    for (unsigned i = 0; i < n; i++) {
-        node_set_rules(&cluster->nodes[i], 2);
-    }
     cluster_start_all(cluster);
     (void)cluster_wait_leader(cluster);
-    cluster_run(cluster, 1500); /* feature version 2 is in force, and all streams are up */
+    cluster_run(cluster, 1500); /* all streams are up */
 }
 
 static void begin(struct cluster *cluster, unsigned n, unsigned founders, uint64_t seed)

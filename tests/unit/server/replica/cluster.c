@@ -103,7 +103,7 @@ void cluster_open(struct cluster *cluster, unsigned n, uint64_t seed)
         char name[16];
         (void)snprintf(name, sizeof name, "n%u", i + 1);
         node->cluster = cluster;
-        node->rules_newest = RULES_VERSION_FIRST;
+        node->rules_newest = RULES_VERSION_FLOOR;
         node->sim = sim_node_open(&cluster->world, name, false);
         node->sim->disk = sim_disk_open(&cluster->world, 4096, 1ull << 30);
         node->log = (struct log){.level = LOG_LEVEL_DEBUG,

@@ -9,19 +9,6 @@
 
 #include <cmocka.h>
 
-static uint32_t wanted_rules;
-
-static bool all_have_their_rules(void *arg)
-{
-    struct cluster *cluster = arg;
-    for (unsigned i = 0; i < cluster->n; i++) {
-        if (node_status(&cluster->nodes[i]).rules_version != wanted_rules) {
-            return false;
-        }
-    }
-    return true;
-}
-
 void firings_set_time(struct cluster *cluster, int64_t at_s)
 {
     for (unsigned i = 0; i < cluster->n; i++) {
@@ -32,19 +19,9 @@ void firings_set_time(struct cluster *cluster, int64_t at_s)
 
 struct node *firings_begin(struct cluster *cluster, unsigned n, uint64_t seed)
 {
-    return firings_begin_under(cluster, n, 4, seed);
-}
-
-struct node *firings_begin_under(struct cluster *cluster, unsigned n, uint32_t rules, uint64_t seed)
-{
-    wanted_rules = rules;
     cluster_open(cluster, n, seed);
-    for (unsigned i = 0; i < n; i++) {
-        node_set_rules(&cluster->nodes[i], rules);
-    }
     cluster_start_all(cluster);
     (void)cluster_wait_leader(cluster);
-    cluster_wait(cluster, 10000, all_have_their_rules, cluster, "the feature version");
     cluster_run(cluster, 2500); /* all streams are up */
     firings_set_time(cluster, NOON_S);
     return cluster_wait_leader(cluster);

@@ -9,7 +9,6 @@
 
 /* Starts the cluster and returns the leader. The wall clocks then show one second after NOON_S. */
 struct node *firings_begin(struct cluster *cluster, unsigned n, uint64_t seed);
-struct node *firings_begin_under(struct cluster *cluster, unsigned n, uint32_t rules, uint64_t seed);
 /* Sets every wall clock, and runs until the nodes have sampled each other. */
 void firings_set_time(struct cluster *cluster, int64_t at_s);
 void firings_run_until(struct cluster *cluster, int64_t at_s, uint64_t later_ms);

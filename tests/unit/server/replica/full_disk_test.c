@@ -27,9 +27,6 @@ static void rig_start(struct rig *rig)
 {
     struct cluster *cluster = &rig->cluster;
     struct ask held;
-    for (unsigned i = 0; i < cluster->n; i++) {
-        node_set_rules(&cluster->nodes[i], RULES_VERSION_GROUPS); /* membership changes need this version */
-    }
     cluster_start_all(cluster);
     (void)cluster_wait_leader(cluster);
     cluster_run(cluster, 1000); /* all streams are up */
@@ -292,7 +289,7 @@ static bool has_stopped(void *arg)
     return !((struct node *)arg)->up;
 }
 
-/* The request of a 0.3.0 candidate, which raises the term at each time-out without asking for pre-votes again. */
+/* The request of a candidate that raises the term at each time-out without asking for pre-votes again. */
 static void ask_for_vote_in_next_term(struct node *voter, const struct node *candidate)
 {
     const struct frame request = {

@@ -8,7 +8,6 @@
 #include <stdio.h>
 
 #include "core/hosts.h"
-#include "core/model/feature_version.h"
 #include "firings.h"
 
 #define FORGET_MS 60000
@@ -40,7 +39,7 @@ static void a_silent_agent_goes_down_and_is_forgotten(void **state)
 {
     (void)state;
     struct cluster cluster;
-    struct node *leader = firings_begin_under(&cluster, 3, RULES_VERSION_FLEET, 1200);
+    struct node *leader = firings_begin(&cluster, 3, 1200);
     struct node *follower = cluster_other(&cluster, leader);
     beat(follower);
     cluster_run(&cluster, 10000);
@@ -68,7 +67,7 @@ static void a_new_leader_gives_a_full_time_out(void **state)
 {
     (void)state;
     struct cluster cluster;
-    struct node *leader = firings_begin_under(&cluster, 3, RULES_VERSION_FLEET, 1201);
+    struct node *leader = firings_begin(&cluster, 3, 1201);
     beat(leader);
     cluster_run(&cluster, LIMIT_HEARTBEAT_MS - 2000);
     node_kill(leader, SIM_KILLED);
@@ -85,7 +84,7 @@ static void a_paused_leader_gives_a_full_time_out(void **state)
 {
     (void)state;
     struct cluster cluster;
-    struct node *leader = firings_begin_under(&cluster, 1, RULES_VERSION_FLEET, 1202);
+    struct node *leader = firings_begin(&cluster, 1, 1202);
     uint64_t term = node_status(leader).term;
     beat(leader);
     sim_node_pause(leader->sim, (LIMIT_HEARTBEAT_MS + 5000) * SIM_MS);

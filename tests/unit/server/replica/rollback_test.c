@@ -11,11 +11,10 @@
 
 #include "cluster.h"
 
-static struct node *open_builds(struct cluster *cluster, uint64_t seed, uint32_t feature_version)
+static struct node *open_three(struct cluster *cluster, uint64_t seed)
 {
     cluster_open(cluster, 3, seed);
     for (unsigned i = 0; i < cluster->n; i++) {
-        node_set_rules(&cluster->nodes[i], feature_version);
         sim_disk_set_write_ns(cluster->nodes[i].sim->disk, SIM_MS); /* no member lags by chance */
     }
     cluster->snapshot_entry_bytes = 4096;
@@ -25,11 +24,6 @@ static struct node *open_builds(struct cluster *cluster, uint64_t seed, uint32_t
     (void)cluster_wait_leader(cluster);
     cluster_run(cluster, 1000);
     return cluster_wait_leader(cluster);
-}
-
-static struct node *open_three(struct cluster *cluster, uint64_t seed)
-{
-    return open_builds(cluster, seed, 4);
 }
 
 static void grant(struct cluster *cluster, unsigned n)
@@ -176,26 +170,6 @@ static void a_rolled_back_leader_is_refused(void **state)
     cluster_close(&cluster);
 }
 
-static void the_leader_names_a_member_that_sends_no_watermarks(void **state)
-{
-    (void)state;
-    struct cluster cluster;
-    struct node *leader = open_builds(&cluster, 3, 3);
-    struct node *node = cluster_other(&cluster, leader);
-    struct sim_disk *copy = take_copy(&cluster, node);
-    grant(&cluster, 3);
-    cluster_run(&cluster, 500);
-    node_kill(node, SIM_KILLED);
-    struct sim_disk *current = start_from(node, copy);
-    cluster_run(&cluster, 3000);
-    assert_true(names(leader, node));
-    node_kill(node, SIM_KILLED);
-    sim_disk_close(start_from(node, current));
-    cluster_run(&cluster, 3000);
-    assert_false(names(leader, node));
-    cluster_close(&cluster);
-}
-
 static void a_truncated_tail_is_no_rollback(void **state)
 {
     (void)state;
@@ -228,7 +202,6 @@ int main(void)
         cmocka_unit_test(a_copy_older_than_the_leaders_snapshot_is_refused),
         cmocka_unit_test(a_follower_remembers_when_the_leader_is_gone),
         cmocka_unit_test(a_rolled_back_leader_is_refused),
-        cmocka_unit_test(the_leader_names_a_member_that_sends_no_watermarks),
         cmocka_unit_test(a_truncated_tail_is_no_rollback),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 
-uint32_t rules_steered_newest = RULES_VERSION_FIRST;
+uint32_t rules_steered_newest = RULES_VERSION_FLOOR;
 
 uint32_t rules_version_newest(void)
 {
@@ -17,9 +17,9 @@ uint32_t rules_version_needed(const struct command *command)
         return command->rules.version;
     }
     if (command->kind == COMMAND_ACQUIRE && command->acquire.lets_expire) {
-        return 3;
+        return 12;
     }
-    return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 1 ? 2 : 1;
+    return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 10 ? 11 : 1;
 }
 
 const struct policy *rules_default_policy(uint32_t rules_version)

@@ -501,10 +501,8 @@ static void trailing_log_is_bounded_in_bytes(void **state)
     }
     struct cluster cluster;
     cluster_open(&cluster, 1, 400);
-    node_set_rules(&cluster.nodes[0], RULES_VERSION_GROUPS);
     cluster_start_all(&cluster);
     struct node *node = cluster_wait_leader(&cluster);
-    cluster_run(&cluster, 1000); /* until the feature version is raised */
     for (unsigned i = 0; i < 160; i++) {
         struct ask ask = {0};
         ask_begin(node, &ask);

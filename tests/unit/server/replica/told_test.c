@@ -75,9 +75,6 @@ static void events_skipped_by_a_snapshot_are_reported_as_a_gap(void **state)
     cluster_open(&cluster, 3, 1401);
     cluster.snapshot_entry_bytes = 4096;
     cluster.snapshot_trailing = 8;
-    for (unsigned i = 0; i < 3; i++) {
-        node_set_rules(&cluster.nodes[i], 2);
-    }
     cluster_start_all(&cluster);
     (void)cluster_wait_leader(&cluster);
     cluster_run(&cluster, 1000);

@@ -70,20 +70,6 @@ static void refusals_need_no_entry_on_any_node(void **state)
     }
 }
 
-static void older_rules_write_every_refusal(void **state)
-{
-    (void)state;
-    struct cluster cluster;
-    struct node *leader = asks_begin(&cluster, 3, 910);
-    (void)take(leader, "job", "first");
-    uint64_t before = last_index(leader);
-    struct ask ask;
-    ask_wanted(leader, &ask, &rival);
-    expect_refused(&cluster, &ask, OUTCOME_LOCK_HELD);
-    assert_int_equal(last_index(leader), before + 1);
-    cluster_close(&cluster);
-}
-
 static void a_deposed_leader_refuses_nothing(void **state)
 {
     (void)state;
@@ -188,7 +174,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(refusals_need_no_entry_on_any_node),
-        cmocka_unit_test(older_rules_write_every_refusal),
         cmocka_unit_test(a_deposed_leader_refuses_nothing),
         cmocka_unit_test(a_retry_is_decided_after_its_original_request),
         cmocka_unit_test(a_refusal_that_is_overturned_is_proposed),

@@ -135,34 +135,6 @@ static void many_waits_may_end_at_once(void **state)
     finish(&cluster);
 }
 
-static void waiting_needs_rules_2(void **state)
-{
-    (void)state;
-    struct cluster cluster;
-    cluster_open(&cluster, 3, 1202);
-    for (unsigned i = 0; i < 3; i++) {
-        node_set_rules(&cluster.nodes[i], i == 0 ? 1 : 2);
-    }
-    cluster_start_all(&cluster);
-    (void)cluster_wait_leader(&cluster);
-    cluster_run(&cluster, 1000);
-    struct node *leader = cluster_wait_leader(&cluster);
-    struct node *nodes[] = {leader, cluster_other(&cluster, leader)};
-    (void)take(leader, "held", "first");
-    for (unsigned i = 0; i < 2; i++) {
-        struct ask ask;
-        struct wanted want = wanted("held", "w");
-        uint64_t frames = nodes[i]->replica->operations->next_sequence;
-        ask_wanted(nodes[i], &ask, &want);
-        expect_status(&cluster, &ask, OPERATION_NOT_READY);
-        assert_int_equal(nodes[i]->replica->operations->next_sequence, frames);
-        want.wait_ms = 0;
-        ask_wanted(nodes[i], &ask, &want);
-        expect_refused(&cluster, &ask, OUTCOME_LOCK_HELD);
-    }
-    finish(&cluster);
-}
-
 /* ---- clients ---- */
 
 static void cancelled_waiter_leaves_the_queue(void **state)
@@ -635,7 +607,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(timed_out_wait_reports_what_blocked_it),
         cmocka_unit_test(many_waits_may_end_at_once),
-        cmocka_unit_test(waiting_needs_rules_2),
         cmocka_unit_test(cancelled_waiter_leaves_the_queue),
         cmocka_unit_test(waiter_cancelled_at_once_is_never_proposed),
         cmocka_unit_test(waiter_cancelled_after_its_proposal_still_gets_its_grant),

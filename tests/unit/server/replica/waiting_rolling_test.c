@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "core/model/feature_version.h"
 #include "firings.h"
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
@@ -25,11 +24,11 @@ struct round {
     struct ask hosts[MANY];
 };
 
-static int setup_under(void **state, uint32_t rules)
+static int setup(void **state)
 {
     struct round *r = calloc(1, sizeof *r);
     assert_non_null(r);
-    r->leader = firings_begin_under(&r->cluster, 3, rules, 960);
+    r->leader = firings_begin(&r->cluster, 3, 960);
     r->declaration = declaration_every(3600000);
     r->acquire = (struct acquire_command){.occurrence = slice_of(NOON),
                                           .has_ttl = true,
@@ -39,16 +38,6 @@ static int setup_under(void **state, uint32_t rules)
                                           .constraints = {.job = slice_of("job"), .parallel = 1, .halts = true}};
     *state = r;
     return 0;
-}
-
-static int setup(void **state)
-{
-    return setup_under(state, RULES_VERSION_ROUNDS);
-}
-
-static int setup_rollout(void **state)
-{
-    return setup_under(state, RULES_VERSION_ROLLOUT);
 }
 
 static int teardown(void **state)
@@ -674,7 +663,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_host_that_does_not_ask_holds_the_others_briefly, setup, teardown),
         cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_of_a_later_stage, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),
-        cmocka_unit_test_setup_teardown(the_rollout_of_a_new_job_holds_back_only_its_turns, setup_rollout, teardown),
+        cmocka_unit_test_setup_teardown(the_rollout_of_a_new_job_holds_back_only_its_turns, setup, teardown),
         cmocka_unit_test_setup_teardown(pauses_that_end_together_free_all_their_slots, setup, teardown),
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),
         cmocka_unit_test_setup_teardown(the_most_careful_member_raises_parallel_and_leaves, setup, teardown),

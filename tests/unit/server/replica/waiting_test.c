@@ -602,8 +602,8 @@ static void permanent_refusal_is_returned_without_waiting(void **state)
     both_ways(1160, check_at_once);
 }
 
-/* A schedule remembers 64 occurrences, and an older one counts as done, also for a waiter. The waiter's holder already
- * has a slot, which keeps the waiter from being granted earlier. */
+/* A schedule remembers 64 occurrences, and an older one in the past counts as done, also for a waiter. The waiter's
+ * holder already has a slot, which keeps the waiter from being granted earlier. */
 static void check_floor(struct ways *ways)
 {
     struct ask waiter, each;
@@ -612,11 +612,11 @@ static void check_floor(struct ways *ways)
     (void)take(ways->leader, "job", "w");
     ask_queued(
         ways->nodes[0], &waiter,
-        &(struct wanted){.schedule = "job", .holder = "w", .occurrence = "2026-03-01T00:00:00Z", .wait_ms = HOUR}, 1);
+        &(struct wanted){.schedule = "job", .holder = "w", .occurrence = "2025-03-01T00:00:00Z", .wait_ms = HOUR}, 1);
     for (unsigned i = 0; i < 65; i++) {
         char occurrence[40];
         assert_false(waiter.answered);
-        (void)snprintf(occurrence, sizeof occurrence, "2026-03-01T01:%02u:%02uZ", i / 60, i % 60);
+        (void)snprintf(occurrence, sizeof occurrence, "2025-03-01T01:%02u:%02uZ", i / 60, i % 60);
         ask_wanted(ways->leader, &each,
                    &(struct wanted){.schedule = "job", .holder = "first", .occurrence = occurrence});
         expect_granted(&ways->cluster, &each);

@@ -22,7 +22,6 @@ static struct node *begin(struct cluster *cluster, unsigned n, const int64_t off
 {
     cluster_open(cluster, n, 900 + n);
     for (unsigned i = 0; i < n; i++) {
-        node_set_rules(&cluster->nodes[i], 4);
         set_clock(&cluster->nodes[i], offsets_ms[i]);
     }
     cluster_start_all(cluster);
@@ -181,26 +180,6 @@ static void responses_that_waited_out_a_pause_do_not_count(void **state)
     cluster_close(&cluster);
 }
 
-static void older_builds_are_not_asked(void **state)
-{
-    (void)state;
-    struct cluster cluster;
-    cluster_open(&cluster, 3, 910);
-    for (unsigned i = 0; i < cluster.n; i++) {
-        node_set_rules(&cluster.nodes[i], i == 0 ? 4 : 3);
-    }
-    cluster_start_all(&cluster);
-    (void)cluster_wait_leader(&cluster);
-    cluster_run(&cluster, 6000);
-    const struct members *members = &cluster.nodes[0].replica->members;
-    for (size_t i = 0; i < members->n; i++) {
-        assert_int_equal(members->list[i]->clock.expires_ns, 0);
-        assert_false(members->list[i]->clock.is_understood);
-    }
-    assert_int_equal(node_status(&cluster.nodes[0]).clock_agreement, REPLICA_CLOCK_MAJORITY); /* nothing to report */
-    cluster_close(&cluster);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -212,7 +191,6 @@ int main(void)
         cmocka_unit_test(clocks_that_never_agreed_give_no_time),
         cmocka_unit_test(a_restarted_node_knows_the_time_when_it_is_ready),
         cmocka_unit_test(responses_that_waited_out_a_pause_do_not_count),
-        cmocka_unit_test(older_builds_are_not_asked),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

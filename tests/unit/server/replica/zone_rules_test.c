@@ -40,7 +40,7 @@ static void rig_open(struct rig *rig, const char *zone, int64_t at_s, const char
     assert_int_equal(setenv("TZDIR", rig->directory, 1), 0);
     (void)snprintf(rig->path, sizeof rig->path, "%s/Here", rig->directory);
     link_zone(rig, zone);
-    rig->node = firings_begin_under(&rig->cluster, 1, 5, 940);
+    rig->node = firings_begin(&rig->cluster, 1, 940);
     firings_set_time(&rig->cluster, at_s);
     declare(rig->node, "job", declaration_cron(cron, "Here"));
 }

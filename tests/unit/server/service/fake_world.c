@@ -290,8 +290,8 @@ struct replica_wall_time replica_wall_time(struct replica *replica)
 
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
 {
-    replica->versions_asked_for |= 1U << version;
-    return version > replica->rules_supported ? replica->rules_wait_for : NULL;
+    (void)version;
+    return replica->rules_wait_for;
 }
 
 const char *replica_role_name(enum replica_role role)

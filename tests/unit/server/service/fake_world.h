@@ -77,8 +77,6 @@ struct replica {
     uint64_t now_ms;             /* what replica_now_estimate_ms says */
     int64_t wall_ms;             /* what replica_wall_time says */
     const char *rules_wait_for;  /* what blocks a higher feature version; NULL: nothing */
-    uint32_t versions_asked_for; /* one bit for each feature version that was asked for */
-    uint32_t rules_supported;    /* `rules_wait_for` applies only to higher versions */
     struct replica_image *image; /* the pending or active request for a table snapshot */
     struct lock_table_snapshot *table_snapshot;
 };

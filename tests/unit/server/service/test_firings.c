@@ -30,7 +30,7 @@ static void drop(struct rig *rig, struct exchange *exchange)
     exchange_close(exchange);
 }
 
-static void an_old_cluster_gets_requests_without_the_new_fields(void **state)
+static void an_acquire_carries_its_timetable(void **state)
 {
     (void)state;
     struct rig rig;
@@ -40,67 +40,18 @@ static void an_old_cluster_gets_requests_without_the_new_fields(void **state)
     assert_true(acquire->is_provisional && acquire->is_standby);
     assert_int_equal(acquire->declaration->definition.every_ms, 60000);
     drop(&rig, &exchange);
-
-    rig.replica.rules_wait_for = "n3 only supports feature version 3";
-    acquire = &proposed(&rig, &exchange, "POST", "/locks/a", NEW_ACQUIRE)->acquire;
-    assert_true(!acquire->is_provisional && !acquire->is_standby && acquire->declaration == NULL);
-    drop(&rig, &exchange);
-    const struct release_command *release =
-        &proposed(&rig, &exchange, "DELETE", "/locks/a?token=1&outcome=ended&exit_code=0&message=m", "")->release;
-    assert_true(release->outcome == RUN_SUCCEEDED && run_report_is_empty(&release->report));
-    drop(&rig, &exchange);
     rig_close(&rig);
 }
 
-static void an_old_cluster_gets_a_timetable_without_the_dst_marker(void **state)
+static void a_normalized_timetable_keeps_its_dst_marker(void **state)
 {
     (void)state;
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    for (int is_old = 0; is_old <= 1; is_old++) {
-        rig.replica.rules_wait_for = is_old ? "n3 only supports feature version 4" : NULL;
-        const struct command *command =
-            proposed(&rig, &exchange, "PUT", "/schedules/a/timetable", "{\"cron\": \"TZ=UTC  DST=cron\\t* 2 * * *\"}");
-        const struct timetable_definition *definition = &command->put_timetable.declaration.definition;
-        assert_true(slice_equal(definition->cron, slice_of(is_old ? "* 2 * * *" : "DST=cron * 2 * * *")));
-        assert_int_equal(timetable_has_marker(definition), !is_old);
-        assert_true(rig.replica.versions_asked_for & 1U << 5);
-        drop(&rig, &exchange);
-    }
-    rig_close(&rig);
-}
-
-static void an_old_cluster_refuses_what_it_cannot_enforce(void **state)
-{
-    (void)state;
-    static const char *const requests[][3] = {
-        {"POST", "/locks/j@h", "{\"holder\": \"h\", \"constraints\": {\"job\": \"j\", \"parallel\": \"100%\"}}"},
-        {"POST", "/locks/j@h", "{\"holder\": \"h\", \"constraints\": {\"job\": \"j\", \"max_failures\": 1}}"},
-        {"POST", "/locks/j@h", "{\"holder\": \"h\", \"constraints\": {\"job\": \"j\", \"reboots\": true}}"},
-        {"PUT", "/schedules/j@h/timetable",
-         "{\"holder\": \"h\", \"cron\": \"@daily\", \"constraints\": {\"job\": \"j\", \"stage\": 0}}"},
-        {"POST", "/locks/j@h/renew", "{\"token\": 1, \"phase\": \"verifying\"}"},
-        {"POST", "/schedules/j/trigger", "{\"remaining\": true}"},
-        {"DELETE", "/schedules/j/halt?holder=h", ""},
-    };
-    struct rig rig;
-    struct exchange exchange;
-    rig_open(&rig, LIMIT_REQUESTS);
-    rig.replica.rules_wait_for = "n3 only supports feature version 5";
-    rig.replica.rules_supported = 5;
-    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
-        rig_ask(&rig, &exchange, requests[i][0], requests[i][1], requests[i][2]);
-        assert_int_equal(rig.replica.n_operations, 0);
-        assert_true(exchange_body_has(&exchange, "\"not_ready\""));
-        assert_true(exchange_body_has(&exchange, "feature version 6: n3 only supports feature version 5"));
-        exchange_close(&exchange);
-    }
-    const struct release_command *release =
-        &proposed(&rig, &exchange, "DELETE", "/locks/a?token=1&outcome=failed&reason=unverified&message=m", "")
-             ->release;
-    assert_true(release->outcome == RUN_FAILED && release->report.failure == FIRING_REASON_NONE);
-    assert_true(slice_equal(release->report.message, slice_of("m")));
+    const struct command *command =
+        proposed(&rig, &exchange, "PUT", "/schedules/a/timetable", "{\"cron\": \"TZ=UTC  DST=cron\\t* 2 * * *\"}");
+    assert_true(slice_equal(command->put_timetable.declaration.definition.cron, slice_of("DST=cron * 2 * * *")));
     drop(&rig, &exchange);
     rig_close(&rig);
 }
@@ -332,9 +283,8 @@ static void a_page_with_many_timetables_ends_early(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(an_old_cluster_gets_requests_without_the_new_fields),
-        cmocka_unit_test(an_old_cluster_gets_a_timetable_without_the_dst_marker),
-        cmocka_unit_test(an_old_cluster_refuses_what_it_cannot_enforce),
+        cmocka_unit_test(an_acquire_carries_its_timetable),
+        cmocka_unit_test(a_normalized_timetable_keeps_its_dst_marker),
         cmocka_unit_test(a_node_without_a_leader_names_the_majority),
         cmocka_unit_test(the_query_is_copied_into_the_command),
         cmocka_unit_test(without_tokens_a_host_is_no_admin),

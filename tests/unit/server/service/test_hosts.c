@@ -170,30 +170,6 @@ static void a_long_list_takes_several_turns_and_ends_early(void **state)
     exchange_close(&exchange);
 }
 
-static void an_old_cluster_has_no_hosts_and_gets_no_new_fields(void **state)
-{
-    (void)state;
-    struct exchange exchange;
-    rig.replica.rules_wait_for = "n3 only supports feature version 4";
-    rig_ask(&rig, &exchange, "GET", "/hosts", "");
-    assert_true(exchange.status == 404 && exchange_body_has(&exchange, "n3 only supports"));
-    exchange_close(&exchange);
-
-    static const char *const requests[][3] = {
-        {"PUT", "/schedules/a/timetable", "{\"cron\":\"@daily\",\"source\":\"\",\"estimated_duration_ms\":0}"},
-        {"POST", "/locks/a", "{\"holder\":\"h\",\"timetable\":{\"cron\":\"@daily\",\"description\":\"d\"}}"},
-        {"DELETE", "/schedules/a/timetable?holder=h&agent=a", ""},
-    };
-    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
-        rig_ask(&rig, &exchange, requests[i][0], requests[i][1], requests[i][2]);
-        struct command command = rig.replica.operations[0]->command;
-        command.origin = (struct origin){0}; /* the replica drops it */
-        assert_true(rules_version_needed(&command) < RULES_VERSION_FLEET);
-        fake_replica_decide(&rig.replica, OPERATION_NO_LEADER, NULL);
-        exchange_close(&exchange);
-    }
-}
-
 /* ---- problems ---- */
 
 #define START_S 1700000000 /* the wall clock at a `now_ms` of 0 */
@@ -388,7 +364,6 @@ int main(void)
         TEST(a_list_shows_the_first_jobs_of_a_host),
         TEST(merging_the_jobs_of_a_host_is_bounded),
         TEST(a_long_list_takes_several_turns_and_ends_early),
-        TEST(an_old_cluster_has_no_hosts_and_gets_no_new_fields),
         TEST(the_leader_logs_a_limited_number_of_agents),
         TEST(hosts_that_were_not_checked_are_a_problem),
         TEST(many_notes_of_hosts_are_no_problem),

@@ -343,10 +343,10 @@ static void the_member_that_blocks_a_feature_version_is_named(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     rig.replica.rules_wait_for = "Member n3 runs a version that doesn't know this yet: upgrade it first.";
     rig_ask(&rig, &exchange, revoke_request[0], revoke_request[1], revoke_request[2]);
-    fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
+    assert_int_equal(rig.replica.n_operations, 0);
     assert_int_equal(exchange.status, 503);
     assert_true(exchange_body_has(&exchange, rig.replica.rules_wait_for));
-    assert_true(rig.replica.versions_asked_for >= 1U << 1);
+    assert_true(exchange_body_has(&exchange, "\"not_ready\"") && exchange_body_has(&exchange, "\"feature_version\":"));
     exchange_close(&exchange);
     rig_ask(&rig, &exchange, "GET", "/locks", ""); /* a read needs no feature version */
     fake_replica_decide_read(&rig.replica, OPERATION_NOT_READY);

@@ -183,26 +183,6 @@ static void thousands_that_wait_are_answered_when_it_stops(void **state)
     rig_close(&rig);
 }
 
-static void waiting_needs_newer_rules_than_the_acquire(void **state)
-{
-    (void)state;
-    struct rig rig;
-    struct exchange exchange;
-    rig_open(&rig, LIMIT_REQUESTS);
-    rig.replica.rules_wait_for = "Wait for n3.";
-    wait_for(&rig, &exchange, NULL);
-    fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
-    assert_int_equal(exchange.status, 503);
-    assert_true(exchange_body_has(&exchange, "Wait for n3."));
-    assert_true(rig.replica.versions_asked_for & 1U << 2);
-    exchange_close(&exchange);
-    rig_ask(&rig, &exchange, "POST", "/locks/a", ACQUIRE_BODY);
-    fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
-    assert_true(rig.replica.versions_asked_for & 1U << 1);
-    exchange_close(&exchange);
-    rig_close(&rig);
-}
-
 static void a_lock_shows_how_many_wait_for_it(void **state)
 {
     (void)state;
@@ -236,7 +216,6 @@ int main(void)
         cmocka_unit_test(a_grant_with_the_clients_own_key_stays),
         cmocka_unit_test(an_acquire_that_may_be_granted_is_asked_for_without_waiting),
         cmocka_unit_test(thousands_that_wait_are_answered_when_it_stops),
-        cmocka_unit_test(waiting_needs_newer_rules_than_the_acquire),
         cmocka_unit_test(a_lock_shows_how_many_wait_for_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
