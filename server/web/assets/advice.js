@@ -40,7 +40,7 @@ function control(action, { command, isFirst, done }) {
 export function advice({ next, actions, alternative, alternative_action: other }, done) {
     const steps = next.slice(0, STEPS).map((command, position) => el("span", {}, position > 0 && "then ",
         control(actions[position], { command, isFirst: position === 0, done }) ?? el("code", {}, command)));
-    const otherControl = other && control(other, { command: alternative, isFirst: false, done });
+    const otherControl = alternative && other && control(other, { command: alternative, isFirst: false, done });
     return (steps.length > 0 || alternative) && el("div", { class: "advice" },
         steps.length > 0 && el("div", {}, ...steps, next.length > STEPS && `and ${next.length - STEPS} more`),
         alternative && el("div", {}, otherControl ? [el("span", {}, `${other.purpose}:`), otherControl] : alternative));
