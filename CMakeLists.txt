@@ -152,17 +152,6 @@ function(baton_room name)
     endif()
 endfunction()
 
-# baton_program(TARGET OLD_FOLDER): builds it into BUILD/bin. Users' scripts rely on the folder that earlier releases documented, so
-# that gets a hard link, which can be copied and mounted like the file itself, or a copy if the file system has no hard links.
-function(baton_program target old_folder)
-    set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-    set(old_path ${PROJECT_BINARY_DIR}/${old_folder}/${target})
-    add_custom_command(TARGET ${target} POST_BUILD BYPRODUCTS ${old_path} VERBATIM
-        COMMAND ${CMAKE_COMMAND} -E make_directory ${PROJECT_BINARY_DIR}/${old_folder}
-        COMMAND ${CMAKE_COMMAND} -E create_hardlink $<TARGET_FILE:${target}> ${old_path}
-             || ${CMAKE_COMMAND} -E copy $<TARGET_FILE:${target}> ${old_path})
-endfunction()
-
 if(BATON_CLIENT_ONLY)
     add_subdirectory(client)
     return()

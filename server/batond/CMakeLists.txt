@@ -15,5 +15,5 @@ target_compile_definitions(batond_program PRIVATE BATON_LIBRAFT_VERSION="${LIBRA
 
 add_executable(batond)
 target_link_libraries(batond PRIVATE batond_program baton_names)
-baton_program(batond server/node)
+set_target_properties(batond PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 install(TARGETS batond RUNTIME DESTINATION sbin COMPONENT batond)

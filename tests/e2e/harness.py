@@ -72,8 +72,8 @@ def use_build_of(batond):
 
 
 def built(path):
-    """A file of the build directory that BATOND is in, as bin/batond or as server/node/batond."""
-    return os.path.join(re.sub(r"/(bin|server/node)$", "", os.path.dirname(BATOND)), path)
+    """A file of the build directory that BATOND is in."""
+    return os.path.join(os.path.dirname(BATOND).removesuffix("/bin"), path)
 
 
 class Failure(Exception):

@@ -65,7 +65,7 @@ def _mark(change: Callable[[Marks], Marks]) -> Mark:
 
 # Skipped without root.
 root = _mark(lambda marks: dataclasses.replace(marks, root=True))
-# Builds a released version from the repository's history, and runs it.
+# Builds the last release from the repository's history, and runs it.
 old_release = _mark(lambda marks: dataclasses.replace(marks, old_release=True))
 # Runs a program that is not in the group `ordinary` of tests/deps.sh, such as a proxy, a mail system or another language.
 other_programs = _mark(lambda marks: dataclasses.replace(marks, other_programs=True))

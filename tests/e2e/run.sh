@@ -20,7 +20,7 @@
 #
 # Every function test_* of a module test_*.py in this directory is a test; marks.py has the decorators that classify it.
 # Needs what tests/deps.sh installs. Tests that mount file systems or make networks are skipped without root. Those of a
-# rolling upgrade build the released versions once, from this repository's history.
+# rolling upgrade build the last release once, from this repository's history.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)

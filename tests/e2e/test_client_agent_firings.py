@@ -12,7 +12,6 @@ from fake_clock import fake_clock
 from harness import Cluster, check, equal, unique, wait_for
 from test_backup import restore, save
 from test_client_agent import FIRED, YEAR, Agent, fresh, job, known, nodes
-from test_rolling_upgrade import released
 
 THREE = f"{YEAR}-03-01T03:00:00Z"
 ON_TIME = f"{YEAR}-03-01 03:00:01"
@@ -116,41 +115,6 @@ def test_a_firing_is_caught_up_if_the_leader_responds_before_it_has_opened_it() 
         last.start(env=ahead(2))
         equal(agent.wait_lines(seconds=60), [time.strftime("backup %Y-%m-%dT%H:%M:00Z node-a", due)], "what ran")
         stop(agent)
-
-
-@marks.unsanitized
-@marks.old_release
-def test_a_service_without_a_ledger_costs_one_warning():
-    with Cluster(size=1) as cluster:
-        node = cluster.nodes[0]
-        node.binary = released("0.3.0")
-        cluster.start()
-        with Balancer([node.http_port]) as balancer:
-            jobs = [job("often", every="1s", margin="30s", attempts=2), job(known("late", node), every="1h", window="2h", misfire="run"), yearly("rare")]
-            agent = Agent(jobs, endpoints=[balancer.url])
-            wait_for(lambda: {line.split()[0] for line in agent.lines} == {"often", "late"} and len(agent.lines) >= 4, "jobs run")
-            # The agent may start at the very end of a one-second window, and rightly warns of that.
-            equal(len([line for line in warnings(agent) if "window" not in line and "this node missed it" not in line]), 1, f"warnings in {agent.log}")
-            check(b"GET /events?types" not in balancer.requests, "it asks for no events")
-            node.stop()
-            node.binary = None
-            node.start().wait_ready()
-            cluster.wait_rules()
-            wait_for(lambda: timetable("rare", node), "the upgraded service has the timetable")
-            stop(agent)
-
-
-@marks.unsanitized
-@marks.old_release
-def test_a_catch_up_runs_during_a_rolling_upgrade():
-    with Cluster() as cluster:
-        cluster.nodes[2].binary = released("0.3.0")
-        cluster.start()
-        late = job(known("late", cluster.leader()), every="1h", window="2h", ttl="2h", misfire="run")
-        agent = Agent([late], endpoints=[f"http://127.0.0.1:{cluster.nodes[0].http_port}"])
-        agent.wait_log("outcome=succeeded")
-        stop(agent)
-        equal(len(warnings(agent)), 1, f"warnings in {agent.log}")
 
 
 # ---- what runs ----

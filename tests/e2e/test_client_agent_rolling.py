@@ -3,12 +3,9 @@
 import signal
 from typing import Any
 
-import marks
-from harness import Cluster, equal, wait_for
-from runs import Run
+from harness import equal, wait_for
 from test_client_agent import FIRED, Agent, fresh, job, nodes
 from test_client_agent_firings import gated, new_path, record, stop, timetable, wait_state
-from test_rolling_upgrade import released
 
 Job = dict[str, Any]
 
@@ -32,39 +29,6 @@ def wait_reason(schedule: str, occurrence: str, reason: str) -> None:
 
 
 # ---- older clusters ----
-
-
-@marks.old_release
-def test_an_old_cluster_starts_no_job_with_constraints() -> None:
-    with Cluster(1) as cluster:
-        cluster.nodes[0].binary = released("0.4.0")
-        cluster.start()
-        keys = {"each": {"hosts": "each"}, "group": {"group": "ring"}, "no": {"only_if": "false"}, "yes": {"only_if": "true"}}
-        jobs = [job(name, every="2s", **fields) for name, fields in keys.items()]
-        agent = Agent(jobs, endpoints=[f"http://127.0.0.1:{cluster.nodes[0].http_port}"])
-        agent.wait_log('level=error msg="schedule each@node-a skipped')
-        agent.wait_log("does not start until all nodes of the service are upgraded", 2)
-        agent.wait_lines(2)
-        stop(agent)
-        equal({line.split()[0] for line in agent.lines}, {"yes"}, "the jobs that ran")
-
-
-@marks.old_release
-def test_during_an_upgrade_only_the_jobs_with_constraints_wait() -> None:
-    with Cluster() as cluster:
-        new, _, old = cluster.nodes
-        old.binary = released("0.4.0")
-        cluster.start()
-        jobs = [job("each", every="2s", hosts="each"), job("no", every="2s", skip_if="true"), job("plain", every="2s")]
-        agent = Agent([*jobs, job("rare", cron="@yearly")], endpoints=[f"http://127.0.0.1:{new.http_port}"])
-        agent.wait_log("does not start until all nodes of the service are upgraded")
-        wait_for(lambda: timetable("rare", new), "the other jobs are declared", 30)
-        wait_for(lambda: 'skips_total{schedule="no",reason="skipped"} 0' not in agent.page("/metrics"), "a skip is no outage", 30)
-        agent.wait_lines(2)
-        stop(agent)
-        equal({line.split()[0] for line in agent.lines}, {"plain"}, "the jobs that ran")
-        run = Run(new, "holiday", "echo", "ran", options=["--every", "366d", "--attempts", "2", "--skip-if", "true", "--timeout", "5s"])
-        equal((run.wait(), run.out, run.err), (0, "", ""), "a skip of baton run is no outage either")
 
 
 # ---- limits ----

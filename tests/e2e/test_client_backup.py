@@ -14,7 +14,6 @@ from disks import single
 from harness import ROOT, Cluster, Node, check, equal, free_port, leader_and_follower, unique, wait_for
 from program import DENIED, OK, OUTPUT, UNAVAILABLE, USAGE, Client
 from test_backup import inspect
-from test_rolling_upgrade import released
 from test_tokens import TokenFile
 
 OLD = b"the previous backup"
@@ -135,18 +134,3 @@ def test_a_stale_backup_needs_no_leader() -> None:
         check_untouched(path)
         Client(survivor).done("backup", path, "--stale")
         check_saved(path)
-
-
-@marks.old_release
-@marks.long
-def test_a_backup_of_several_chunks_from_0_5_0() -> None:
-    node = single(os.path.join(ROOT, unique("n1")))
-    node.binary = released("0.5.0")
-    node.start().wait_ready()
-    requests = (harness.post_bytes(f"/locks/job-{i}", {"holder": "h" * 200, "ttl_ms": 600000}) for i in range(8000))
-    harness.blast(node.http_port, requests)
-    path = previous_backup()
-    Client(node).done("backup", path)
-    check(inspect(str(path))["chunks"] > 2, "the backup is small")
-    check_saved(path)
-    node.kill()

@@ -11,9 +11,8 @@ import time
 import harness
 import marks
 from fake_clock import fake_clock
-from harness import Cluster, check, equal, shared_cluster, unique, wait_for
+from harness import check, equal, shared_cluster, unique, wait_for
 from runs import Run, children
-from test_rolling_upgrade import released
 
 # One firing that lasts for the whole test. Periods count from 1970, so this takes one that neither begins nor ends within a day.
 YEARLY = ["--every", next(f"{days}d" for days in (366, 365) if 1 < time.time() / 86400 % days < days - 1)]
@@ -130,20 +129,6 @@ def test_likely_mistakes_are_warned_of():
 # ---- takeover ----
 
 
-def check_takeover(at, schedule):
-    options = [*YEARLY, "--attempts", "3", "--estimate", "3s"]
-    first = Run(at, schedule, *STAY, options=options).wait_out("up")
-    second = Run(at, schedule, "printenv", "BATON_ATTEMPT", options=options, holder="b")
-    wait_waiting(schedule, 1, at)
-    missing = Run(at, schedule, "/no/such/program", options=options, holder="c")
-    wait_waiting(schedule, 2, at)
-    first.signal(signal.SIGKILL)
-    equal((second.wait(), second.out), (0, "2\n"), second.err)
-    equal((missing.wait(), missing.status["code"]), (0, "occurrence_done"), missing.err)
-    equal(runs_of(schedule, at), [("a", "expired"), ("b", "succeeded")], "runs")
-    return second
-
-
 @marks.root
 def test_sigterm_ends_a_wait_as_pid_1():
     marks.require_root()
@@ -157,23 +142,6 @@ def test_sigterm_ends_a_wait_as_pid_1():
     os.kill(children(process.pid)[0], signal.SIGTERM)
     equal(process.wait(30), 143, "exit code")
     wait_waiting(schedule, 0)
-
-
-@marks.unsanitized
-@marks.old_release
-def test_with_a_server_without_timetables():
-    with Cluster(1) as cluster:
-        old = cluster.nodes[0]
-        old.binary = released("0.3.0")
-        cluster.start()
-        check("upgrade all nodes" in check_takeover(old, fresh(old, max_attempts=3)).err, "the missing ledger is a warning")
-        schedule = fresh(old)
-        run = Run(old, schedule, "false", options=[*YEARLY, "--attempts", "3"])
-        equal((run.wait(), runs_of(schedule, old)), (1, [("a", "failed")]), run.err)
-        check("the service allows 1" in run.err, run.err)
-        schedule = fresh(old)
-        run = Run(old, schedule, "true", options=["--ttl", "1m", "--occurrence", "@firing"])
-        equal((run.wait(), run.status["code"], runs_of(schedule, old)), (64, "no_timetable", []), "@firing isn't taken for a name")
 
 
 # ---- under a supervisor ----

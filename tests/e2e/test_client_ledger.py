@@ -10,7 +10,6 @@ from program import OK, USAGE, Client, columns_of, without_colour
 from test_backup import new_node
 from test_client_watch import readers
 from test_occurrence_spellings import wall_clock_at
-from test_rolling_upgrade import released
 
 
 def run_once(client, schedule, occurrence, *result, warning=""):
@@ -219,28 +218,3 @@ def watch_firings(leader):
     check(seen.pop("mismatch").startswith("unplanned, by host-a"), "the mismatch")
     failed = f"exit_code, occurrence {name(at_s)}, on host-a, exit code 3"
     equal(seen, {"timetable": f"{cron}, UTC", "failed": failed, "triggered": f"occurrence {opened}"}, "the other lines")
-
-
-@marks.unsanitized
-@marks.old_release
-def test_a_server_without_timetables():
-    node = new_node("n1")
-    node.binary = released("0.3.0")
-    try:
-        node.start().wait_ready()
-        client = Client(node)
-        for command in ("firings x", "trigger x", "schedule set x --every 1h", "schedule set x --every 1h --slots 2",
-                        "schedule rm x --timetable", "schedule rm x --occurrences", "schedule rm x --purge"):  # fmt: skip
-            check("upgrade all nodes" in client.refused(*command.split()), command)
-        equal(client.refused("schedule", "get", "x"), "there is no policy for schedule x", "nothing was set")
-        client.done("schedule", "set", "x", "--slots", "2")
-        equal(client.done("schedule", "list"), "x\t0s\t30s\t2\t-\t1\t-\t-\n", "the list")
-        equal(client.json("schedule", "list")["schedules"], node.request("GET", "/schedules").json["schedules"], "as JSON")
-        equal(client.json("schedule", "get", "x"), node.request("GET", "/schedules/x").json, "schedule get")
-        for result, outcome in ((["--exit-code", "3", "--message", "m"], "failed"), (["--outcome", "ended"], "succeeded")):
-            token = client.done("acquire", "x", "--ttl", "1m", "--occurrence", outcome).strip()
-            code, _, error = client.run("release", "x", token, *result)
-            check(code == OK and "warning: the server is older" in error, f"{result}: {code} {error}")
-            equal(columns_of(client.done("runs", "x"))[0][2], outcome, "the lock is released all the same")
-    finally:
-        node.stop()

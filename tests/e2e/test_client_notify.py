@@ -9,11 +9,10 @@ import urllib.parse
 import harness
 import marks
 from certificates import Issuer
-from harness import Cluster, Node, check, equal, shared_cluster, unique, wait_for
+from harness import Node, check, equal, shared_cluster, unique, wait_for
 from program import DENIED, REFUSED, USAGE, Client
 from receivers import HANG, Mail, Notifier, Recorder, Webhook
 from test_client_tls import https_node
-from test_rolling_upgrade import released
 from test_status import join, run_member
 from test_tokens import TokenFile
 
@@ -153,20 +152,3 @@ def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
             message = webhook.wait("n1/certificate_expiring", "degraded")
         check("renew it" in message["text"], message["text"])
     equal(node.stop(), 0, "the node's exit code")
-
-
-@marks.unsanitized
-@marks.old_release
-@marks.long
-def test_it_waits_for_the_upgrade_of_an_old_cluster() -> None:
-    with Cluster(1) as cluster, Webhook() as webhook:
-        (node,) = cluster.nodes
-        node.binary = released("0.4.0")
-        cluster.start()
-        run(node, "backup")
-        with Notifier([node], "--webhook-file", webhook.url_file) as notifier:
-            notifier.wait_log("waiting until all nodes are upgraded")
-            equal(node.stop(), 0, "the node's exit code")
-            node.binary = released("0.5.0")
-            cluster.start()
-            webhook.wait("backup", "failing")

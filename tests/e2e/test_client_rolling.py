@@ -5,12 +5,9 @@ import signal
 from typing import Any
 
 import harness
-import marks
 from harness import check, equal, unique, wait_for
 from runs import Run, Terminal, is_alive
-from test_backup import new_node
 from test_client_firings import YEARLY, node, runs_of
-from test_rolling_upgrade import released
 
 EACH = [*YEARLY, "--each-host"]
 
@@ -139,41 +136,3 @@ def test_bad_options_are_named_and_change_nothing() -> None:
         code, out, error = finish(start(job, "echo ran", *YEARLY, *options))
         check((code, out) == (64, "") and text in error, f"{options}: {code} {error}")
     equal([newest_firing(job), newest_firing(f"{job}@a")], [{}, {}], "the ledger")
-
-
-@marks.unsanitized
-@marks.old_release
-def test_an_old_service_starts_no_restricted_job() -> None:
-    for version in ("0.3.0", "0.4.0"):
-        old = new_node("n1")
-        old.binary = released(version)
-        try:
-            old.start().wait_ready()
-            for options in (["--each-host"], ["--group", "ring"], ["--after", "dump"]):
-                code, out, error = finish(Run(old, "job", "echo", "ran", options=[*YEARLY, *options]))
-                check((code, out) == (64, "") and "upgrade" in error, f"{version} {options}: {code} {error}")
-            equal(finish(Run(old, "job", "echo", "ran", options=[*YEARLY, "--only-if", "false"])), (0, "", ""), "a decline")
-            equal(runs_of("job", old), [], "no grant so far")
-            code, out, error = finish(Run(old, "job", "echo", "ran", options=[*YEARLY, "--only-if", "true"]))
-            equal((code, out, bool(error)), (0, "ran\n", version == "0.3.0"), f"only 0.3.0 lacks the timetable: {error}")
-        finally:
-            old.kill()
-
-
-@marks.unsanitized
-@marks.old_release
-@marks.long
-def test_a_cluster_with_a_node_of_0_5_0_starts_no_job_with_the_keys_of_version_6() -> None:
-    with harness.Cluster() as cluster:
-        new, _, old = cluster.nodes
-        old.binary = released("0.5.0")
-        cluster.start()
-        keys = (["--stage", "0"], ["--stage", "echo 1"], ["--max-failures", "1"], ["--parallel", "50%"])
-        options = [*EACH, "--window", "366d", "--timeout", "2s"]
-        runs = [Run(asked, unique("job"), "echo", "ran", options=[*options, *key]) for asked in (old, new) for key in keys]
-        for run in runs:
-            code, out, error = finish(run)
-            check(code in (64, 125) and out == "" and "cluster feature version 6" in error, f"{code} {out} {error}")
-        equal(finish(Run(new, "plain", "echo", "ran", options=options)), (0, "ran\n", ""), "a job without them")
-        refusal = new.acquire("staged@a", holder="a", constraints={"job": "staged", "stage": 0})
-        equal((refusal.status, refusal.json.get("feature_version")), (503, 6), "the version as a field")

@@ -4,11 +4,8 @@ import json
 import time
 
 import ledger
-import marks
 from harness import Node, check, equal, leader_and_follower, unique
 from program import OK, REFUSED, USAGE, Client, columns_of, without_colour
-from test_released_clients import server
-from test_rolling_upgrade import released
 
 
 def heartbeat(node: Node, host: str, jobs: list[str], **fields: object) -> None:
@@ -119,26 +116,3 @@ def test_next_merges_firings_and_marks_meetings() -> None:
     limited = client.json("next", "--prefix", prefix + "tick", "--all", "--limit", "200")
     equal((len(limited["firings"]), limited["truncated"]), (200, True), "--all with a limit")
     ledger.withdraw(leader, prefix + "tick")
-
-
-@marks.unsanitized
-@marks.old_release
-@marks.long
-def test_next_and_schedule_work_with_0_7_0() -> None:
-    with server(released("0.7.0")) as endpoint:
-        client = Client(BATON_ENDPOINT=endpoint)
-        check("FleetLock" in client.run("schedule", "set", "reboot.shop", "--every", "1d")[2], "the node does not say whether it serves FleetLock")
-        client.done("release", "reboot.old", client.done("acquire", "reboot.old", "--ttl", "1m").strip(), "--exit-code", "0")
-        equal([firing["id"] for firing in client.json("next")["firings"]], ["reboot.shop"], "the node rejects the filter")
-        equal(client.json("schedule", "rm", "reboot.*", "--purge"), {"prefix": "reboot.", "purged": 1, "kept": 1}, "a purge by prefix")
-
-
-@marks.unsanitized
-@marks.old_release
-def test_an_older_cluster_is_named() -> None:
-    with server(released("0.4.0")) as endpoint:
-        Client(BATON_ENDPOINT=endpoint).done("pause", "x", "--for", "1h")
-        Client(BATON_ENDPOINT=endpoint).done("resume", "x")
-        verbs = ("stop x", "resume x --halt", "trigger x --force", "trigger x --firing monday")
-        for command in (*verbs, "status", "status x", "next", "hosts", "hosts x", "drain x", "undrain x", "host rm x", "schedule rm x* --purge"):
-            check("upgrade all nodes" in Client(BATON_ENDPOINT=endpoint).refused(*command.split()), command)

@@ -15,7 +15,6 @@ import marks
 from fleet import Host, process_tree, skewed_clock
 from harness import Cluster, check, equal, shared_cluster, unique, wait_for
 from runs import environment
-from test_rolling_upgrade import released
 
 # The comments shorten the lock, which a test can't wait a minute for.
 SYSTEM_CRONTAB = r"""# /etc/cron.d/shop
@@ -242,32 +241,3 @@ def test_etc_environment_does_not_override_the_path():
         finally:
             agent.terminate()
     equal(lines_of(out)[0], "/usr/bin:/bin shop", "the variables")
-
-
-@marks.unsanitized
-@marks.old_release
-def test_a_line_runs_in_the_repeated_hour_before_and_after_the_service_is_upgraded():
-    path = write_crontab("CRON_TZ=Europe/Berlin\n# baton: listen=off schedule=often attempts=2 cron='*/2 * 0-6 * * *'\n* * * * * true\n")
-    with Cluster(size=1) as cluster:
-        node = cluster.nodes[0]
-        node.binary = released("0.4.0")
-        offset_s = 1824945000 - time.time()  # 2027-10-31T01:10:00Z, which is 02:10 for the second time
-        cluster.start(env=skewed_clock(offset_s))
-
-        def timetable():
-            return node.request("GET", "/schedules/often/timetable").json
-
-        def has_run(*, unplanned):
-            firings = node.request("GET", "/schedules/often/firings").json["firings"]
-            return any(firing["state"] == "succeeded" and firing.get("unplanned", False) == unplanned for firing in firings)
-
-        with Host("host", ["--crontab", str(path)], [node], offset_s) as host:
-            wait_for(lambda: has_run(unplanned=True), "the job runs with the old service")
-            equal((timetable()["cron"], timetable()["max_attempts"]), ("*/2 * 0-6 * * *", 2), "the old service's timetable")
-            wait_for(lambda: "DST=cron" in host.log, "a warning")
-            node.stop()
-            node.binary = None
-            cluster.start(env=skewed_clock(offset_s))
-            wait_for(lambda: has_run(unplanned=False), "the ledger plans the firings")
-            shown = timetable()
-            equal((shown["cron"], shown["conflicts"], shown["changed_age_ms"]), ("DST=cron */2 * 0-6 * * *", [], None), "the timetable")

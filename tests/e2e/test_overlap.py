@@ -3,15 +3,14 @@
 import subprocess
 
 import harness
-import marks
 from harness import Answer, check, equal, unique
 from ledger import granted
 from runs import environment
 from test_backup import new_node
-from test_client_agent import FIRED, Agent, nodes
+from test_client_agent import nodes
 from test_constraints_api import blocked
 from test_contract import problem
-from test_rolling_upgrade import grow_until_snapshot, released
+from test_rolling_upgrade import grow_until_snapshot
 
 
 def ask(schedule: str, occurrence: str, holder: str = "a", **fields: object) -> Answer:
@@ -64,18 +63,3 @@ def test_overlap_is_bounded_and_survives_a_snapshot() -> None:
     granted(node.acquire("dispatch", holder="a", overlap=True))
     problem(node.acquire("dispatch", holder="b", overlap=True), 409, "lock_held")
     equal(node.stop(), 0, "stop")
-
-
-@marks.unsanitized
-@marks.old_release
-def test_before_the_upgrade_the_job_runs_and_warns_once() -> None:
-    with harness.Cluster() as cluster:
-        new, _, old = cluster.nodes
-        old.binary = released("0.4.0")
-        cluster.start()
-        for node in (new, old):
-            job = {"schedule": unique("job"), "every": "1s", "overlap": "allow", "command": ["sh", "-c", FIRED]}
-            agent = Agent([job], endpoints=[f"http://127.0.0.1:{node.http_port}"])
-            agent.wait_lines(3)
-            equal(agent.stop(), 0, "exit code")
-            equal(agent.log.count("runs without overlap"), 1, agent.log)

@@ -1,4 +1,4 @@
-"""A cluster goes from a released version to this one, node by node and under load: both run side by side, either leads, and
+"""A cluster goes from the last release to this one, node by node and under load: both run side by side, either leads, and
 the way back is open until the rules are raised. tests/upgrade/build.sh makes the released program from its commit."""
 
 import contextlib
@@ -12,22 +12,23 @@ import marks
 import upgrade_fleet
 import upgrade_misses
 import upgrade_reboots
+import upgrade_restores
 import upgrade_scripts
 import upgrade_stages
 from disks import big_entries
-from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
+from harness import RULES, Cluster, check, check_listed, end_load, equal, run_load, unique, wait_for
 from test_client_agent import job as agent_job
-from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
-from test_upgrade import FIXTURES
+from test_upgrade import FIXTURES, releases
 from upgrade_curl import CurlHosts
 from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs, host_states, upgrade_agent
 
 MARKS = (marks.unsanitized, marks.takes(30), marks.old_release)
+LAST_RELEASE = releases()[-1]
 
 
-def released(version):
+def released(version=LAST_RELEASE):
     """The program of that release. It shares nothing with this build but its source's history."""
     marks.refuse_if_ordinary("old_release")
     online = {**os.environ, **harness.USER_PROXY}
@@ -45,7 +46,7 @@ def versions_of(program):
 def change(cluster, node, binary):
     equal(node.stop(30), 0, f"{node.name}'s exit code")
     node.binary = binary
-    node.start(extra=[] if binary else ["--fleetlock"])
+    node.start()
     cluster.wait_ready()
 
 
@@ -72,115 +73,21 @@ def under_load(cluster, action):
 def grow_until_snapshot(node):
     """What it writes under the old rules the old program must read."""
     before = snapshots(node)
-    if rules_of(node) > 1:
-        equal(big_entries(node, 70), {200: 70}, "answers")
-    else:  # which has no batches of renewals; the repeats of a granted acquire go through the log
-        body = {"holder": "h" * 250, "ttl_ms": 600000, "occurrence": "o" * 120, "metadata": {"a": "m" * 1000}}
-        count = 15000
-        equal(blast(node.http_port, [post_bytes("/locks/" + "s" * 250, body, "key")] * count), {201: count}, "answers")
+    equal(big_entries(node, 70), {200: 70}, "answers")
     wait_for(lambda: any(name.endswith(".snapshot") for name, _ in snapshots(node) - before), f"{node.name} takes a snapshot", 60)
 
 
-def is_accepted(answer, version):
-    """Whether a request that needs this feature version got 200. Otherwise it has to be refused for that reason."""
-    if answer.status != 200:
-        check(answer.status == 503 and b'"not_ready"' in answer.body and f"supports version {version}" in answer.body.decode(),
-              f"what needs new rules: {answer!r}")  # fmt: skip
-    return answer.status == 200
+def fill(node):
+    """Both programs apply every kind of state that the release knows, so that their hashes can be compared."""
+    part = unique("mixed")
+    for module in (upgrade_fleet, upgrade_stages, upgrade_reboots, upgrade_scripts, upgrade_misses, upgrade_restores):
+        module.fill(node, part)
 
 
-def keeps_dst_marker(node):
-    equal(node.request("PUT", "/schedules/job/timetable", {"cron": "DST=cron 0 * 1 1 *"}).status, 200, "the timetable")
-    return node.request("GET", "/schedules/job/timetable").json["cron"].startswith("DST=cron ")
-
-
-def has_hosts(node):
-    requests = [("POST", "/heartbeats", {"host": "h", "agent": "a", "jobs": []}), ("GET", "/hosts", None), ("GET", "/status", None),
-                ("GET", "/schedules/job/rounds", None),
-                ("PUT", "/hosts/idle/drain", None), ("PUT", "/notifiers/notify", None)]  # fmt: skip
-    answers = [node.request(*request) for request in requests]
-    if answers[0].status == 200:
-        equal([answer.status for answer in answers], [200] * len(requests), "statuses")
-    else:
-        check(all(answer.status == 404 and b"supports version 5" in answer.body for answer in answers), repr(answers))
-    return answers[0].status == 200
-
-
-def enforces_constraints(node):
-    """Until it does, it refuses every restriction, and serves the jobs that have none."""
-    job = unique("rolling")
-    path, restricted = f"/schedules/{job}", {"holder": "h", "constraints": {"group": job}}
-    if is_accepted(node.request("PUT", f"{path}/timetable", {"cron": "@yearly", **restricted}), 5):
-        return True
-    equal(node.request("PUT", f"{path}/timetable", {"cron": "@yearly", "constraints": {}}).status, 200, "empty constraints")
-    for answer in (
-        node.acquire(job, **restricted, timetable={"cron": "never"}), node.acquire(job, decline="skipped"),
-        node.acquire(job, timetable={"cron": "@manual"}), node.request("POST", f"{path}/trigger", {"force": True}),
-    ):  # fmt: skip
-        check(not is_accepted(answer, 5), repr(answer))
-    for answer in (node.request("POST", f"{path}/stop"), node.request("DELETE", f"{path}/halt")):
-        check(answer.status == 404 and b"supports version 5" in answer.body, repr(answer))
-    item = {"schedule_id": job, "idempotency_key": "key", "ttl_ms": 600000, **restricted}
-    refused, lock = node.request("POST", "/acquisitions", {"locks": [item, {**item, "constraints": {}}]}).json["results"]
-    equal((refused["status"], lock.get("schedule_id")), (503, job), "a batch")
-    equal(node.request("DELETE", f"/locks/{job}?token={lock['token']}&outcome=abandoned&reason=skipped").status, 200, "the release")
-    return False
-
-
-def has_version_5(node):
-    found = {keeps_dst_marker(node), has_hosts(node), enforces_constraints(node)}
-    equal(len(found), 1, "the number of verdicts")
-    return found.pop()
-
-
-def has_version_6(node):
-    """Before it, both programs apply all that version 5 added, and their hashes are compared."""
-    check(has_version_5(node), "version 5 is in force throughout")
-    if rules_of(node) < 6:
-        upgrade_fleet.fill(node, unique("mixed"))
-    job = unique("staged")
-    staged = {"holder": "h", "cron": "@yearly", "constraints": {"job": job, "stage": 1}}
-    return is_accepted(node.request("PUT", f"/schedules/{job}@h/timetable", staged), 6)
-
-
-def has_version_7(node):
-    """Before it, both programs apply all that version 6 added, and their hashes are compared."""
-    check(has_version_6(node), "version 6 is in force throughout")
-    if rules_of(node) < 7:
-        part = unique("mixed")
-        upgrade_fleet.fill(node, part)
-        upgrade_stages.fill(node, part)
-    return rules_of(node) >= 7
-
-
-def has_version_8(node):
-    """Before it, both programs apply all that version 7 added, and their hashes are compared."""
-    check(has_version_7(node), "version 7 is in force throughout")
-    if rules_of(node) < 8:
-        upgrade_reboots.fill(node, unique("mixed"))
-    return rules_of(node) >= 8
-
-
-def has_version_9(node):
-    """Before it, both programs apply all that version 8 added, and their hashes are compared."""
-    check(has_version_8(node), "version 8 is in force throughout")
-    if rules_of(node) < 9:
-        upgrade_scripts.fill(node, unique("mixed"))
-    return rules_of(node) >= 9
-
-
-def has_version_10(node):
-    """Before it, both programs apply all that version 9 added, and their hashes are compared."""
-    check(has_version_9(node), "version 9 is in force throughout")
-    if rules_of(node) < 10:
-        upgrade_misses.fill(node, unique("mixed"))
-    return rules_of(node) >= 10
-
-
-def upgrade_from(version, has_what_is_new):
-    old = released(version)
+def test_the_last_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
+    old = released()
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
-    equal(old_name, f"batond {version}", "the released program")
+    equal(old_name, f"batond {LAST_RELEASE}", "the released program")
     check(was["rules"] < now["rules"] and was["protocol"] <= now["protocol"], f"versions differ: {was}, {now}")
     with Cluster(flags=["--state-hash-every", "5"], key=True) as cluster:
         for node in cluster.nodes:
@@ -193,7 +100,7 @@ def upgrade_from(version, has_what_is_new):
         # An old one leads one of each.
         granted.update(under_load(cluster, lambda: (change(cluster, first, None), led_by(cluster, old))))
         equal([rules_of(node) for node in cluster.nodes], [was["rules"]] * 3, "rules in force")
-        equal(has_what_is_new(first), False, "what needs new rules")
+        fill(first)
 
         # A new one leads one of each.
         granted.update(under_load(cluster, lambda: (change(cluster, second, None), led_by(cluster, None))))
@@ -212,13 +119,12 @@ def upgrade_from(version, has_what_is_new):
         granted.update(under_load(cluster, lambda: change(cluster, leader, None)))
         for node in cluster.nodes:
             wait_for(lambda node=node: rules_of(node) == RULES, f"{node.name} has rules {RULES}", nodes=cluster.nodes)
-        equal(has_what_is_new(first), True, "what needs new rules")
         equal(first.stop(), 0, "exit")
         first.binary = old
         first.start()
         equal(first.wait_exit(30), 65, "exit code of the old program on data of newer rules")
         last = first.log.splitlines()[-1]
-        check(("rules" in last or "feature version" in last) and "newer" in last, last)
+        check("feature version" in last and "newer" in last, last)
         first.binary = None
         first.start()
         cluster.wait_ready()
@@ -227,54 +133,13 @@ def upgrade_from(version, has_what_is_new):
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
 
 
-def test_0_9_0_and_this_version_share_paused_firings_and_earlier_triggers():
-    return upgrade_from("0.9.0", has_version_10)
+def released_client() -> str:
+    return os.path.join(os.path.dirname(released()), "baton")
 
 
-def test_0_8_0_and_this_version_share_planned_expiries_and_overlap_skips():
-    return upgrade_from("0.8.0", has_version_9)
-
-
-@marks.long
-def test_0_7_0_and_this_version_share_waiting_reboots_and_planned_pauses():
-    return upgrade_from("0.7.0", has_version_8)
-
-
-@marks.long
-def test_0_6_0_and_this_version_share_stages_reboots_and_actions():
-    return upgrade_from("0.6.0", has_version_7)
-
-
-@marks.long
-def test_0_5_0_and_this_version_share_hosts_and_rolling_jobs():
-    return upgrade_from("0.5.0", has_version_6)
-
-
-def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
-    return upgrade_from("0.4.0", has_version_5)
-
-
-def test_the_releases_after_0_3_0_may_be_left_out():
-    return upgrade_from("0.3.0", lambda node: is_accepted(node.request("PUT", "/schedules/job/timetable", {"cron": "@yearly"}), 4))
-
-
-@marks.long
-def test_one_release_may_be_left_out():
-    return upgrade_from("0.2.0", lambda node: is_accepted(ask(node, LOCK, "g", "m1"), 3))
-
-
-@marks.long
-def test_a_release_may_be_left_out():
-    return upgrade_from("0.1.0", lambda node: is_accepted(node.request("PUT", "/groups/g", {"slots": 1}), 2))
-
-
-def released_client(version: str) -> str:
-    return os.path.join(os.path.dirname(released(version)), "baton")
-
-
-def start_released(cluster: Cluster, version: str) -> int:
-    """Starts the nodes with that release, and returns its feature version once that is in force."""
-    old = released(version)
+def start_released(cluster: Cluster) -> int:
+    """Starts the nodes with the last release, and returns its feature version once that is in force."""
+    old = released()
     for node in cluster.nodes:
         node.binary = old
     cluster.start()
@@ -308,19 +173,18 @@ def run_rolling_job(jobs: Jobs) -> None:
     equal(sorted([turns[:2], turns[2:]]), [[[host, "start"], [host, "end"]] for host in HOSTS], "the turns")
 
 
-def upgrade_with_jobs(version: str, leader_first: bool) -> str:
+def upgrade_with_jobs(leader_first: bool) -> str:
     """Upgrades the nodes and then the agents, while the release's own `baton` runs jobs."""
     with Cluster(key=True, default_timing=True) as cluster:
-        rules = start_released(cluster, version)
-        with contextlib.closing(Jobs(cluster, released_client(version))) as jobs:
+        start_released(cluster)
+        with contextlib.closing(Jobs(cluster, released_client())) as jobs:
             wait_for(lambda: all(map(jobs.records, SPANNING)), "the long jobs run")
             jobs.wait_firings_after(time.time())  # An agent begins with a late firing, which may block the next one.
             began_s = time.time()
             upgrade_nodes(cluster, jobs, leader_first)
             jobs.finish_spanning()
             for host in HOSTS:
-                if rules >= 5:
-                    run_rolling_job(jobs)  # with two old agents, then with one of each
+                run_rolling_job(jobs)  # with two old agents, then with one of each
                 upgrade_agent(jobs.client, jobs.agents[host], host)
                 jobs.wait_progress()
                 jobs.check_no_alarm()
@@ -329,81 +193,22 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             jobs.wait_firings_after(upgraded_s)
             jobs.check_no_alarm()
             equal(host_states(jobs.client), dict.fromkeys(HOSTS, "up"), "the hosts")
-            # An agent of 0.3.0 declares no timetable, so its jobs have no ledger.
-            return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
+            return jobs.audit(began_s, upgraded_s)
 
 
-def test_jobs_of_0_9_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.9.0", leader_first=False)
-
-
-def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.4.0", leader_first=True)
-
-
-def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.3.0", leader_first=False)
+def test_jobs_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs(leader_first=False)
 
 
 @marks.long
-def test_jobs_of_0_9_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.9.0", leader_first=True)
+def test_jobs_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs(leader_first=True)
 
 
-@marks.long
-def test_jobs_of_0_8_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.8.0", leader_first=False)
-
-
-@marks.long
-def test_jobs_of_0_8_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.8.0", leader_first=True)
-
-
-@marks.long
-def test_jobs_of_0_7_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.7.0", leader_first=False)
-
-
-@marks.long
-def test_jobs_of_0_7_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.7.0", leader_first=True)
-
-
-@marks.long
-def test_jobs_of_0_6_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.6.0", leader_first=True)
-
-
-@marks.long
-def test_jobs_of_0_6_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.6.0", leader_first=False)
-
-
-@marks.long
-def test_jobs_of_0_5_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.5.0", leader_first=True)
-
-
-@marks.long
-def test_jobs_of_0_5_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.5.0", leader_first=False)
-
-
-@marks.long
-def test_jobs_of_0_4_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.4.0", leader_first=False)
-
-
-@marks.long
-def test_jobs_of_0_3_0_run_once_with_the_leader_first() -> str:
-    return upgrade_with_jobs("0.3.0", leader_first=True)
-
-
-def upgrade_with_curl(version: str, leader_first: bool) -> str:
+def upgrade_with_curl(leader_first: bool) -> str:
     """Upgrades the nodes while hosts run the README's crontab line. A firing comes due while each node is down, and another after its return."""
     with Cluster(key=True, default_timing=True) as cluster:
-        rules = start_released(cluster, version)
+        rules = start_released(cluster)
         with contextlib.closing(CurlHosts(cluster)) as hosts:
             equal(hosts.next_firing(), [], "hosts with errors before the upgrade")
             while old := [node for node in cluster.nodes if node.binary]:
@@ -421,20 +226,10 @@ def upgrade_with_curl(version: str, leader_first: bool) -> str:
 
 
 @marks.long
-def test_the_curl_line_runs_each_firing_once_from_0_9_0_with_the_leader_first() -> str:
-    return upgrade_with_curl("0.9.0", leader_first=True)
+def test_the_curl_line_runs_each_firing_once_with_the_leader_first() -> str:
+    return upgrade_with_curl(leader_first=True)
 
 
 @marks.long
-def test_the_curl_line_runs_each_firing_once_from_0_9_0_with_the_leader_last() -> str:
-    return upgrade_with_curl("0.9.0", leader_first=False)
-
-
-@marks.long
-def test_the_curl_line_runs_each_firing_once_from_0_8_0_with_the_leader_first() -> str:
-    return upgrade_with_curl("0.8.0", leader_first=True)
-
-
-@marks.long
-def test_the_curl_line_runs_each_firing_once_from_0_8_0_with_the_leader_last() -> str:
-    return upgrade_with_curl("0.8.0", leader_first=False)
+def test_the_curl_line_runs_each_firing_once_with_the_leader_last() -> str:
+    return upgrade_with_curl(leader_first=False)

@@ -1,16 +1,10 @@
 """`start_within_ms` through a follower, and with nodes of 0.6.0. The rules are tested in tests/fleet/scenarios."""
 
-import pathlib
 import time
 
-import harness
-import marks
-from fleet import Host
-from harness import Cluster, check, equal, unique, wait_for
+from harness import check, equal, unique, wait_for
 from test_contract import both
-from test_crontab_files import write
 from test_host_api import beat, declare, done
-from test_rolling_upgrade import released
 
 
 def test_a_firing_outside_its_window_is_refused_with_the_time_of_the_cluster() -> None:
@@ -26,21 +20,3 @@ def test_a_firing_outside_its_window_is_refused_with_the_time_of_the_cluster() -
             check(began - 3 < refusal["cluster_time_ms"] / 1000 < time.time() + 3, f"the time in {refusal}")
         grant = done(node.acquire(unique("window"), occurrence="2020-01-01T00:00:00Z", start_within_ms=10**13))
         check(0 < grant["start_left_ms"] < 10**13 - 10**11, f"the time left in {grant}")
-
-
-@marks.takes(8)
-@marks.unsanitized
-@marks.old_release
-@marks.long
-def test_an_agent_runs_jobs_with_windows_on_old_and_new_nodes_of_a_mixed_cluster() -> None:
-    with Cluster(3) as cluster:
-        old, new, _ = cluster.nodes
-        old.binary = released("0.6.0")
-        cluster.start()
-        for node in (old, new):
-            root = pathlib.Path(harness.ROOT, unique("mixed"))
-            keys = {"plain": "window: 1h", "rolling": "hosts: each, stage: 1"}
-            jobs = ", ".join(f"{{job: {node.name}-{name}, every: 5s, {keys[name]}, shell: touch {root}/{name}}}" for name in keys)
-            with Host(node.name, ["--config", str(write(root / "jobs.yaml", f"listen: off\njobs: [{jobs}]"))], [node]):
-                for name in keys:
-                    wait_for((root / name).exists, f"the {name} job runs through {node.name}", nodes=[node])

@@ -12,6 +12,7 @@ import upgrade
 import upgrade_fleet
 import upgrade_misses
 import upgrade_reboots
+import upgrade_restores
 import upgrade_scripts
 import upgrade_stages
 from fake_clock import fake_clock
@@ -81,6 +82,9 @@ def check_release(version):
     misses = expected.get("misses")  # from 0.9.0 on
     if misses:
         covers(upgrade_misses.state_of(node), misses, f"{version}.misses")
+    restores = expected.get("restores")  # from 1.0.0 on
+    if restores:
+        covers(upgrade_restores.state_of(node), restores, f"{version}.restores")
     found = upgrade.hashes(node)
     for index, value in expected["hashes"].items():
         equal(found.get(int(index)), {value}, f"hash of the state at index {index}")
@@ -121,6 +125,8 @@ def check_release(version):
         node.start(env=clock_after(expected["state"], seconds=8 * DAY // 1000)).wait_ready()
         for part in scripts:
             upgrade_scripts.check_after_a_week(node, part)
+            if restores:
+                upgrade_restores.check_after_a_week(node, part)
     equal(node.stop(), 0, "exit")
     shutil.rmtree(node.directory)
 

@@ -15,13 +15,12 @@ from upgrade_round import Round
 MARKS = (marks.unsanitized, marks.takes(30), marks.old_release)
 
 
-def upgrade_during_round(version: str, agent_versions: tuple[str, str]) -> str:
+def test_a_round_goes_on_while_nodes_and_agents_are_upgraded() -> str:
     """Each node restarts under load and during a turn of its own, so old and new agents hold a turn through a restart."""
-    programs = [released_client(each) for each in agent_versions]
     with Cluster(key=True, default_timing=True) as cluster:
-        rules = start_released(cluster, version)
+        start_released(cluster)
         granted = {}
-        with contextlib.closing(Round(cluster, programs, has_rolling_jobs=rules >= 5)) as turns:
+        with contextlib.closing(Round(cluster, released_client())) as turns:
             follower, last = cluster.followers()
             for node in (follower, cluster.leader(), last):
                 turns.running_host()
@@ -35,34 +34,6 @@ def upgrade_during_round(version: str, agent_versions: tuple[str, str]) -> str:
         for node in cluster.nodes:
             check_listed(node, granted)
         return f"{order}; {len(granted)} grants"
-
-
-def test_a_round_goes_on_while_0_9_0_is_upgraded() -> str:
-    return upgrade_during_round("0.9.0", ("0.9.0", "0.9.0"))
-
-
-@marks.long
-def test_a_round_goes_on_while_0_8_0_is_upgraded() -> str:
-    return upgrade_during_round("0.8.0", ("0.8.0", "0.8.0"))
-
-
-@marks.long
-def test_a_round_goes_on_while_0_7_0_is_upgraded() -> str:
-    return upgrade_during_round("0.7.0", ("0.7.0", "0.7.0"))
-
-
-@marks.long
-def test_a_round_goes_on_while_0_6_0_is_upgraded() -> str:
-    return upgrade_during_round("0.6.0", ("0.5.0", "0.6.0"))
-
-
-@marks.long
-def test_a_round_goes_on_while_0_5_0_is_upgraded() -> str:
-    return upgrade_during_round("0.5.0", ("0.5.0", "0.6.0"))
-
-
-def test_a_round_goes_on_while_0_4_0_is_upgraded() -> str:
-    return upgrade_during_round("0.4.0", ("0.4.0", "0.4.0"))
 
 
 class PatchedHost:
@@ -85,11 +56,12 @@ class PatchedHost:
         self.agent.start()
 
 
-def upgrade_during_reboots(version: str) -> None:
+@marks.root
+def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade() -> None:
     """A new agent reboots with old nodes, an old one with new nodes, and between them the patch itself upgrades an agent."""
-    old, new = released_client(version), str(harness.BATON)
+    old, new = released_client(), str(harness.BATON)
     with Cluster(key=True) as cluster:
-        start_released(cluster, version)
+        start_released(cluster)
         client = Client(*cluster.nodes)
         first, second, third = hosts = [PatchedHost(cluster, stage, baton) for stage, baton in enumerate((new, old, old), 1)]
         client.done("trigger", "patch")
@@ -114,25 +86,3 @@ def upgrade_during_reboots(version: str) -> None:
         for host in hosts:
             equal(host.agent.lines, ["patch", "reboot", "verify"], "what has run")
             equal(host.agent.stop(), 0, "the agent's exit code")
-
-
-@marks.root
-def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_9_0() -> None:
-    upgrade_during_reboots("0.9.0")
-
-
-@marks.root
-def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_8_0() -> None:
-    upgrade_during_reboots("0.8.0")
-
-
-@marks.root
-@marks.long
-def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_7_0() -> None:
-    upgrade_during_reboots("0.7.0")
-
-
-@marks.root
-@marks.long
-def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_6_0() -> None:
-    upgrade_during_reboots("0.6.0")

@@ -20,7 +20,7 @@ from test_client_agent import Agent, job, known
 
 HOSTS = ("host-a", "host-b")
 TTL_S = 12
-# An old agent skips a firing while the previous one runs. Several slow jobs fire often together, and tolerate a busy machine.
+# An agent skips a firing while the previous one runs. Several slow jobs fire often together, and tolerate a busy machine.
 PERIODS_S = {f"every-{period}": period for period in (8, 9, 10, 11, 12, 13)}
 SPANNING = ("long-agent", "long-run")
 CHAIN_START_S = 1700000000
@@ -144,7 +144,7 @@ class Jobs:
         equal(records, [[name, host, event] for name, host, _ in records[::2] for event in ("start", "end")], f"the journal of {schedule}")
         return sorted((int(ledger.seconds(name)), host) for name, host, _ in records[::2])
 
-    def audit_firings(self, schedule: str, planned: list[int], ledger_from_s: float) -> None:
+    def audit_firings(self, schedule: str, planned: list[int]) -> None:
         def recorded() -> dict[float, tuple[str, str | None]]:
             firings = self.client.json("firings", schedule)["firings"]
             return {ledger.seconds(each["planned_at"]): (each["state"], each.get("holder")) for each in firings}
@@ -154,17 +154,16 @@ class Jobs:
         wait_for(lambda: recorded()[planned[-1]][0] != "running", "the last result is reported")
         found = recorded()
         for at, host in ran:
-            if at > ledger_from_s or at in found:
-                equal(found.get(at), ("succeeded", host), f"the ledger of {schedule} at {ledger.name(at)}")
+            equal(found.get(at), ("succeeded", host), f"the ledger of {schedule} at {ledger.name(at)}")
 
-    def audit(self, from_s: float, until_s: float, ledger_from_s: float) -> str:
+    def audit(self, from_s: float, until_s: float) -> str:
         """Every firing in that time, and the next one, ran once and to its end, and the service has recorded the same."""
         self.ending.set()
         for schedule, count in {"chain": self.chain.result(), "long-run": len(HOSTS)}.items():
             equal([at - CHAIN_START_S for at, _ in self.completed(schedule)], list(range(count)), f"the occurrences of {schedule}")
         equal(len(self.completed("long-agent")), 1, "the runs of long-agent")
         for schedule, period in PERIODS_S.items():
-            self.audit_firings(schedule, [at for at in range(int(from_s) + 1, int(until_s) + period + 1) if at % period == 0], ledger_from_s)
+            self.audit_firings(schedule, [at for at in range(int(from_s) + 1, int(until_s) + period + 1) if at % period == 0])
         for schedule in SPANNING:
             outcomes = collections.Counter(run["outcome"] for run in self.client.json("runs", schedule)["runs"])
             earlier = 1 if schedule == "long-agent" else 0  # the run that made it known

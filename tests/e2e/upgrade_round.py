@@ -1,16 +1,14 @@
 """A round that two released agents and two of this version share during an upgrade.
 
-Each turn writes its start to a journal, and lasts until the test lets it end. 0.4.0 has no `hosts: each`, so there a round is one
-firing of four jobs, one on each host, in a group with one slot.
+Each turn writes its start to a journal, and lasts until the test lets it end.
 """
 
 import pathlib
 
 import harness
-import ledger
 from harness import Cluster, check, equal, unique, wait_for
 from program import Client
-from test_client_agent import Agent, job, known
+from test_client_agent import Agent, job
 from upgrade_jobs import script, upgrade_agent
 
 RELEASED_HOSTS = ("old-1", "old-2")
@@ -21,41 +19,28 @@ TURN = script('while [ -e "$JOURNAL.$BATON_HOLDER" ]; do sleep 0.2; done')
 class Round:
     """Begins with all four hosts asking for their turn."""
 
-    def __init__(self, cluster: Cluster, released_programs: list[str], has_rolling_jobs: bool) -> None:
+    def __init__(self, cluster: Cluster, released_program: str) -> None:
         self.node, self.client = cluster.nodes[0], Client(*cluster.nodes)
         self.journal = pathlib.Path(harness.ROOT, unique("journal"))
         self.journal.touch()
         self.finished: list[str] = []
-        self.has_rolling_jobs = has_rolling_jobs
         self.agents: dict[str, Agent] = {}
         endpoints, env = self.client.environment["BATON_ENDPOINT"].split(","), {"JOURNAL": str(self.journal)}
-        cron = ledger.daily()[0]
-        programs = dict(zip(RELEASED_HOSTS, released_programs, strict=True))
+        entry = job("round", TURN, cron="@manual", hosts="each", window="4h", ttl="30s")
         for host in HOSTS:
             self.hold(host).touch()
-            entry = job("round", TURN, cron="@manual", hosts="each", window="4h", ttl="30s") if has_rolling_jobs else self.grouped_job(host, cron)
-            self.agents[host] = Agent([entry], host, endpoints, env, binary=programs.get(host))
+            self.agents[host] = Agent([entry], host, endpoints, env, binary=released_program if host in RELEASED_HOSTS else None)
         for host in HOSTS:
-            wait_for(lambda host=host: self.node.request("GET", f"/schedules/{self.schedule(host)}/timetable").status == 200, f"{host} has the job")
-        if has_rolling_jobs:
-            self.client.done("trigger", "round")
+            wait_for(lambda host=host: self.node.request("GET", f"/schedules/round@{host}/timetable").status == 200, f"{host} has the job")
+        self.client.done("trigger", "round")
 
     def close(self) -> None:
         for host, agent in self.agents.items():
             self.hold(host).unlink(missing_ok=True)
             agent.process.terminate()
 
-    def schedule(self, host: str) -> str:
-        return f"round@{host}" if self.has_rolling_jobs else f"round-{host}"
-
     def hold(self, host: str) -> pathlib.Path:
         return pathlib.Path(f"{self.journal}.{host}")
-
-    def grouped_job(self, host: str, cron: str) -> dict[str, object]:
-        schedule = known(self.schedule(host), self.node)
-        equal(self.node.request("PUT", "/groups/round", {"slots": 1}).status, 200, "the group")
-        equal(self.node.request("PUT", f"/schedules/{schedule}", {"group": "round"}).status, 200, "the policy")
-        return job(schedule, TURN, cron=cron, window="4h", misfire="run", ttl="30s")
 
     def records(self) -> list[list[str]]:
         """Host, and `start` or `end`."""
@@ -99,5 +84,5 @@ class Round:
         return ", ".join(self.finished)
 
     def recorded(self, host: str, firings: set[str]) -> list[tuple[str, str]]:
-        runs = self.client.json("runs", self.schedule(host))["runs"]
+        runs = self.client.json("runs", f"round@{host}")["runs"]
         return [(run["outcome"], run["holder"]) for run in runs if run["occurrence"] in firings]

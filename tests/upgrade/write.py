@@ -19,6 +19,7 @@ import upgrade  # noqa: E402
 import upgrade_fleet  # noqa: E402
 import upgrade_misses  # noqa: E402
 import upgrade_reboots  # noqa: E402
+import upgrade_restores  # noqa: E402
 import upgrade_scripts  # noqa: E402
 import upgrade_stages  # noqa: E402
 from harness import Node, check, equal, free_port, unique, wait_for  # noqa: E402
@@ -68,8 +69,9 @@ def fill_ledger(node, schedule):
 
 
 def churn(node):
-    """Until there is a snapshot, and some log behind it."""
+    """Until there is a new snapshot, and some log behind it."""
     snapshots = os.path.join(node.directory, "snapshot")
+    earlier = set(os.listdir(snapshots))
     lock = ok(node.acquire("churn", "host-e", WEEK), 201)
     renewals = harness.post_bytes("/locks/churn/renew", {"token": lock["token"], "ttl_ms": WEEK})
     pad = {"pad": "x" * 1000}
@@ -81,7 +83,7 @@ def churn(node):
             held = node.status(f"pad-{i}").json["holders"]
             if held:
                 ok(node.release(f"pad-{i}", held[0]["token"], "succeeded"))
-        if any(name.endswith(".snap") or name[0].isdigit() for name in os.listdir(snapshots)):
+        if any(name.endswith(".snap") or name[0].isdigit() for name in set(os.listdir(snapshots)) - earlier):
             break
     else:
         raise SystemExit(f"no snapshot after {turn} turns: {os.listdir(snapshots)}")
@@ -93,6 +95,7 @@ def main():
     http_port, raft_port = free_port(), free_port()
     flags = ["--http", f"127.0.0.1:{http_port}", "--raft", f"127.0.0.1:{raft_port}", "--state-hash-every", "10"]
     node = Node("n1", os.path.join(harness.ROOT, unique("fixture")), flags, http_port, raft_port)
+    upgrade_restores.restore_yesterday(node)
     upgrade_reboots.stop_agents_yesterday(node)
     node.start().wait_ready()
     fill(node)
@@ -106,6 +109,7 @@ def main():
     upgrade_reboots.fill(node, in_snapshot)
     upgrade_scripts.fill(node, in_snapshot)
     upgrade_misses.fill(node, in_snapshot)
+    upgrade_restores.fill(node, in_snapshot)
     upgrade_reboots.forget_agent(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
@@ -113,6 +117,7 @@ def main():
     equal(ok(node.request("GET", "/hosts/up-in-snapshot"))["state"], "up", "a host after the snapshot")
     snapshots = sorted(os.listdir(os.path.join(node.directory, "snapshot")))
     fill_ledger(node, "ledger-in-log")
+    upgrade_restores.fill(node, in_log)  # before the restarts: an outage during a reboot would let the late pause explain its miss
     upgrade_stages.fill_with_tokens(node, in_log)
     upgrade_misses.fill_outage(node, in_log)
     upgrade_reboots.match_node(node, in_log)
@@ -133,6 +138,7 @@ def main():
     expected["reboots"] = upgrade_reboots.state_of(node)
     expected["scripts"] = upgrade_scripts.state_of(node)
     expected["misses"] = upgrade_misses.state_of(node)
+    expected["restores"] = upgrade_restores.state_of(node)
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}
