@@ -46,12 +46,13 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct pr
         return;
     }
     bool has_log = status->role != REPLICA_STARTING && status->role != REPLICA_FOUNDING;
-    bool lacks_leader = has_log && status->leader == NULL;
-    if (status->waiting != NULL && !lacks_leader) {
+    if (!has_log && status->waiting != NULL) {
         reason_add(list, facts->node, "waiting", "This node is waiting %s.", status->waiting);
     } else if (status->leader == NULL) {
         reason_add(list, NULL, "no_leader",
                    "No leader is known: a majority of the voters must be running and able to reach each other.");
+    } else if (status->waiting != NULL) {
+        reason_add(list, facts->node, "catching_up", "This node is waiting %s.", status->waiting);
     } else if (!status->ready) {
         reason_add(list, facts->node, "catching_up",
                    "This node has applied %" PRIu64 " of at least %" PRIu64

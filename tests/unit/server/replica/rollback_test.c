@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "replica/state/state.h"
 
 static struct node *open_three(struct cluster *cluster, uint64_t seed)
 {
@@ -170,6 +171,34 @@ static void a_rolled_back_leader_is_refused(void **state)
     cluster_close(&cluster);
 }
 
+/* Watermarks don't cover uncommitted entries. The test gets the same effect by making the members forget theirs. */
+static void the_leader_names_a_member_that_rejects_what_it_acknowledged(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = open_three(&cluster, 3);
+    struct node *node = cluster_other(&cluster, leader);
+    struct sim_disk *copy = take_copy(&cluster, node);
+    grant(&cluster, 3);
+    cluster_run(&cluster, 500);
+    node_kill(node, SIM_KILLED);
+    cluster_run(&cluster, 500);
+    for (unsigned i = 0; i < cluster.n; i++) {
+        const struct node *other = &cluster.nodes[i];
+        for (size_t j = 0; other != node && j < other->replica->members.n; j++) {
+            other->replica->members.list[j]->watermark = (struct member_watermark){0};
+        }
+    }
+    struct sim_disk *current = start_from(node, copy);
+    cluster_run(&cluster, 3000);
+    assert_true(node->up && names(leader, node));
+    node_kill(node, SIM_KILLED);
+    sim_disk_close(start_from(node, current));
+    cluster_run(&cluster, 3000);
+    assert_false(names(leader, node));
+    cluster_close(&cluster);
+}
+
 static void a_truncated_tail_is_no_rollback(void **state)
 {
     (void)state;
@@ -202,6 +231,7 @@ int main(void)
         cmocka_unit_test(a_copy_older_than_the_leaders_snapshot_is_refused),
         cmocka_unit_test(a_follower_remembers_when_the_leader_is_gone),
         cmocka_unit_test(a_rolled_back_leader_is_refused),
+        cmocka_unit_test(the_leader_names_a_member_that_rejects_what_it_acknowledged),
         cmocka_unit_test(a_truncated_tail_is_no_rollback),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
