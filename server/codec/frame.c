@@ -26,6 +26,11 @@ void frame_hello_set_versions(struct frame_hello *hello)
     hello->state_newest = SNAPSHOT_FORMAT_NEWEST;
 }
 
+bool frame_hello_supports_floor(const struct frame_hello *hello)
+{
+    return hello->rules_newest >= RULES_VERSION_FLOOR;
+}
+
 static bool range_is_valid(uint32_t oldest, uint32_t newest)
 {
     return oldest >= 1 && oldest <= newest;

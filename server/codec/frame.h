@@ -363,6 +363,8 @@ struct frame {
 
 /* Fills in the protocol versions, feature versions and snapshot formats that this build supports. */
 void frame_hello_set_versions(struct frame_hello *hello);
+/* True if the sender's build supports RULES_VERSION_FLOOR. */
+bool frame_hello_supports_floor(const struct frame_hello *hello);
 
 /* Returns the maximum size of a body of `kind`, or 0 for a kind that doesn't exist. */
 size_t frame_limit(unsigned kind);

@@ -19,7 +19,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/model/feature_version.h"
 #include "peer/peer_internal.h"
 
 static struct slice optional_text(const char *text)
@@ -214,7 +213,7 @@ static bool hello_check_range(struct stream *stream, const char *does, struct ve
 static bool hello_check_versions(struct stream *stream)
 {
     const struct frame_hello *hello = &stream->hello;
-    if (hello->rules_newest < RULES_VERSION_FLOOR) {
+    if (!frame_hello_supports_floor(hello)) {
         stream_refuse(stream, NOTE_REFUSED, "%s",
                       "its batond is older than 1.0.0: stop all nodes that run such a release, and upgrade them "
                       "together");
