@@ -26,7 +26,7 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the tests build earlier releases
+          fetch-depth: 0 # the tests build the last release
           persist-credentials: false
       - name: Give the checkout to root, or git refuses it
         run: chown -R 0:0 .
