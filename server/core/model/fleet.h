@@ -35,8 +35,8 @@ bool prefixes_next(struct slice *prefixes, struct slice *prefix);
  * heartbeat reveals it, so the condition does not lapse in between. */
 #define CLONE_QUIET_MS    (LIMIT_HEARTBEAT_MS + LIMIT_HEARTBEAT_MS / 2)
 
-/* The kind of an agent's *rejection*, a problem with its configuration that it reports. Older agents don't send the
- * kind, so read it through legacy_text.h. */
+/* The kind of an agent's *rejection*, a problem with its configuration that it reports. The kind is optional in a
+ * heartbeat, and older state lacks it, so read it through legacy_text.h. */
 enum rejection_kind {
     REJECTION_UNSTATED,
     REJECTION_FILE,         /* the agent's configuration file is invalid */
