@@ -96,6 +96,7 @@ baton_room(core
         status/scan.c
         status/script_mistakes.c
         status/state.c
+        status/unasked.c
         store/actions.c
         store/agents.c
         store/deadline_heap.c

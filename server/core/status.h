@@ -18,6 +18,7 @@
 #define STATUS_OVERRUN_MS 60000  /* a run overruns after a multiple of its expected duration, plus this */
 #define STATUS_START_MS   30000  /* how long other hosts get to start a firing after a failed start */
 #define STATUS_RETRY_MS   90000  /* how long the next attempt may take to begin after the retry delay */
+#define STATUS_UNASKED_MS 900000 /* how much later than usual hosts without an agent may request a firing */
 #define STATUS_DETAILS    20u    /* the limit on one job's lists of recent firings, upcoming firings and hosts */
 #define STATUS_NAMED      3u     /* the most hosts that a note names */
 #define STATUS_RECENT     100u   /* the limit on the recent firings of all hosts of a rolling job together */

@@ -123,12 +123,31 @@ static bool describe_miss_of_script(const struct job_status *job, struct buffer 
     return false;
 }
 
+/* The table doesn't record a request outside the window. A script takes that refusal for a skip, and prints nothing. */
+static void describe_requests_outside_window(const struct timetable_definition *definition, struct buffer *text)
+{
+    buffer_printf(text, " A host may have asked outside the window of ");
+    append_duration(text, definition->window_ms);
+    buffer_printf(text, ", and been skipped silently. Check that the hosts' crontab, time zone and clock match ");
+    if (slice_is_present(definition->cron)) {
+        buffer_printf(text, "cron='%.*s' and timezone=%.*s.", SLICE_PRINT(definition->cron),
+                      SLICE_PRINT(definition->timezone));
+    } else {
+        buffer_printf(text, "the job's planned times.");
+    }
+    buffer_printf(text, " If they do, send the host's request by hand at its usual time and read the response.");
+}
+
 /* Explains how a firing can be missed as `nobody_asked` although a host sent a request. */
 static void describe_uncounted_requests(const struct job_status *job, struct buffer *text)
 {
     if (job->naming == NAMING_OMITTED) {
         buffer_printf(text, " The newest run named no firing, so it did not count: a JSON request needs "
                             "\"occurrence\": \"@firing\".");
+    }
+    if (job->definition.window_ms != 0) {
+        describe_requests_outside_window(&job->definition, text);
+        return;
     }
     buffer_printf(text,
                   " A rejected request, as for a wrong TTL, time zone or API token, does not count as asking. "
@@ -185,7 +204,7 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
                             "it did, end the halt with baton resume --halt.");
     } else if (record->reason == FIRING_REASON_HOLDER_LOST && release_may_be_forgotten(job)) {
         describe_release(job, text);
-    } else if (record->reason == FIRING_REASON_NOBODY_ASKED && !job->has_agent) {
+    } else if (record->reason == FIRING_REASON_NOBODY_ASKED && !job->has_agent && !job_is_being_retried(job)) {
         describe_uncounted_requests(job, text);
     }
 }

@@ -1,8 +1,8 @@
 /* derive: declarations that the files of core/status share. A function that takes no schedule or id works on the
  * table's draft. Further descriptions are at the functions' definitions.
  *
- * status.h says what the parts of a rolling job are. An open firing is *lost* once no host will request it again. In
- * `retry_facts`, a retry is a trigger. */
+ * status.h says what the parts of a rolling job are. An open firing is *lost* once no host is expected to request it
+ * again. In `retry_facts`, a retry is a trigger. */
 #ifndef BATON_CORE_STATUS_DERIVE_H
 #define BATON_CORE_STATUS_DERIVE_H
 
@@ -102,6 +102,12 @@ struct late_retry firing_find_late_retry(struct derivation *derivation, const st
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
 /* Whether agents that could not start this open firing keep trying until the job's `window` ends. */
 bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record);
+
+/* ---- unasked.c ---- */
+
+/* For a job without agents: returns when the firing became a problem because no host had requested it, or 0 if it did
+ * not. The firing may since have been closed, or granted for its first attempt. */
+int64_t firing_unasked_wall_ms(struct derivation *derivation, const struct firing_image *record);
 
 /* ---- job_hosts.c ---- */
 

@@ -230,6 +230,14 @@ static int64_t closed_wall_ms(const struct lock_table *table, const struct firin
     return was_closed_early ? record->planned_s * 1000 : record->window_end_ms + FIRING_GRACE_MS;
 }
 
+/* Returns when a closed firing became a problem. If no host requested the firing, that may be before it was closed. */
+static int64_t closed_problem_wall_ms(struct derivation *derivation, const struct firing_image *record)
+{
+    int64_t wall_ms = closed_wall_ms(derivation->table, record);
+    int64_t unasked_wall_ms = firing_unasked_wall_ms(derivation, record);
+    return unasked_wall_ms != 0 ? MIN(unasked_wall_ms, wall_ms) : wall_ms;
+}
+
 /* Whether the record suggests that no host can start the firing, so that `unstartable_wall_ms` has to check. Either a
  * start has failed, or no host has requested the firing yet, perhaps because all agents know that they cannot start
  * it. */
@@ -281,6 +289,20 @@ static void judge_retries(struct derivation *derivation, const struct firing_ima
     judged->view.record.state = FIRING_FAILED;
 }
 
+/* Keeps a firing a problem while it runs, if it had become one because no host requested it in time. `judged` then
+ * describes the miss rather than the run. */
+static void judge_late_grant(struct derivation *derivation, const struct firing_image *record,
+                             struct judged_firing *judged)
+{
+    judged->wall_ms = firing_unasked_wall_ms(derivation, record);
+    if (judged->wall_ms != 0) {
+        judged->view.record = firing_new(record->planned_s, record->window_end_ms);
+        judged->view.record.state = FIRING_MISSED;
+        judged->view.record.reason = record->reason;
+        judged->next_attempt = NEXT_ATTEMPT_RUNNING;
+    }
+}
+
 /* Decides whether a record is a success, a problem or neither. A firing that has become a problem normally remains one
  * while a later attempt runs. `is_superseded` means that a newer firing has succeeded. An open firing is then a problem
  * only if it was missed before (`was_missed`). */
@@ -297,7 +319,7 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
         return judged;
     }
     if (firing_is_closed(record) || record->was_missed) {
-        judged.wall_ms = closed_wall_ms(derivation->table, record);
+        judged.wall_ms = closed_problem_wall_ms(derivation, record);
         judged.view.record.state = record->state == FIRING_FAILED ? FIRING_FAILED : FIRING_MISSED;
     } else if (!is_superseded && firing_may_be_unstartable(record)) {
         judged.wall_ms = unstartable_wall_ms(derivation, record, &judged.view);
@@ -308,6 +330,9 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
                firing_lost_wall_ms(derivation, record) == 0) {
         judged.wall_ms = record->planned_s * 1000;
         judged.view = firing_view_of(&derivation->table->draft, record);
+    }
+    if (judged.wall_ms == 0 && !is_superseded && !firing_is_waiting(record)) {
+        judge_late_grant(derivation, record, &judged);
     }
     if (judged.wall_ms == 0 && !is_superseded) {
         judged.wall_ms = firing_lost_wall_ms(derivation, record);

@@ -25,8 +25,11 @@ static int64_t last_request_wall_ms(struct derivation *derivation, const struct 
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
-    if (!firing_is_waiting(record) || !timetable_depends_on_agents(derivation->table, image)) {
+    if (!firing_is_waiting(record)) {
         return 0;
+    }
+    if (!timetable_depends_on_agents(derivation->table, image)) {
+        return firing_unasked_wall_ms(derivation, record);
     }
     int64_t last_wall_ms = record->window_end_ms;
     if (image->timetable.definition.window_ms != 0) { /* a run must be able to finish within an explicit window */

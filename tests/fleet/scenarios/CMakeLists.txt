@@ -1,4 +1,4 @@
-set(subjects acks advice backlog broken_files calendar causes clocks conditions disks drains edits history host_report hosts legacy_ids load lost_turns maintenance majority morning nodes notifier notifier_reads obstacles outages overlap parent_advice parents pause_ends planned_pauses problems reboot_firings reboot_wait removals reports restarts restores rolling rounds run script_mistakes scripts stages standby status stop timetables triggers turns warnings windows)
+set(subjects acks advice backlog broken_files calendar causes clocks conditions disks drains edits history host_report hosts legacy_ids load lost_turns maintenance majority morning nodes notifier notifier_reads obstacles outages overlap parent_advice parents pause_ends planned_pauses problems reboot_firings reboot_wait removals reports restarts restores rolling rounds run script_mistakes scripts stages standby status stop timetables triggers turns unasked warnings windows)
 list(TRANSFORM subjects APPEND .c OUTPUT_VARIABLE sources)
 
 add_executable(test_fleet_scenarios ${sources} harness/agents.c harness/commands.c harness/expect.c harness/main.c harness/processes.c
