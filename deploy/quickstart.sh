@@ -263,6 +263,7 @@ cat <<END
 9. Go on with README.md. In its first two requests, host-a gets a lock and host-b is refused:
       curl localhost:7420/locks/report -d '{"holder": "host-a", "ttl_ms": 3600000}'
       curl localhost:7420/locks/report -d '{"holder": "host-b", "ttl_ms": 3600000}'
+   README.md then shows how host-a releases the lock. A lock that is left to expire counts as a failed run.
 END
 [ -z "${http_proxy:-}${all_proxy:-}${ALL_PROXY:-}" ] ||
     say "   You have set a proxy. If curl sends these requests to it, first run: export no_proxy=localhost,\$no_proxy"

@@ -39,18 +39,19 @@ info:
     but these two as an error. Don't decide by curl's exit code, which is 0 after a proxy's redirect, even with `-f`.
 
     The field `token` is the **fencing token**, which identifies this grant of the lock. Send it to [renew the lock](#renewLock)
-    after about a third of its TTL, and to [release the lock](#releaseLock) when the job ends:
+    after about a third of its TTL, and to [release the lock](#releaseLock) with the job's exit code:
 
     ```sh
     curl 'http://127.0.0.1:7420/locks/report/renew' -d '{"token": 1}'
-    curl -X DELETE 'http://127.0.0.1:7420/locks/report?token=1&outcome=succeeded'
+    curl -X DELETE 'http://127.0.0.1:7420/locks/report?token=1&exit_code=0'
     ```
 
     Stop the job if a renewal returns `lock_lost`, or if none succeeds before the TTL runs out. Count the TTL from when you sent
     the request.
 
-    If the node requires an [API token](#authentication), add `-H "Authorization: Bearer $SECRET"` to each command. If it serves
-    HTTPS with a private CA, add `--cacert FILE`.
+    If the node requires an [API token](#authentication), write `Authorization: Bearer SECRET` into a private file, and add
+    `-H @FILE` to each command. Other users of the host could read the API token in curl's arguments. If the node serves HTTPS with
+    a private CA, add `--cacert FILE`.
 
     ## Terms
 

@@ -1,8 +1,10 @@
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -10,9 +12,9 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -30,7 +33,7 @@ import javax.net.ssl.TrustManagerFactory;
 /**
  * Runs a command on one machine only, under a lock of baton:
  *
- * <pre>java Guard.java SCHEDULE -- COMMAND…</pre>
+ * <pre>java Guard.java JOB --cron EXPRESSION --timezone ZONE -- COMMAND…</pre>
  *
  * Java 17 on Linux, standard library only. README.md beside it has the settings and the exit codes.
  */
@@ -39,7 +42,8 @@ public final class Guard {
     static final long TTL_MS = Long.parseLong(setting("BATON_TTL_MS", "60000"));
     static final long PATIENCE_MS = Math.min(10_000, TTL_MS / 4); // until the service counts as unavailable
     static final long GRACE_MS = 5_000; // for the command to end, before the lock does
-    static final int SKIPPED = 75, LOST = 76, UNAVAILABLE = 125; // exit codes; any other one is the command's
+    static final long RELEASE_PATIENCE_MS = 60_000; // long enough for a restart of the cluster
+    static final int USAGE = 64, SKIPPED = 75, LOST = 76, NOT_GRANTED = 125; // exit codes; any other one is the command's
 
     static HttpClient client;
     static final AtomicInteger TURN = new AtomicInteger(); // which endpoint is asked
@@ -119,6 +123,7 @@ public final class Guard {
             long sent = nowMs();
             String url = ENDPOINTS[TURN.get() % ENDPOINTS.length] + path, why;
             var request = HttpRequest.newBuilder(URI.create(url))
+                    .headers("Content-Type", "application/x-www-form-urlencoded", "Accept", "application/json")
                     .method(method, body == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));
             if (key != null) {
                 request.header("Idempotency-Key", key);
@@ -169,7 +174,7 @@ public final class Guard {
                 try {
                     Thread.sleep(Math.max(0, firstSent + TTL_MS / 3 - nowMs()));
                     firstSent = nowMs();
-                    Answer answer = ask("POST", path + "/renew", null, "{\"token\": " + token + "}", TTL_MS);
+                    Answer answer = ask("POST", path + "/renew", null, "token=" + token, TTL_MS);
                     if (answer.status == 200) {
                         count(Lock.parse(answer.body), firstSent, answer.sent);
                     } else if (answer.status == 409) { // revoked, or over
@@ -181,11 +186,15 @@ public final class Guard {
             }
         }
 
-        void release(String outcome) throws InterruptedException {
+        /** A node records the result even after the lock has expired, and then responds with 409. */
+        void release(String result, long patienceMs) throws InterruptedException {
             try {
-                ask("DELETE", path + "?token=" + token + "&outcome=" + outcome, null, null, PATIENCE_MS);
+                Answer answer = ask("DELETE", path + "?token=" + token + "&" + result, null, null, patienceMs);
+                if (answer.status != 200 && answer.status != 409) {
+                    throw new IOException("status " + answer.status + " " + answer.body);
+                }
             } catch (IOException error) {
-                System.err.println("the lock isn't released, and ends by itself: " + error.getMessage());
+                System.err.println("the result is not reported: " + error.getMessage());
             }
         }
     }
@@ -196,8 +205,8 @@ public final class Guard {
         all.forEach(byForce ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
     }
 
-    /** The exit code of the command, or LOST when it had to be stopped. */
-    static int run(List<String> command, Held held) throws IOException, InterruptedException {
+    /** The exit code of the command, or null when it had to be stopped. */
+    static Integer run(List<String> command, Held held) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("BATON_TOKEN", "" + held.token); // let what it writes to refuse a smaller one
         // The hook comes before the start, so that no signal leaves the command unguarded.
@@ -218,59 +227,102 @@ public final class Guard {
                 if (!process.waitFor(GRACE_MS / 2, TimeUnit.MILLISECONDS)) {
                     end(process, true);
                 }
-                return LOST;
+                return null;
             }
         }
         return process.exitValue();
     }
 
-    static int guard(String schedule, List<String> command) throws InterruptedException, IOException {
-        // Which firing this is, by a name that every machine gives it. Here there is one a day.
-        String occurrence = setting("BATON_OCCURRENCE", Instant.now().truncatedTo(ChronoUnit.DAYS).toString());
-        String holder = setting("BATON_HOLDER", Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
-        String wanted = "{\"holder\": \"%s\", \"ttl_ms\": %d, \"occurrence\": \"%s\"}".formatted(holder, TTL_MS, occurrence);
+    static String form(Map<String, String> fields) {
+        return fields.entrySet().stream()
+                .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&"));
+    }
+
+    static boolean isErrorOutputATerminal() throws IOException {
+        return Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString().matches("/dev/(pts/|tty|console).*");
+    }
+
+    /** `firing` has the form fields that say which firing this is: a timetable, an occurrence or both. */
+    static int guard(String schedule, Map<String, String> firing, List<String> command) throws InterruptedException, IOException {
+        Map<String, String> wanted = new HashMap<>(firing);
+        wanted.put("holder", setting("BATON_HOLDER", Files.readString(Path.of("/proc/sys/kernel/hostname")).strip()));
+        wanted.put("ttl", TTL_MS + "ms");
         String path = "/locks/" + schedule;
         long firstSent;
         Answer answer;
         try {
             client = connect(setting("BATON_CA_FILE", null));
             firstSent = nowMs();
-            answer = ask("POST", path, UUID.randomUUID().toString(), wanted, PATIENCE_MS);
+            answer = ask("POST", path, UUID.randomUUID().toString(), form(wanted), PATIENCE_MS);
+            if (answer.status / 100 == 4 && answer.status != 409) {
+                String why = answer.body.contains("\"detail\"") ? member(answer.body, "detail") : answer.body;
+                System.err.println("schedule " + schedule + " skipped — request refused: status " + answer.status + ": " + why);
+                return NOT_GRANTED;
+            }
             if (answer.status != 201 && answer.status != 409) {
                 throw new IOException("status " + answer.status + " " + answer.body);
             }
         } catch (IOException | GeneralSecurityException why) {
             System.err.println("schedule " + schedule + " skipped — lock service unavailable: " + why.getMessage());
-            return UNAVAILABLE;
+            return NOT_GRANTED;
         }
         if (answer.status == 409) {
             Problem problem = Problem.parse(answer.body);
             boolean isHeld = problem.code.equals("lock_held"); // "schedule … skipped — lock held by peer …"
-            System.err.println(isHeld ? problem.detail : "schedule " + schedule + " skipped — " + problem.detail);
+            if (isErrorOutputATerminal()) { // cron would mail this from every other host
+                System.err.println(isHeld ? problem.detail : "schedule " + schedule + " skipped — " + problem.detail);
+            }
             return SKIPPED;
         }
         Held held = new Held(path, Lock.parse(answer.body), firstSent, answer.sent);
-        int code;
+        Integer code;
         try {
             code = run(command, held);
         } catch (IOException error) {
             System.err.println(error.getMessage());
-            held.release("abandoned");
+            held.release("outcome=abandoned", RELEASE_PATIENCE_MS);
             return 127;
         }
-        if (code == LOST) {
+        if (code == null) {
             System.err.println("schedule " + schedule + ": the lock is lost, and the command was stopped");
+            held.release("outcome=failed", PATIENCE_MS); // without this report, the expiry counts as a failure too
+            return LOST;
         }
-        held.release(code == 0 ? "succeeded" : "failed");
+        held.release("exit_code=" + code, RELEASE_PATIENCE_MS);
         return code;
     }
 
+    static void failUsage() {
+        System.err.println("usage: Guard JOB --cron EXPRESSION --timezone ZONE -- COMMAND...");
+        System.err.println("With BATON_OCCURRENCE, the two options may be left out. A job's name has letters, digits and . _ : @ ~ -");
+        System.exit(USAGE);
+    }
+
     public static void main(String[] arguments) throws Exception {
-        if (arguments.length < 3 || !arguments[1].equals("--")) {
-            System.err.println("usage: Guard SCHEDULE -- COMMAND…");
-            System.exit(64);
+        List<String> words = List.of(arguments);
+        int dashes = words.indexOf("--");
+        if (dashes % 2 != 1 || dashes == words.size() - 1 || !words.get(0).matches("[A-Za-z0-9][A-Za-z0-9._:@~-]*")) {
+            failUsage();
         }
-        int code = guard(arguments[0], Arrays.asList(arguments).subList(2, arguments.length));
+        Map<String, String> firing = new HashMap<>();
+        for (int i = 1; i < dashes; i += 2) {
+            String value = words.get(i + 1);
+            switch (words.get(i)) {
+                // With DST=cron, baton expects the firings that cron starts when the clocks change.
+                case "--cron" -> firing.put("cron", value.matches(".*[@=].*") ? value : "DST=cron " + value);
+                case "--timezone" -> firing.put("timezone", value);
+                default -> failUsage();
+            }
+        }
+        String occurrence = setting("BATON_OCCURRENCE", null);
+        if (occurrence != null) {
+            firing.put("occurrence", occurrence);
+        }
+        if (firing.isEmpty() || firing.containsKey("cron") != firing.containsKey("timezone")) {
+            failUsage();
+        }
+        int code = guard(words.get(0), firing, words.subList(dashes + 1, words.size()));
         Runtime.getRuntime().halt(code); // also when a signal already asked for the end
     }
 }

@@ -1,23 +1,133 @@
 #!/bin/sh
-# Runs a command on one machine only, under a lock of baton:
+# Runs a scheduled command on one host only, under a lock of baton:
 #
-#   guard.sh SCHEDULE -- COMMAND…
+#   0 3 * * * /usr/local/bin/guard.sh nightly --cron '0 3 * * *' -- /usr/local/bin/backup
 #
-# Any sh on Linux, with curl and util-linux. README.md beside it has the settings and the exit codes.
-set -u
+# It renews the lock while the command runs, stops the command if the lock is lost, and reports the exit code.
+# Needs any sh on Linux, curl and setsid. README.md beside it has the settings and the exit codes.
+set -fu
 
-endpoints=$(printf %s "${BATON_ENDPOINT:-http://127.0.0.1:7420}" | tr , ' ')
-holder=${BATON_HOLDER:-$(uname -n)}
-ttl_ms=${BATON_TTL_MS:-60000}
-# Which firing this is, by a name that every machine gives it. Here there is one a day.
-occurrence=${BATON_OCCURRENCE:-$(date -u +%Y-%m-%dT00:00:00Z)}
-patience_ms=$((ttl_ms < 40000 ? ttl_ms / 4 : 10000)) # until the service counts as unavailable
-grace_ms=8000                                        # for the command to end before the lock does, and for a request under way
-key=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+USAGE=64 SKIPPED=75 LOST=76 NOT_GRANTED=125 NOT_FOUND=127 # exit codes; any other one is the command's
+GRACE_MS=8000             # for a request under way, and for the command to end before the lock does
+RELEASE_PATIENCE_MS=60000 # long enough for a restart of the cluster
 
 say() {
     printf '%s\n' "$*" >&2
 }
+
+# fail CODE TEXT
+fail() {
+    say "$2"
+    exit "$1"
+}
+
+# ---- the cluster ----
+
+# Prints the path of the client file that `baton` would use, if there is one.
+find_client_file() {
+    for file in "${XDG_CONFIG_HOME:-${HOME:-}/.config}/baton/client.env" /etc/baton/client.env ''; do
+        [ ! -e "$file" ] || break
+    done
+    printf %s "${BATON_CLIENT_CONFIG:-$file}"
+}
+
+# file_value NAME: parses the client file instead of sourcing it, so that a value is never run as a command.
+file_value() {
+    sed -nE "s/^[^#A-Z]*$1[[:space:]]*=[[:space:]]*(\"([^\"]*)\"|'([^']*)'|([^\"'[:space:]]*)).*/\\2\\3\\4/p" "$client_file" | tail -n 1
+}
+
+# Turns a comma-separated list of URLs into one with single spaces, and without trailing slashes.
+split_urls() {
+    printf '%s\n' "$1" | sed -E 's|/*[, ]+| |g; s|^ ||; s|[/ ]+$||'
+}
+
+# Fills the settings that the environment has left empty. The file's API token must not reach a server that the file doesn't list.
+read_client_file() {
+    client_file=$(find_client_file)
+    case $client_file in '' | /dev/null) return ;; esac
+    if [ ! -r "$client_file" ] || [ -z "$(find -L "$client_file" \( -user 0 -o -user "$(id -u)" \) ! -perm -002)" ]; then
+        fail $USAGE "guard.sh: $client_file must be readable, belong to you or root, and not be world-writable"
+    fi
+    listed=$(split_urls "$(file_value BATON_ENDPOINT)")
+    [ -n "$listed" ] || fail $USAGE "guard.sh: $client_file has no BATON_ENDPOINT"
+    endpoints=${endpoints:-$listed}
+    for endpoint in $endpoints; do
+        case " $listed " in *" $endpoint "*) ;; *) return ;; esac
+    done
+    ca_file=${ca_file:-$(file_value BATON_CA_FILE)}
+    token_file=${token_file:-$(file_value BATON_TOKEN_FILE)}
+    holder=${holder:-$(file_value BATON_HOLDER)}
+}
+
+# ---- the time zone ----
+
+# Prints the process id of the cron daemon that has started this script, or fails.
+find_cron() {
+    process=$PPID
+    until grep -qsixE 'crond?' "/proc/$process/comm"; do
+        process=$(sed -n 's/^PPid:[[:space:]]*//p' "/proc/$process/status" 2>/dev/null)
+        [ "${process:-0}" -gt 0 ] || return 1
+    done
+    printf %s "$process"
+}
+
+# Prints the value of the variable that sets the crontab line's zone, if there is one. cron passes a crontab's TZ and CRON_TZ
+# to the job, but schedules by its own TZ. Only cronie obeys CRON_TZ; Debian's and BusyBox's cron don't.
+zone_variable() {
+    if ! daemon=$(find_cron); then
+        printf %s "${CRON_TZ:-${TZ:-}}"
+    elif [ -n "${CRON_TZ:-}" ] && is_cronie "$daemon"; then
+        printf %s "$CRON_TZ"
+    else
+        tr '\0' '\n' 2>/dev/null <"/proc/$daemon/environ" | sed -n 's/^TZ=//p'
+    fi
+}
+
+# is_cronie PID: the name alone doesn't tell. cronie is "crond" like BusyBox's daemon, and on SUSE "cron" like Debian's.
+is_cronie() {
+    if grep -qix cron "/proc/$1/comm"; then
+        [ ! -e /etc/debian_version ]
+    else
+        ! { readlink "/proc/$1/exe" || readlink -f /usr/sbin/crond; } | grep -q busybox
+    fi
+}
+
+# Turns a path into a zone's name. UTC gets one spelling, so that all hosts declare the same timetable.
+zone_name() {
+    printf '%s\n' "$1" | sed -E 's,.*zoneinfo/(posix/)?,,; s,^(Etc/UTC|UTC0)$,UTC,'
+}
+
+# offsets TZ: in winter and in summer.
+offsets() {
+    for month in 01 07; do
+        TZ=$1 date -d "$(date +%Y)-$month-15 12:00" +%z
+    done
+}
+
+# Prints the name of the zone in which cron reads the line, or fails. In a container, /etc/localtime is often overwritten while
+# its link and /etc/timezone keep the old name. So a name counts only if it has the offsets of that file.
+find_zone() {
+    variable=$(zone_variable)
+    case ${variable#:} in
+    '' | /etc/localtime) ;;
+    *) zone_name "${variable#:}" && return ;;
+    esac
+    for name in $(readlink /etc/localtime) $(readlink -f /etc/localtime) $(head -n 1 /etc/timezone 2>/dev/null); do
+        name=$(zone_name "$name")
+        case $name in
+        /* | .*) continue ;;
+        UTC) rules=UTC0 ;; # needs no zone file, which may be the overwritten one
+        *) rules=$name ;;
+        esac
+        if [ "$(offsets "$rules")" = "$(offsets :/etc/localtime)" ]; then
+            printf %s "$name"
+            return
+        fi
+    done
+    return 1
+}
+
+# ---- requests ----
 
 # By a clock that nobody sets, and that goes on while the machine sleeps.
 now_ms() {
@@ -25,17 +135,20 @@ now_ms() {
     printf '%s' "${uptime%.*}${uptime#*.}0"
 }
 
-# ask METHOD PATH [BODY]: once. Sets $status, $answer, and $sent, when it was sent. 1 when this node didn't decide: the next one is
-# asked next time. All requests here may be repeated. Without --capath, curl trusts the system's CA directory as well.
+# ask METHOD PATH [CURL_OPTION...]: sends one request, and sets $status, $response and $sent_ms. Fails if the node didn't decide; the
+# next request then goes to the next node. The API token goes through a pipe, because every user can read a process's arguments.
+# Without --capath, curl would trust the system's CA directory as well.
 ask() {
-    sent=$(now_ms)
-    answer=$(
-        { [ -z "${BATON_TOKEN_FILE:-}" ] || printf 'header = "Authorization: Bearer %s"' "$(cat "$BATON_TOKEN_FILE")"; } |
-            curl -sS -K - ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE" --capath /dev/null} -m 3 \
-                -X "$1" -H "Idempotency-Key: $key" -d "${3:-}" -w ' %{http_code}' "${endpoints%% *}$2" 2>&1
-    )
-    status=${answer##* }
-    answer=${answer% *}
+    method=$1 url=${endpoints%% *}$2
+    shift 2
+    sent_ms=$(now_ms)
+    response=$(
+        { [ -z "$token_file" ] || sed -n '1s/^/Authorization: Bearer /p' "$token_file"; } |
+            curl -q -gsS -m 3 --noproxy '*' ${ca_file:+--cacert "$ca_file" --capath /dev/null} -H @- -H 'Accept: application/json' \
+                -X "$method" -w ' %{http_code}' "$@" --url "$url" 2>&1
+    ) || response="${response% *} 000" # a response that is cut off has a status, but can't be used
+    status=${response##* }
+    response=${response% *}
     case $status in
     000 | 429 | 502 | 503 | 504)
         endpoints="${endpoints#* } ${endpoints%% *}"
@@ -44,110 +157,176 @@ ask() {
     esac
 }
 
-# ask_long: the same, until a node decides or there is no more patience.
-ask_long() {
-    until_ms=$(($(now_ms) + patience_ms))
+# ask_for MILLISECONDS METHOD PATH [CURL_OPTION...]: repeats the request until a node decides, the time is up or a signal arrives.
+ask_for() {
+    until_ms=$(($(now_ms) + $1))
+    shift
     until ask "$@"; do
-        [ "$(now_ms)" -lt "$until_ms" ] || return 1
+        [ "$(now_ms)" -lt "$until_ms" ] && [ -z "$signalled" ] || return 1
         sleep 0.2
     done
 }
 
-# What a member of $answer is.
+# number NAME: that member of $response.
 number() {
-    printf '%s' "$answer" | sed -n 's/.*"'"$1"'": *\([0-9]*\).*/\1/p'
+    printf '%s' "$response" | sed -n 's/.*"'"$1"'": *\([0-9]*\).*/\1/p'
 }
 
-text() {
-    printf '%s' "$answer" | sed -n 's/.*"'"$1"'": *"\([^"]*\)".*/\1/p'
+# Prints the node's explanation of an error, or else what curl or another server has said.
+reason() {
+    detail=$(printf '%s' "$response" | sed -nE 's/.*"detail": *"(([^"\\]|\\.)*)".*/\1/p' | sed 's/\\\(.\)/\1/g')
+    [ "$status" = 000 ] || [ "$status" = 409 ] || printf 'status %s: ' "$status"
+    printf %s "${detail:-$response}"
 }
 
-# From the lock in $answer: when the command has to be stopped, and when to renew. Counted from before the request, less 0.1 %
+# ---- the lock ----
+
+# Sets $token, or exits. With the idempotency key, a retry after a lost response gets the same grant.
+acquire() {
+    first_sent_ms=$(now_ms)
+    ask_for "$patience_ms" POST "$path" -H "Idempotency-Key: $(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" \
+        --data-urlencode "holder=$holder" -d "ttl=${ttl_ms}ms" ${occurrence:+--data-urlencode "occurrence=$occurrence"} \
+        ${cron:+--data-urlencode "cron=$cron"} ${zone:+--data-urlencode "timezone=$zone"} ${window:+--data-urlencode "window=$window"}
+    skipped="schedule $schedule skipped — "
+    why=$(reason)
+    token=$(number token)
+    case $status in
+    201) [ -z "$token" ] || return 0 ;;
+    409)
+        [ ! -t 2 ] || say "$skipped${why#"$skipped"}" # cron would mail this from every other host
+        exit $SKIPPED
+        ;;
+    429) ;;
+    4??) fail $NOT_GRANTED "${skipped}request refused: $why" ;;
+    esac
+    fail $NOT_GRANTED "${skipped}lock service unavailable: $why"
+}
+
+# From the lock in $response: when the command has to be stopped, and when to renew. Counted from before the request, less 0.1 %
 # for clock drift and 2 ms for rounding.
-count() {
-    by_first=$((first_sent + $(number ttl_ms) * 999 / 1000))
-    by_last=$((sent + $(number remaining_ms) * 999 / 1000))
-    stop_at=$(((by_first < by_last ? by_first : by_last) - 2 - grace_ms))
-    renew_at=$((first_sent + ttl_ms / 3))
-    first_sent=
+set_deadlines() {
+    by_first_ms=$((first_sent_ms + $(number ttl_ms) * 999 / 1000))
+    by_last_ms=$((sent_ms + $(number remaining_ms) * 999 / 1000))
+    stop_at_ms=$(((by_first_ms < by_last_ms ? by_first_ms : by_last_ms) - 2 - GRACE_MS))
+    renew_at_ms=$((first_sent_ms + ttl_ms / 3))
+    first_sent_ms=
 }
 
 renew() {
-    first_sent=${first_sent:-$(now_ms)}
-    ask POST "$path/renew" "{\"token\":$token}" || return 0 # again in a moment
-    case $status in
-    200) count ;;
-    409) stop_at=0 ;; # revoked, or over
-    *) renew_at=$((sent + ttl_ms / 10)) ;;
+    first_sent_ms=${first_sent_ms:-$(now_ms)}
+    ask POST "$path/renew" -d "token=$token" || return 0 # again in a moment
+    if [ "$status" = 200 ] && [ -n "$(number remaining_ms)" ]; then
+        set_deadlines
+    elif [ "$status" = 409 ]; then # revoked, or expired
+        stop_at_ms=0
+    else
+        renew_at_ms=$((sent_ms + ttl_ms / 10))
+    fi
+}
+
+# release MILLISECONDS RESULT: a node records the result even after the lock has expired, and then responds with 409.
+release() {
+    signalled=
+    ask_for "$1" DELETE "$path?token=$token&$2"
+    [ "$status" = 200 ] || [ "$status" = 409 ] || say "schedule $schedule: the result is not reported: $(reason)"
+}
+
+# ---- the command ----
+
+can_start() {
+    case $1 in
+    */*) [ -f "$1" ] && [ -x "$1" ] ;;
+    *) command -v -- "$1" >/dev/null ;;
     esac
 }
 
-# Waits for the command, renews meanwhile, and stops it when the lock can't be kept. Sets $code.
+# Renews the lock until the command ends. If the lock can't be kept, gives the command two seconds to end, and fails.
 watch() {
-    code=
     while kill -0 "$job" 2>/dev/null; do
         if [ -n "$signalled" ] && kill -s TERM -- "-$job" 2>/dev/null; then
             signalled=
         fi
-        now=$(now_ms)
-        if [ "$now" -ge "$stop_at" ]; then
-            code=76
+        if [ "$(now_ms)" -ge "$stop_at_ms" ]; then
             kill -s TERM -- "-$job"
             for _ in 1 2 3 4 5 6 7 8 9 10; do
                 ! kill -0 "$job" 2>/dev/null || sleep 0.2
             done
-            break
+            return 1
         fi
-        [ "$now" -lt "$renew_at" ] || renew
+        [ "$(now_ms)" -lt "$renew_at_ms" ] || renew
         sleep 0.2
     done
-    kill -s KILL -- "-$job" 2>/dev/null # nothing that it started outlives the lock
-    wait "$job"
-    code=${code:-$?}
 }
 
-if [ $# -lt 3 ] || [ "$2" != -- ]; then
-    say 'usage: guard.sh SCHEDULE -- COMMAND…'
-    exit 64
-fi
-schedule=$1
-path=/locks/$schedule
-shift 2
+# ---- main ----
 
-first_sent=$(now_ms)
-ask_long POST "$path" "{\"holder\":\"$holder\",\"ttl_ms\":$ttl_ms,\"occurrence\":\"$occurrence\"}"
-case $status in
-201) ;;
-409)
-    case $(text code) in
-    lock_held) say "$(text detail)" ;; # schedule … skipped — lock held by peer …
-    *) say "schedule $schedule skipped — $(text detail)" ;;
+usage='usage: guard.sh JOB --cron EXPRESSION [--timezone ZONE] [--window DURATION] -- COMMAND...'
+[ $# -ge 3 ] || fail $USAGE "$usage"
+schedule=$1 cron='' zone='' window='' signalled=''
+shift
+while [ $# -ge 2 ] && [ "$1" != -- ]; do
+    case $1 in
+    --cron) cron=$2 ;;
+    --timezone) zone=$2 ;;
+    --window) window=$2 ;;
+    *) fail $USAGE "$usage" ;;
     esac
-    exit 75
-    ;;
-*)
-    why=$(text detail)
-    [ "$status" = 000 ] || answer="status $status $answer" # a redirect may have no body
-    say "schedule $schedule skipped — lock service unavailable: ${why:-$answer}"
-    exit 125
-    ;;
-esac
-token=$(number token)
-count
+    shift 2
+done
+[ $# -ge 2 ] || fail $USAGE "$usage"
+shift
 
-export BATON_TOKEN="$token" # let what the command writes to refuse a smaller one
-signalled=
+case $schedule in
+'' | [!A-Za-z0-9]* | *[!A-Za-z0-9._:@~-]*) fail $USAGE "guard.sh: the job's name comes first, and has only letters, digits and . _ : @ ~ -" ;;
+esac
+path=/locks/$schedule
+
+occurrence=${BATON_OCCURRENCE:-}
+[ -n "$cron$occurrence" ] ||
+    fail $USAGE "guard.sh: say when $schedule is due: add the crontab line's time fields, as in --cron '0 3 * * *', or set BATON_OCCURRENCE"
+case $cron in
+CRON_TZ=* | TZ=*) fail $USAGE 'guard.sh: name the zone with --timezone, not in --cron' ;;
+'' | *@* | DST=*) ;;
+*) cron="DST=cron $cron" ;; # expect the firings that cron starts when the clocks change
+esac
+if [ -n "$cron" ] && [ -z "$zone" ]; then
+    zone=$(find_zone) || fail $USAGE "guard.sh: this host's time zone has no name: add it, as in --timezone Europe/Berlin"
+fi
+
+ttl_ms=${BATON_TTL_MS:-60000}
+case $ttl_ms in 0* | *[!0-9]*) ttl_ms=0 ;; esac
+[ "$ttl_ms" -ge 20000 ] || fail $USAGE 'guard.sh: BATON_TTL_MS must be a number of at least 20000'
+patience_ms=$((ttl_ms < 40000 ? ttl_ms / 4 : 10000)) # until the service counts as unavailable
+
+endpoints=$(split_urls "${BATON_ENDPOINT:-}") ca_file=${BATON_CA_FILE:-} token_file=${BATON_TOKEN_FILE:-} holder=${BATON_HOLDER:-}
+read_client_file
+endpoints=${endpoints:-http://127.0.0.1:7420}
+holder=${holder:-$(uname -n)}
+[ -z "$token_file" ] || [ -r "$token_file" ] || fail $NOT_GRANTED "schedule $schedule skipped — can't read the API token in $token_file"
+
+acquire
+set_deadlines
 trap signalled=yes HUP INT TERM # before the start, so that no signal leaves the command unguarded
-setsid "$@" &
-job=$!
-watch
 
-case $code in
-0) outcome=succeeded ;;
-126 | 127) outcome=abandoned ;; # it wasn't started
-76) outcome=failed && say "schedule $schedule: the lock is lost, and the command was stopped" ;;
-*) outcome=failed ;;
-esac
-ask_long DELETE "$path?token=$token&outcome=$outcome" ||
-    say "the lock isn't released, and ends by itself: $answer"
+# Only a command that never started leaves its firing to another host. A script can also exit with 127 halfway through.
+if ! can_start "$1"; then
+    release "$RELEASE_PATIENCE_MS" outcome=abandoned
+    fail $NOT_FOUND "schedule $schedule: $1 is not found, or not executable"
+fi
+
+# BATON_TOKEN is the fencing token. Without the redirections, a background command would read from /dev/null.
+{ BATON_TOKEN=$token setsid "$@" <&3 3<&- & } 3<&0
+job=$!
+is_lost=
+watch || is_lost=yes
+kill -s KILL -- "-$job" 2>/dev/null # nothing that the command started outlives the lock
+wait "$job"
+code=$?
+
+if [ -n "$is_lost" ]; then
+    say "schedule $schedule: the lock is lost, and the command was stopped"
+    release "$patience_ms" outcome=failed # without this report, the expiry counts as a failure too
+    exit $LOST
+fi
+release "$RELEASE_PATIENCE_MS" "exit_code=$code"
 exit "$code"

@@ -83,10 +83,6 @@ static void describe_release(const struct job_status *job, struct buffer *text)
     }
     buffer_printf(text, "?token=%" PRIu64 "&outcome=succeeded (or failed).", record->token);
     buffer_printf(text, " A late release gets lock_lost, but its outcome is recorded.");
-    if (!slice_is_present(job->constraints.job)) {
-        buffer_printf(
-            text, " If the script never releases its lock, acquire it with release=no (in JSON, \"release\": false).");
-    }
 }
 
 /* Whether a node released the grant unused because the job's script never received it. Such a miss names no holder. A

@@ -50,7 +50,7 @@ def test_a_ca_file_replaces_the_systems_cas():
     backups = pathlib.Path(ROOT, unique("backups"))
     backups.mkdir()
     path = f"{os.path.dirname(harness.BATON)}:{os.environ['PATH']}"
-    guard = [REPOSITORY / "openapi/examples/guard.sh", "guarded", "--", "true"]
+    guard = [REPOSITORY / "openapi/examples/guard.sh", "guarded", "--cron", "@daily", "--", "true"]
     for command in ([harness.BATON, "health"], [REPOSITORY / "deploy/backup.sh", backups, "1"], guard):
         for ca_file, is_trusted in (({}, True), ({"BATON_CA_FILE": str(ours.certificate)}, False)):
             environment = {"PATH": path, "BATON_ENDPOINT": impostor.url, **ca_file}

@@ -1,4 +1,4 @@
-"""The curl guide's crontab line and script, crossed with what can go wrong at the moment of a firing.
+"""The curl guide's short script and guard.sh, crossed with what can go wrong at the moment of a firing.
 
 Each event disturbs a cluster of three nodes, lets the hosts ask for both jobs, and repairs the cluster.
 """
@@ -17,7 +17,7 @@ from disks import MIB, Ext4, faulty
 from harness import Cluster, Node, check, equal, served, unique, wait_for
 from impostor import impostor
 from runs import environment
-from test_curl_guide import LINE, SCRIPT, Job
+from test_curl_guide import GUARD_LINE, SCRIPT, Job
 
 MARKS = (marks.unsanitized,)
 COMMIT_TIMEOUT = ["--commit-timeout", "9000"]  # leaves a busy machine time for an election, and is below the 10 s after which the samples give up
@@ -38,15 +38,15 @@ class Host:
 class Firing:
     """One firing of two jobs: one for each sample. A job that has started runs until `let_jobs_end`."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self) -> None:
         self.gate = pathlib.Path(harness.ROOT, unique("gate"))
         ending = f"until [ -e {self.gate} ]; do sleep 0.1; done"
-        self.line, self.script = (Job(cluster.leader(), name, ending=ending, expires_soon=False) for name in (LINE, SCRIPT))
+        self.guard, self.script = (Job(text, ending=ending) for text in (GUARD_LINE, SCRIPT))
         self.hosts: list[Host] = []
 
     def start(self, ports: Sequence[int]) -> None:
         """For each port, a host asks there for each job."""
-        self.hosts = [Host(job, port) for job in (self.line, self.script) for port in ports]
+        self.hosts = [Host(job, port) for job in (self.guard, self.script) for port in ports]
 
     def let_jobs_end(self) -> None:
         self.gate.touch()
@@ -192,7 +192,7 @@ def one_node_asked_is_down(cluster: Cluster, firing: Firing) -> None:
 def node_restarts_as_the_job_ends(cluster: Cluster, firing: Firing) -> None:
     node = cluster.followers()[0]
     firing.start(ports_of([node]))
-    wait_for(lambda: firing.line.runs() and firing.script.runs(), "both jobs run")
+    wait_for(lambda: firing.guard.runs() and firing.script.runs(), "both jobs run")
     equal(node.stop(), 0, "the node's exit code")
     firing.let_jobs_end()
     wait_for(lambda: "Failed to connect" in firing.mail(firing.script), "the script's release is refused")
@@ -235,18 +235,16 @@ def has_succeeded(node: Node, job: Job) -> bool:
 
 def check_record(node: Node, event: str, firing: Firing) -> None:
     """The record has a success only for a job that ran."""
-    if not firing.line.runs():  # with release=no, a grant that stayed would become a success when it expires
-        wait_for(lambda: not read(node, f"/locks/{firing.line.id}").json["held"], f"{event}: the line's lock is free")
-        check(not has_succeeded(node, firing.line), f"{event}: the line's firing has succeeded without a run")
-    equal(has_succeeded(node, firing.script), bool(firing.script.runs()), f"{event}: whether the script's firing has succeeded")
+    for job in (firing.guard, firing.script):
+        equal(has_succeeded(node, job), bool(job.runs()), f"{event}: whether the firing of {job.text} has succeeded")
 
 
 def check_events(cluster: Cluster, events: Events) -> None:
     firings = {}
     for event, (happen, wanted_runs) in events.items():
-        firing = firings[event] = Firing(cluster)
+        firing = firings[event] = Firing()
         happen(cluster, firing)
-        for name, job in ((LINE, firing.line), (SCRIPT, firing.script)):
+        for name, job in (("guard.sh", firing.guard), ("the short script", firing.script)):
             equal(len(job.runs()), wanted_runs, f"{event}: the runs of {name}, whose hosts printed {firing.mail(job)!r}")
             check(job.runs() or firing.mail(job).strip(), f"{event}: no host of {name} ran the job or printed an error")
         cluster.wait_ready()

@@ -1,6 +1,6 @@
-"""The crontab lines and scripts of docs/guides/curl.md, taken from the page and run on two hosts.
+"""The short script and the crontab line with guard.sh of docs/guides/curl.md, taken from the page and run on two hosts.
 
-Only the node's address, the job's name and command, the times and the TTL are replaced. tests/docs runs the page's other examples.
+Only the node's address, the job's name and command, and the times are replaced. tests/docs runs the page's other examples.
 """
 
 import concurrent.futures
@@ -10,6 +10,7 @@ import re
 import socket
 import ssl
 import subprocess
+import time
 
 import harness
 import marks
@@ -25,14 +26,16 @@ from test_setup import Host
 MARKS = (marks.unsanitized,)
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = "docs/guides/curl.md"
-LINE, SCRIPT = "nightly.cron", "/usr/local/bin/nightly"
-SECURED_LINE, SECURED_SCRIPT, WRAPPER = "secured.cron", "nightly-secured", "/usr/local/bin/baton-curl"
-RENEWAL, ACCESS_CHECK, PYTHON = "renewal.sh", "check-access.sh", "export.py"
+GUARD = REPOSITORY / "openapi/examples/guard.sh"
 
 
 def sample(name, page=GUIDE):
     (text,) = re.findall(rf"^<!-- saved as {re.escape(name)} -->\n```\w+\n(.*?)^```$", (REPOSITORY / page).read_text(), re.MULTILINE | re.DOTALL)
     return text
+
+
+SCRIPT, GUARD_LINE, ACCESS_CHECK = sample("/usr/local/bin/nightly"), sample("guard.cron"), sample("check-access.sh")
+PYTHON = "#!/usr/bin/python3\n" + sample("export.py", "docs/guides/python.md")
 
 
 def executable(text):
@@ -45,29 +48,29 @@ def executable(text):
 class Job:
     """A schedule that one of the samples guards. Its command writes the host's name to a journal, and then runs `ending`."""
 
-    def __init__(self, node, sample_name, cron=None, ending="true", expires_soon=True, page=GUIDE):
-        self.id, self.cron, self.ending = unique("nightly"), cron or daily()[0], ending
-        self.text = sample(sample_name, page)
+    def __init__(self, text, cron=None, ending="true"):
+        self.id, self.text, self.cron, self.ending = unique("nightly"), text, cron or daily()[0], ending
         self.journal = pathlib.Path(harness.ROOT, f"{self.id}.journal")
         self.journal.touch()
-        if expires_soon and "release=no" in self.text:
-            self.text = self.text.replace("ttl=1h", "ttl=1s")
-            equal(node.request("PUT", f"/schedules/{self.id}", {"safety_margin_ms": 0}).status, 200, "a policy that allows the short TTL")
 
-    def command(self, host_name, port):
-        """What follows the five time fields in that host's crontab."""
-        text = self.text
+    def command(self, host_name, port=None):
+        """What follows the five time fields in that host's crontab. Without a port, guard.sh has to find the cluster itself."""
+        text = self.text.removeprefix("0 3 * * * ")
         for old, new in {
-            "localhost:7420": f"localhost:{port}",
-            '"localhost", 7420': f'"localhost", {port}',
+            "127.0.0.1:7420": f"127.0.0.1:{port}",
+            '"127.0.0.1", 7420': f'"127.0.0.1", {port}',
             "10.0.0.1:7420": f"127.0.0.1:{port}",
             "/locks/nightly": f"/locks/{self.id}",
-            "cron='0 3 * * *'": f"cron='{self.cron}'",
+            "/locks/export": f"/locks/{self.id}",
+            "/usr/local/bin/guard.sh nightly": f"BATON_ENDPOINT=http://127.0.0.1:{port} {GUARD} {self.id}" if port else f"{GUARD} {self.id}",
+            "0 3 * * *": self.cron,
             "/usr/local/bin/backup": executable(f"#!/bin/sh\necho {host_name} >>{self.journal}\n{self.ending}\n"),
-            WRAPPER: executable(sample(WRAPPER)),
         }.items():
             text = text.replace(old, new)
-        return executable(text) if text.startswith("#!") else text.removeprefix("0 3 * * * ").strip()
+        return executable(text) if text.startswith("#!") else text.strip()
+
+    def timetable(self, node):
+        return node.request("GET", f"/schedules/{self.id}/timetable").json
 
     def runs(self):
         return self.journal.read_text().split()
@@ -76,17 +79,24 @@ class Job:
         return wait_for(lambda: harness.served(node.try_request("GET", f"/status/{self.id}")), f"{node.name} responds").json
 
 
-def run(command, host=None):
+def run(command, host=None, **variables):
     """The exit code, and everything that cron would mail."""
     words = ["sh", "-c", command]
-    done = subprocess.run(inside(host, *words) if host else words, env=environment(), capture_output=True, text=True, timeout=120, check=False)
+    done = subprocess.run(inside(host, *words) if host else words, env=environment(variables), capture_output=True, text=True, timeout=120, check=False)
     return done.returncode, done.stdout + done.stderr
 
 
-def install_crontab(host, commands):
+def host_in(zone):
+    """A host whose /etc/localtime is a link to that zone."""
+    host = create_host({})
+    (host / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{zone}")
+    return host
+
+
+def install_crontab(host, commands, variables=""):
     crontab = host / "var/spool/cron/crontabs/root"
     crontab.parent.mkdir(parents=True)
-    crontab.write_text("".join(f"* * * * * {command}\n" for command in commands))
+    crontab.write_text(variables + "".join(f"* * * * * {command}\n" for command in commands))
     crontab.chmod(0o600)
 
 
@@ -101,68 +111,61 @@ def check_ran_once(winners, node, port, host=None):
     """`winners` maps each job to the host that has run it. Once its lock is gone, the job is green, and the second host skips it silently."""
     for job, winner in winners.items():
         wait_for(lambda job=job: job.runs() and not job.status(node)["running"], f"{job.id} has run, and its lock is gone")
-        equal(run(job.command("second", port), host)[1], "", "the output of a host that skips")
+        equal(run(job.command("second", port), host, BATON_CLIENT_CONFIG="")[1], "", "the output of a host that skips")
         equal((job.runs(), job.status(node)["state"]), ([winner], "ok"), job.text)
 
 
-def test_the_readme_has_the_line_of_the_guide():
-    equal(sample(LINE, "README.md"), sample(LINE), LINE)
+def test_the_readme_has_the_script_of_the_guide():
+    equal(sample("/usr/local/bin/nightly", "README.md"), SCRIPT, "the README's script")
 
 
 def test_one_of_two_simultaneous_hosts_runs_the_job():
     nodes = shared_cluster().nodes[:2]
-    for name in (LINE, SCRIPT):
-        job = Job(nodes[0], name)
+    for text in (SCRIPT, GUARD_LINE):
+        job = Job(text)
         commands = [job.command(node.name, node.http_port) for node in nodes]
         with concurrent.futures.ThreadPoolExecutor() as pool:
             equal([output for _, output in pool.map(run, commands)], ["", ""], "the hosts' output")
-        equal(len(job.runs()), 1, f"the runs of {name}")
+        equal(len(job.runs()), 1, f"the runs of {text}")
 
 
-def test_the_script_reports_a_failed_job():
+def test_each_sample_reports_a_failed_job_and_its_host():
     node = shared_cluster().nodes[0]
-    job = Job(node, SCRIPT, ending="exit 3")
-    equal(run(job.command("first", node.http_port)), (3, ""), "the host that runs the job")
-    equal(run(job.command("second", node.http_port)), (0, ""), "the host that skips it")
-    equal((job.runs(), job.status(node)["state"]), (["first"], "failing"), "the job")
+    for text, skipped in ((SCRIPT, 0), (GUARD_LINE, 75), (PYTHON, 0)):
+        job = Job(text, ending="exit 3")
+        equal(run(job.command("first", node.http_port), http_proxy="http://127.0.0.1:1", no_proxy=""), (3, ""), "the host that runs the job")
+        equal(run(job.command("second", node.http_port)), (skipped, ""), "the host that skips it")
+        firing = job.timetable(node)["last_firing"]
+        equal((job.runs(), job.status(node)["state"], firing["exit_code"], firing["holder"]), (["first"], "failing", 3, socket.gethostname()), text)
 
 
 def test_without_a_grant_nothing_runs_and_each_sample_says_why():
     node = shared_cluster().nodes[0]
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
-        for port, cron, reason in ((closed.getsockname()[1], None, "Failed to connect"), (node.http_port, "0 25 * * *", "cron is invalid")):
-            for name, wanted_code in ((LINE, 0), (SCRIPT, 1)):
-                job = Job(node, name, cron)
-                code, output = run(job.command("first", port))
-                check(code == wanted_code and reason in output, f"{name} ended with {code}: {output}")
-                equal(job.runs(), [], f"the runs of {name}")
+        for text, port, cron, wanted_code, reason in (
+            (SCRIPT, closed.getsockname()[1], None, 1, "Failed to connect"),
+            (SCRIPT, node.http_port, "0 25 * * *", 1, "cron is invalid"),
+            (GUARD_LINE, node.http_port, "0 25 * * *", 125, 'request refused: status 400: The field cron is invalid: "25"'),
+        ):
+            job = Job(text, cron)
+            code, output = run(job.command("first", port))
+            check(code == wanted_code and reason in output, f"{text} ended with {code}: {output}")
+            equal(job.runs(), [], f"the runs of {text}")
 
 
 def test_the_python_sample_takes_no_other_response_for_a_grant():
     node = shared_cluster().nodes[0]
-    job = Job(node, PYTHON)
-    job.text = f"#!/usr/bin/python3\n{job.text}"
+    job = Job(PYTHON)
     for status in (301, 200):
         with impostor(status, node) as port:
             code, output = run(job.command("first", port))
         equal((code, output.split()[0], job.runs()), (1, str(status), []), "the exit code, the printed status and the runs")
 
 
-def test_the_renewal_stops_the_script_once_the_lock_is_lost():
-    node = shared_cluster().nodes[0]
-    job = Job(node, SCRIPT)
-    step = "/usr/local/bin/backup\n"
-    revoke = """curl -fsS -o /dev/null $lock/revoke -d '{"actor": "alice", "reason": "test"}'\n"""
-    job.text = job.text.replace("\ntimeout ", f"\n{sample(RENEWAL)}{step}{revoke}{sample(RENEWAL)}timeout ")
-    code, output = run(job.command("first", node.http_port))
-    check(code == 1 and output.startswith("not renewed: "), f"the script ended with {code}: {output}")
-    equal(job.runs(), ["first"], "the steps that ran")
-
-
 def test_a_firing_that_nobody_asks_for_turns_status_red():
     node = shared_cluster().nodes[0]
-    jobs = [Job(node, name, cron="*/2 * * * * *") for name in (LINE, SCRIPT)]
+    jobs = [Job(text, cron="*/2 * * * * *") for text in (SCRIPT, GUARD_LINE)]
     for job in jobs:
         equal(run(job.command("first", node.http_port)), (0, ""), "the only run")
 
@@ -173,24 +176,66 @@ def test_a_firing_that_nobody_asks_for_turns_status_red():
     wait_for(lambda: all(map(is_missed, jobs)), "both jobs are failing because nobody asked", pause=0.1)
 
 
+@marks.takes(15)
+def test_the_result_is_reported_after_the_cluster_had_no_majority():
+    """For longer than five retries of curl and than guard.sh's patience with an acquire."""
+    gate = pathlib.Path(harness.ROOT, unique("gate"))
+    jobs = [Job(text, ending=f"until [ -e {gate} ]; do sleep 0.1; done") for text in (SCRIPT, GUARD_LINE, PYTHON)]
+    with Cluster().start() as cluster, concurrent.futures.ThreadPoolExecutor() as pool:
+        asked, *others = cluster.nodes
+        hosts = [pool.submit(run, job.command("first", asked.http_port)) for job in jobs]
+        try:
+            wait_for(lambda: all(job.runs() for job in jobs), "the jobs run")
+            for node in others:
+                node.kill()
+        finally:
+            gate.touch()
+        time.sleep(12)
+        for node in others:
+            node.start()
+        equal([host.result()[0] for host in hosts], [0, 0, 0], "the exit codes")
+        equal([job.status(asked)["state"] for job in jobs], ["ok", "ok", "ok"], "the jobs")
+
+
+@marks.root
+def test_each_sample_sends_the_zone_of_its_host_and_never_guesses():
+    node = shared_cluster().nodes[0]
+    london = pathlib.Path("/usr/share/zoneinfo/Europe/London").read_bytes()
+    copied, misnamed = create_host({"etc/timezone": "Europe/London\n"}), create_host({"etc/timezone": "Etc/UTC\n"})
+    for host in (copied, misnamed):
+        (host / "etc/localtime").write_bytes(london)
+    linked = {"Europe/London": host_in("Europe/London"), "Etc/GMT+1": host_in("Etc/GMT+1"), "UTC": host_in("Etc/UTC")}
+    for text, zone, host in [*((text, *each) for text in (SCRIPT, GUARD_LINE, PYTHON) for each in linked.items()), (GUARD_LINE, "Europe/London", copied)]:
+        job = Job(text)
+        equal(run(f"unset TZ; {job.command('first', node.http_port)}", host), (0, ""), text)
+        equal(job.timetable(node)["timezone"], zone, text)
+    for text, advice in ((SCRIPT, "timezone=Europe/Berlin"), (GUARD_LINE, "--timezone Europe/Berlin")):
+        job = Job(text)
+        code, output = run(f"unset TZ; {job.command('first', node.http_port)}", misnamed)
+        check(code != 0 and advice in output and not job.runs(), f"{text} ended with {code}: {output}")
+
+
 @marks.root
 @marks.takes(20)
 def test_cron_and_a_second_host_run_each_sample_once():
     require_cron()
     with Cluster().start() as cluster:
         node = cluster.followers()[0]
-        winners = {Job(node, name): winner for name in (LINE, SCRIPT) for winner in ("cron", "second")}
+        host = host_in("Asia/Tokyo")
+        winners = {Job(text): winner for text in (SCRIPT, GUARD_LINE) for winner in ("cron", "second")}
         for job in (job for job, winner in winners.items() if winner == "second"):
-            equal(run(job.command("second", node.http_port)), (0, ""), "the host that comes before cron")
-        host = create_host({})
-        install_crontab(host, [job.command("cron", node.http_port) for job in winners])
+            equal(run(job.command("second", node.http_port), host), (0, ""), "the host that comes before cron")
+        ignored_by_cron = "TZ=America/New_York\nCRON_TZ=Europe/Paris\n"
+        (host / "etc/debian_version").touch()
+        install_crontab(host, [job.command("cron", node.http_port) for job in winners], ignored_by_cron)
         with cron_on(host):
-            check_ran_once(winners, node, node.http_port)
+            check_ran_once(winners, node, node.http_port, host)
+            equal({job.timetable(node)["timezone"] for job in winners}, {"Asia/Tokyo"}, "the zones")
             cluster.leader().kill()
             survivors = cluster.running()
             cluster.wait_ready(survivors)
             wait_for_cron(host)
-            check_ran_once(winners, survivors[0], survivors[1].http_port)
+            check_ran_once(winners, survivors[0], survivors[1].http_port, host)
 
 
 def start_secured_cluster(machines):
@@ -215,30 +260,28 @@ def start_secured_cluster(machines):
 
 @marks.root
 @marks.takes(20)
-def test_the_secured_samples_run_once_against_a_cluster_from_baton_init():
+def test_guard_sh_runs_a_job_once_against_a_cluster_from_baton_init():
     require_cron()
     with Host() as machine_1, Host() as machine_2, Host() as machine_3:
         bundles, (n1, n2, n3) = start_secured_cluster([machine_1, machine_2, machine_3])
-        cron_host, second_host = create_host({}), create_host({})
+        cron_host, second_host = host_in("UTC"), host_in("UTC")
         for host in (cron_host, second_host):
             subprocess.run([harness.BATON, "setup", "--root", host, bundles / "hosts.bundle"], env=environment(), capture_output=True, check=True)
-        code, output = run(Job(n2, ACCESS_CHECK).command("second", n2.http_port), second_host)
+        code, output = run(Job(ACCESS_CHECK).command("second", n2.http_port), second_host)
         equal((code, json.loads(output)["held"]), (0, False), "the check of the access")
-        winners = {Job(n2, name): "cron" for name in (SECURED_LINE, SECURED_SCRIPT)}
-        install_crontab(cron_host, [job.command("cron", n2.http_port) for job in winners])
+        winners = {Job(GUARD_LINE): "cron"}
+        install_crontab(cron_host, [job.command("cron") for job in winners])
         with cron_on(cron_host):
-            check_ran_once(winners, n2, n3.http_port, second_host)
+            check_ran_once(winners, n2, None, second_host)
 
         def n1_leads():
             n1.try_request("POST", "/cluster/transfer", {"to": "n1"})
             return n1.health()["role"] == "leader"
 
-        wait_for(n1_leads, "the node that baton-curl tries first leads", pause=0.1)
+        wait_for(n1_leads, "the node that guard.sh tries first leads", pause=0.1)
         n1.process.kill()
         for node in (n2, n3):
             wait_for(lambda node=node: node.ready and node.health()["leader"] in ("n2", "n3"), f"{node.name} knows the new leader")
-        for name in (SECURED_LINE, SECURED_SCRIPT):
-            job = Job(n2, name)
-            equal(run(job.command("second", n3.http_port), second_host), (0, ""), "a new firing after the leader was killed")
-            winners[job] = "second"
-        check_ran_once(winners, n2, n3.http_port, second_host)
+        job = Job(GUARD_LINE)
+        equal(run(job.command("second"), second_host, BATON_CLIENT_CONFIG=""), (0, ""), "a new firing after the leader was killed")
+        check_ran_once({**winners, job: "second"}, n2, None, second_host)

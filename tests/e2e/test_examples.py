@@ -5,6 +5,7 @@ import concurrent.futures
 import datetime
 import errno
 import os
+import pty
 import re
 import shutil
 import signal
@@ -21,7 +22,7 @@ from test_tokens import Guarded, TokenFile
 
 MARKS = (marks.unsanitized, marks.together, marks.takes(20), marks.other_programs)
 HERE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../openapi/examples"))
-SKIPPED, LOST, UNAVAILABLE = 75, 76, 125
+USAGE, SKIPPED, LOST, NOT_GRANTED = 64, 75, 76, 125
 TTL_MS = 20000  # the least that README.md allows
 
 
@@ -57,7 +58,7 @@ class Guard:
             file.write(f"{secret}\n")
         environment = {name: value for name, value in os.environ.items() if not name.startswith("BATON_")}
         environment.update(
-            HERE=self.directory, BATON_TTL_MS=str(TTL_MS), BATON_HOLDER=holder, BATON_OCCURRENCE="2026-03-01T02:00:00Z",
+            harness.NO_CLIENT_FILE, HERE=self.directory, BATON_TTL_MS=str(TTL_MS), BATON_HOLDER=holder, BATON_OCCURRENCE="2026-03-01T02:00:00Z",
             BATON_TOKEN_FILE=os.path.join(self.directory, "token"), BATON_CA_FILE=authority.file("ca.pem"),
             BATON_ENDPOINT=",".join(f"https://127.0.0.1:{node.http_port}" for node in nodes),
         )  # fmt: skip
@@ -97,6 +98,18 @@ class Guard:
         return said[1]
 
 
+def on_terminal(command, folder, environment):
+    """The exit code, and what the command has printed."""
+    outer, inner = pty.openpty()
+    with open(outer, "rb", buffering=0) as screen, open(inner, "wb", buffering=0) as terminal:
+        code = subprocess.run(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=terminal, stderr=terminal, timeout=300).returncode
+        terminal.write(b"\0")
+        printed = b""
+        while not printed.endswith(b"\0"):
+            printed += screen.read(4096)
+    return code, printed[:-1].decode().replace("\r\n", "\n")
+
+
 def last_run(node, guard):
     return node.status(guard.schedule).json["last_run"]
 
@@ -121,36 +134,51 @@ class Scene:
         equal(guard.start().end(0), "", f"what {guard.language} says")
         run = last_run(self.node, guard)
         equal((guard.read("ran"), run["outcome"]), (f"{run['token']}\n", "succeeded"), f"{guard.language}: token and outcome")
-        said = guard.start().end(SKIPPED)
-        check(said.startswith(f"schedule {guard.schedule} skipped — This occurrence has already succeeded"), f"{guard.language}: {said!r}")
+        equal(guard.start().end(SKIPPED), "", f"what {guard.language} says without a terminal")
 
     def is_held_by_a_peer(self, guard):
         equal(self.node.acquire(guard.schedule, holder="peer").status, 201, "the peer's lock")
-        equal(guard.start().end(SKIPPED), f"schedule {guard.schedule} skipped — lock held by peer peer\n", guard.language)
+        said = on_terminal(guard.command, HERE, guard.environment)
+        equal(said, (SKIPPED, f"schedule {guard.schedule} skipped — lock held by peer peer\n"), guard.language)
         equal(guard.read("ran"), None, f"what ran with {guard.language}")
 
     def meets_an_impostor(self, guard):
         for status in (301, 200):
             with impostor(status, self.node) as port:
                 guard.environment["BATON_ENDPOINT"] = f"http://127.0.0.1:{port}"
-                said = guard.start().end(UNAVAILABLE)
+                said = guard.start().end(NOT_GRANTED)
             check(f"status {status}" in said, f"{guard.language}: {said!r}")
         equal(guard.read("ran"), None, f"what ran with {guard.language}")
 
     def is_unavailable(self, guard):
         guard.environment["BATON_ENDPOINT"] = "http://127.0.0.1:1,http://127.0.0.1:2"
-        said = guard.start().end(UNAVAILABLE)
+        said = guard.start().end(NOT_GRANTED)
         check(said.startswith(f"schedule {guard.schedule} skipped — lock service unavailable: "), f"{guard.language}: {said!r}")
         equal(guard.read("ran"), None, f"what ran with {guard.language}")
 
     def trusts_no_stranger(self, guard):
         del guard.environment["BATON_CA_FILE"]
-        guard.start().end(UNAVAILABLE)
+        guard.start().end(NOT_GRANTED)
         equal(guard.read("ran"), None, f"what ran with {guard.language}")
 
     def fails(self, guard):
-        guard.start().end(7)
-        equal(last_run(self.node, guard)["outcome"], "failed", guard.language)
+        """With the code of a command that is not found, as a script does that has run in part."""
+        guard.start().end(127)
+        run = last_run(self.node, guard)
+        equal((run["outcome"], run["exit_code"]), ("failed", 127), guard.language)
+
+    def sends_its_timetable(self, guard):
+        del guard.environment["BATON_OCCURRENCE"]
+        check("BATON_OCCURRENCE" in guard.start().end(USAGE), f"{guard.language} asks for the firing")
+        guard.environment["BATON_HOLDER"] = holder = 'a"b&ttl=1+%41'
+        guard.command[-4:-4] = ["--cron", "*/5 0-6 1 1 *", "--timezone", "Mars/Olympus"]
+        said = guard.start().end(NOT_GRANTED)
+        check("request refused: status 4" in said and "Mars/Olympus" in said, f"{guard.language}: {said!r}")
+        equal(guard.read("ran"), None, f"what ran with {guard.language}")
+        guard.command[-5] = "Etc/GMT+1"
+        guard.start().end(0)
+        timetable = self.node.request("GET", f"/schedules/{guard.schedule}/timetable").json
+        equal((timetable["cron"], timetable["timezone"], timetable["last_firing"]["holder"]), ("DST=cron */5 0-6 1 1 *", "Etc/GMT+1", holder), guard.language)
 
     def is_not_there(self, guard):
         guard.command[-3:] = ["/nowhere/to/be/found"]
@@ -224,13 +252,37 @@ def test_the_commands_of_the_readme():
     with open(os.path.join(HERE, "README.md"), encoding="utf-8") as file:
         shown = re.search(r"tested by tests/e2e/test_examples.py -->\n```console\n(.*?)```", file.read(), re.DOTALL)[1]
     endpoints = ",".join(f"http://127.0.0.1:{node.http_port}" for node in harness.shared_cluster().nodes)
-    environment = {**os.environ, "BATON_ENDPOINT": endpoints}
+    environment = {**os.environ, **harness.NO_CLIENT_FILE, "BATON_ENDPOINT": endpoints}
     folder = shutil.copytree(HERE, os.path.join(ROOT, unique("readme")))
     said = ""
-    for command in ("./guard.sh nightly -- echo it runs here", "java Guard.java nightly -- echo it runs here"):
-        run = subprocess.run(command, shell=True, cwd=folder, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300)
-        said += f"$ {command}\n{run.stdout.decode()}"
+    for command in (
+        "./guard.sh nightly --cron '0 3 * * *' --timezone Europe/Berlin -- echo it runs here",
+        "java Guard.java nightly --cron '0 3 * * *' --timezone Europe/Berlin -- echo it runs here",
+    ):
+        said += f"$ {command}\n{on_terminal(['sh', '-c', command], folder, environment)[1]}"
     equal(said, shown, "what they say")
+
+
+def test_guard_sh_uses_the_client_file_only_for_the_endpoints_that_it_lists():
+    listed, other = harness.shared_cluster().nodes[:2]
+    client_file = os.path.join(ROOT, unique("client.env"))
+    with open(client_file, "w", encoding="ascii") as file:
+        file.write(f"# BATON_HOLDER=no\nexport BATON_ENDPOINT='http://127.0.0.1:1, http://127.0.0.1:{listed.http_port}/'\r\nBATON_HOLDER=from-file\n")
+    environment = {"PATH": os.environ["PATH"], "BATON_CLIENT_CONFIG": client_file}
+
+    def guard(schedule, **variables):
+        command = ["sh", "guard.sh", schedule, "--cron", "@yearly", "--timezone", "UTC", "--", "cat"]
+        return subprocess.run(command, cwd=HERE, env={**environment, **variables}, input="its input", capture_output=True, text=True, timeout=60)
+
+    holders = {"": "from-file", f"http://127.0.0.1:{listed.http_port}": "from-file", f"http://127.0.0.1:{other.http_port}": os.uname().nodename}
+    for endpoint, holder in holders.items():
+        schedule = unique("example")
+        done = guard(schedule, BATON_ENDPOINT=endpoint)
+        equal((done.returncode, done.stdout, done.stderr), (0, "its input", ""), endpoint)
+        equal(other.status(schedule).json["last_run"]["holder"], holder, f"the holder with {endpoint!r}")
+    equal(guard("a/../b").returncode, USAGE, "a name that would change the URL")
+    os.chmod(client_file, 0o666)
+    equal(guard(unique("example")).returncode, USAGE, "a client file that anybody can change")
 
 
 def at_once(*steps):
@@ -289,7 +341,7 @@ def guard_commands(languages):
     with Guarded(tokens) as cluster:
         authority.guard(cluster)
         scene = Scene(cluster.start(), secret, authority, languages)
-        for step, script in ((scene.is_held_by_a_peer, RUN), (scene.fails, "exit 7"), (scene.is_not_there, RUN)):
+        for step, script in ((scene.is_held_by_a_peer, RUN), (scene.fails, "exit 127"), (scene.is_not_there, RUN), (scene.sends_its_timetable, RUN)):
             at_once((step, scene.guards(script)))
         at_once((scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)), (scene.meets_an_impostor, scene.guards(RUN)))
         told, revoked, surviving, stopped = (scene.guards(WAIT) for _ in range(4))

@@ -61,7 +61,7 @@ def test_an_expired_lock_names_the_request_that_releases_it() -> None:
         equal(node.request("DELETE", advised[1]).json["code"], "lock_lost", "the late release")
         equal(node.request("GET", f"/status/{job}").json["state"], "ok", f"{job} after the late release")
     equal(cause(of_agent), "The last firing lost its lock without a result on db-1.", "an agent releases its locks itself")
-    check("DELETE" not in cause(of_line) and "release=no" not in cause(of_line), f"so does baton run: {cause(of_line)}")
+    check("DELETE" not in cause(of_line), f"so does baton run: {cause(of_line)}")
 
 
 @marks.takes(10)

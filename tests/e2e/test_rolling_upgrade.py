@@ -206,7 +206,7 @@ def test_jobs_run_once_with_the_leader_first() -> str:
 
 
 def upgrade_with_curl(leader_first: bool) -> str:
-    """Upgrades the nodes while hosts run the README's crontab line. A firing comes due while each node is down, and another after its return."""
+    """Upgrades the nodes while hosts run the crontab line of 1.0.0's README. A firing comes due while each node is down, and another after its return."""
     with Cluster(key=True, default_timing=True) as cluster:
         rules = start_released(cluster)
         with contextlib.closing(CurlHosts(cluster)) as hosts:

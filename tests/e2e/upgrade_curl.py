@@ -1,4 +1,4 @@
-"""Hosts that run the README's crontab line during an upgrade, and the audit of their runs.
+"""Hosts that run the crontab line of 1.0.0's README during an upgrade, and the audit of their runs.
 
 Each host asks the node that it is named after. That name is also its default holder, so the job's journal can be compared with the ledger.
 """
@@ -9,16 +9,22 @@ import time
 
 import ledger
 from harness import Cluster, Node, equal, wait_for
-from test_curl_guide import LINE, Job, run
+from test_curl_guide import Job, run
 
 PERIOD_S = 6
+# With a TTL of 1 s instead of an hour.
+LINE = (
+    r"r=$(curl -sSm 10 -w \%{http_code} 127.0.0.1:7420/locks/nightly -d ttl=1s -d cron='0 3 * * *' -d timezone=UTC -d release=no); "
+    'case $r in *201) /usr/local/bin/backup;; *409) ;; *) echo "$r";; esac'
+)
 
 
 class CurlHosts:
     """Stands in for cron: at each firing, all hosts start the line at once."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self.job = Job(cluster.nodes[0], LINE, cron=f"*/{PERIOD_S} * * * * *", page="README.md")
+        self.job = Job(LINE, cron=f"*/{PERIOD_S} * * * * *")
+        equal(cluster.nodes[0].request("PUT", f"/schedules/{self.job.id}", {"safety_margin_ms": 0}).status, 200, "a policy that allows the short TTL")
         self.commands = {node.name: self.job.command(node.name, node.http_port) for node in cluster.nodes}
         self.outputs: dict[int, dict[str, str]] = {}  # what cron would mail, by firing and host
         self.ending = threading.Event()

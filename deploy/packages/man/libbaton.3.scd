@@ -68,8 +68,8 @@ struct baton_request request = {.schedule = "compaction", .ttl_ms = 900000};
 if (baton_open(&options, &client, &result) == BATON_OK) {
 	if (baton_acquire(client, &request, &lock, &result) == BATON_OK) {
 		baton_keep(lock, on_stop, NULL);
-		compact();
-		baton_release(lock, BATON_SUCCEEDED, &result);
+		bool is_done = compact();
+		baton_release(lock, is_done ? BATON_SUCCEEDED : BATON_FAILED, &result);
 	}
 	baton_close(client);
 }

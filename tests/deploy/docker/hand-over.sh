@@ -13,9 +13,9 @@ ports_are_on_loopback() {
         curl -fsS localhost:7422/health localhost:7424/health && curl -fsS localhost:7420/ | grep -i '<html'
 }
 
-crontab_line_runs_once() {
-    line=$(sed -n 's|^0 3 \* \* \* \(.* localhost:.*\)/usr/local/bin/backup|\1echo ran|p' README.md)
-    [ "$(as_user sh -c "$line; $line")" = ran ]
+script_runs_once() {
+    script=$(sed -n '\|^#!/bin/sh$|,/^exit /{s|/usr/local/bin/backup|echo ran|;p;}' README.md)
+    [ "$(as_user sh -c "$script" && as_user sh -c "$script")" = ran ]
 }
 
 # in_shell COMMANDS
@@ -23,7 +23,7 @@ in_shell() {
     exits 0 docker exec baton-quickstart bash -c "$1"
 }
 
-# The README's line with baton run gets another job name, because the line with curl has taken the firing of `nightly`.
+# The README's line with baton run gets another job name, because the script with curl has taken the firing of `nightly`.
 shell_has_baton() {
     setup=$(sed -n '/^8\./,/^9\./s/^      \(export \)/\1/p' "$mine/quickstart")
     line=$(sed -n 's|^0 3 \* \* \* baton run nightly \(.*\)/usr/local/bin/backup|baton run wrapped \1echo wrapped-ran|p' README.md)
@@ -73,7 +73,7 @@ check 'Ctrl-C during the installation leaves no container' interrupted 'deps.sh:
 check 'the quickstart starts, and says how to open a shell' quickstart_starts
 check 'its nodes and the dashboard are on loopback only' ports_are_on_loopback
 check "the README's requests work" requests_work
-check 'the crontab line runs its job once' crontab_line_runs_once
+check "the README's script runs its job once" script_runs_once
 check "the quickstart's repair and baton run work in the shell" shell_has_baton
 check 'so does the tutorial' in_shell 'BATON_DOCS_SANDBOX=off tests/docs/run.sh docs/tutorial.md'
 check 'the tests pass beside the demo, and recompile nothing' tests_pass_without_recompiling

@@ -209,10 +209,10 @@ SCENARIO(only_the_job_of_an_agent_is_told_about_report_output)
     expect_contains(json_text(webhook_message("upload", "failing"), "text"), "report_output");
 }
 
-SCENARIO(an_unplanned_expiry_names_the_field)
+SCENARIO(an_unplanned_expiry_advises_a_release)
 {
     acquire("bare", "'release': true");
     advance_to("04:00");
     expect_json(http("GET /status/bare"), "{'state': 'failing', 'cause': {'code': 'expired'}}");
-    expect_contains(cause_of("bare"), "release=no");
+    expect_contains(cause_of("bare"), "release its lock with DELETE /locks/bare?token=");
 }
