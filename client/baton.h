@@ -301,8 +301,8 @@ struct baton_request {
      * estimate, that one applies. The TTL must cover the estimate plus the safety margin. */
     uint64_t estimated_duration_ms;
     /* The firing that this run is for: usually its planned time in RFC 3339 format, or BATON_FIRING. An occurrence that
-     * has succeeded is not granted again. NULL requests a plain lock, which only keeps runs from overlapping. But if an
-     * admin has enforced a timetable for the schedule, NULL acts like BATON_FIRING. */
+     * has succeeded is not granted again. NULL requests a plain lock, which only keeps runs from overlapping. But with
+     * `timetable`, or if an admin has enforced a timetable for the schedule, NULL acts like BATON_FIRING. */
     const char *occurrence;
     /* How long to wait for the lock if it is not available; at most an hour. 0: don't wait. */
     uint64_t wait_ms;

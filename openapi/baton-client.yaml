@@ -581,8 +581,7 @@ paths:
       - name: outcome
         in: query
         description: |-
-          How the job ended. Required when the acquire had an occurrence, unless `exit_code` is given. With neither, the outcome
-          is `succeeded`.
+          How the job ended. The default follows from `exit_code`. With neither, the outcome is `ended`.
 
           - `abandoned`: the job never started. This uses no attempt and starts no cool-down.
           - `ended`: the job ran, but its result is unknown. The occurrence is not granted again, and `last_success_at` does not
@@ -9144,7 +9143,7 @@ components:
       description: |-
         `metadata`: Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels deep. Numbers must fit in 64 bits, and strings must not contain NUL.
 
-        `timetable`: Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and run the job. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+        `timetable`: The job's timetable. With this field, `occurrence` defaults to `@firing`. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds without it and the response gives the reason.
 
         `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
         cover the ids in `job`, `group` and `after`.
@@ -9181,8 +9180,9 @@ components:
             - **`@minute`, `@hour` or `@day`**: the start of the current period in UTC, by the cluster's wall clock.
             - **`@firing`**: the newest planned instant of the schedule's timetable. A request may be early by a quarter of the
               preceding interval, up to 60 s. After the firing's window it gets `outside_window`. A waiting request keeps the firing
-              that it got on arrival. Under an enforced timetable, `@firing` is the default.
-            - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte.
+              that it got on arrival. `@firing` is the default for a request with a timetable, and under an enforced timetable.
+            - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte. It must not begin
+              with `@`.
 
             The cluster remembers a schedule's last 64 occurrences. A forgotten string can run again, but an instant cannot: every
             instant up to the newest forgotten one counts as done (`below_floor`). Instants over 60 s in the future are kept
@@ -9302,7 +9302,7 @@ components:
       description: |-
         `metadata`: Arbitrary data to show with the lock: an object of at most 1024 bytes as compact JSON, nested at most 32 levels deep. Numbers must fit in 64 bits, and strings must not contain NUL.
 
-        `timetable`: Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and run the job. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.
+        `timetable`: The job's timetable. With this field, `occurrence` defaults to `@firing`. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted, the acquire proceeds without it and the response gives the reason.
 
         `constraints`: Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
         cover the ids in `job`, `group` and `after`.
@@ -9350,8 +9350,9 @@ components:
             - **`@minute`, `@hour` or `@day`**: the start of the current period in UTC, by the cluster's wall clock.
             - **`@firing`**: the newest planned instant of the schedule's timetable. A request may be early by a quarter of the
               preceding interval, up to 60 s. After the firing's window it gets `outside_window`. A waiting request keeps the firing
-              that it got on arrival. Under an enforced timetable, `@firing` is the default.
-            - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte.
+              that it got on arrival. `@firing` is the default for a request with a timetable, and under an enforced timetable.
+            - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte. It must not begin
+              with `@`.
 
             The cluster remembers a schedule's last 64 occurrences. A forgotten string can run again, but an instant cannot: every
             instant up to the newest forgotten one counts as done (`below_floor`). Instants over 60 s in the future are kept
@@ -9493,10 +9494,8 @@ components:
             In `lock_held`: The holder of the grant that expires first.
           type: string
         token:
-          description: |-
-            In a grant: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure. It is below 2^53.
-
-            In `lock_held`: The fencing token of the grant that expires first.
+          description: 'In a grant: The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and
+            after any failure. It is below 2^53.'
           type: integer
           format: int64
         ttl_ms:
@@ -9713,9 +9712,9 @@ components:
           description: 'In `outcome_unknown`: The same as in the header.'
           type: string
     AcquireTimetable:
-      description: 'Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and
-        run the job. The node declares the timetable for `holder` before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable`
-        (see `/docs`) does. If the timetable is not accepted, the acquire proceeds and the response gives the reason.'
+      description: The job's timetable. With this field, `occurrence` defaults to `@firing`. The node declares the timetable for `holder`
+        before it processes the acquire, as `PUT /schedules/{schedule_id}/timetable` (see `/docs`) does. If the timetable is not accepted,
+        the acquire proceeds without it and the response gives the reason.
       title: AcquireTimetable
       type: object
       nullable: true
@@ -10505,7 +10504,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -10564,8 +10563,11 @@ components:
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
         unreported:
-          description: 'Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing.
-            The run counts as a success, and its length is that of the lock, not of the job.'
+          description: 'Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left
+            to expire with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.'
+          type: boolean
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
@@ -10633,7 +10635,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -10750,7 +10752,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -10809,8 +10811,11 @@ components:
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
         unreported:
-          description: 'Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing.
-            The run counts as a success, and its length is that of the lock, not of the job.'
+          description: 'Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left
+            to expire with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.'
+          type: boolean
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
@@ -12149,7 +12154,10 @@ components:
           format: date-time
           nullable: true
         unreported:
-          description: Only if that success is presumed, because its lock was left to expire without a report.
+          description: Only with `released`, or if that success is presumed because its lock was left to expire without a report.
+          type: boolean
+        released:
+          description: Only if the last finished run was released with the outcome `ended`, which does not change `last_success_at`.
           type: boolean
         last_problem:
           $ref: '#/components/schemas/JobLastProblem'
@@ -12705,7 +12713,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -13484,10 +13492,6 @@ components:
             In `lock_lost`: The current holder; null if the lock is free.
           type: string
           nullable: true
-        token:
-          description: 'In `lock_held`: The fencing token of the grant that expires first.'
-          type: integer
-          format: int64
         acquired_at:
           description: 'In `lock_held`: When the grant that expires first was acquired.'
           type: string
@@ -13598,7 +13602,7 @@ components:
           nullable: true
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string
@@ -13657,8 +13661,11 @@ components:
             Known values: `exit_code`, `holder_lost`, `revoked`, `interrupted`, `max_runtime`, `stopped`, `unverified`, `nobody_asked`, `previous_running`, `frozen`, `group_full`, `cooling_down`, `could_not_start`, `service_down`, `drained`, `halted`, `declined`, `skipped`, `hosts_busy`, `dependency`, `cancelled`, `stage`, `rebooting`. A later release may add others.
           type: string
         unreported:
-          description: 'Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing.
-            The run counts as a success, and its length is that of the lock, not of the job.'
+          description: 'Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left
+            to expire with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.'
+          type: boolean
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
@@ -14098,6 +14105,13 @@ components:
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
             succeeded, or got the permission and never released the lock.'
+          type: boolean
+        unreported:
+          description: 'Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left
+            to expire with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.'
+          type: boolean
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
         progress:
           description: Only in a round, if there is more to say than the state. A text for people, such as `waits for stage 1`.
@@ -15503,7 +15517,7 @@ components:
           type: string
         state:
           description: |-
-            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message` says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
 
             Known values: `open`, `running`, `succeeded`, `failed`, `missed`. A later release may add others.
           type: string

@@ -557,8 +557,7 @@ paths:
         - name: outcome
           in: query
           description: |
-            How the job ended. Required when the acquire had an occurrence, unless `exit_code` is given. With neither, the outcome
-            is `succeeded`.
+            How the job ended. The default follows from `exit_code`. With neither, the outcome is `ended`.
 
             - `abandoned`: the job never started. This uses no attempt and starts no cool-down.
             - `ended`: the job ran, but its result is unknown. The occurrence is not granted again, and `last_success_at` does not
@@ -4467,7 +4466,6 @@ components:
         code: lock_held
         detail: schedule nightly-backup skipped — lock held by peer host-a
         holder: host-a
-        token: 7
         remaining_ms: 612000
         acquired_at: '2026-03-01T02:00:00.312Z'
         holders: &holders
@@ -4530,7 +4528,6 @@ components:
           The lock is held, so the job was not purged. Wait for its release. If its holder is certainly dead, free it with
           baton revoke JOB --force --reason TEXT.
         holder: host-a
-        token: 7
         remaining_ms: 612000
         acquired_at: '2026-03-01T02:00:00.312Z'
         holders: *holders
@@ -4820,8 +4817,9 @@ components:
         - **`@minute`, `@hour` or `@day`**: the start of the current period in UTC, by the cluster's wall clock.
         - **`@firing`**: the newest planned instant of the schedule's timetable. A request may be early by a quarter of the
           preceding interval, up to 60 s. After the firing's window it gets `outside_window`. A waiting request keeps the firing
-          that it got on arrival. Under an enforced timetable, `@firing` is the default.
-        - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte.
+          that it got on arrival. `@firing` is the default for a request with a timetable, and under an enforced timetable.
+        - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte. It must not begin
+          with `@`.
 
         The cluster remembers a schedule's last 64 occurrences. A forgotten string can run again, but an instant cannot: every
         instant up to the newest forgotten one counts as done (`below_floor`). Instants over 60 s in the future are kept
@@ -5188,10 +5186,9 @@ components:
           examples: [{pid: 4711}]
         timetable: &acquire_timetable
           description: >-
-            Send `"occurrence": "@firing"` with this field: without an `occurrence`, each host can get the lock in turn and run the
-            job. The node declares the timetable for `holder` before it processes the acquire, as
-            [`PUT /schedules/{schedule_id}/timetable`](#putTimetable) does. If the timetable is not accepted, the acquire proceeds
-            and the response gives the reason.
+            The job's timetable. With this field, `occurrence` defaults to `@firing`. The node declares the timetable for `holder`
+            before it processes the acquire, as [`PUT /schedules/{schedule_id}/timetable`](#putTimetable) does. If the timetable
+            is not accepted, the acquire proceeds without it and the response gives the reason.
           type: [object, "null"]
           additionalProperties: false
           properties:
@@ -5316,8 +5313,7 @@ components:
           examples: [30s]
         occurrence:
           description: >-
-            The firing, as in JSON. The only values that may begin with `@` are `@minute`, `@hour`, `@day` and `@firing`, and
-            the first three can't be combined with a timetable.
+            The firing, as in JSON. `@minute`, `@hour` and `@day` can't be combined with a timetable.
           type: string
           minLength: 1
           maxLength: 128
@@ -6750,7 +6746,7 @@ components:
         state:
           description: >-
             `open` can still start. `failed` has started and will not be tried again. `missed` never started, unless `message`
-            says that a restore has lost the result. The outcome `ended` counts as `succeeded`.
+            says that a restore has lost the result. A firing whose run has the outcome `ended` is `succeeded` with `unreported`.
           type: string
           enum: [open, running, succeeded, failed, missed]
         reason:
@@ -6815,7 +6811,16 @@ components:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
              halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting]
-        unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
+        unreported:
+          description: >-
+            Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left to expire
+            with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.
+          type: boolean
+          const: true
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
+          type: boolean
+          const: true
         rebooted:
           description: >-
             Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
@@ -6958,7 +6963,11 @@ components:
           description: When the last successful run ended.
           $ref: "#/components/schemas/Job/properties/since"
         unreported:
-          description: Only if that success is presumed, because its lock was left to expire without a report.
+          description: Only with `released`, or if that success is presumed because its lock was left to expire without a report.
+          type: boolean
+          const: true
+        released:
+          description: Only if the last finished run was released with the outcome `ended`, which does not change `last_success_at`.
           type: boolean
           const: true
         last_problem:
@@ -7281,7 +7290,8 @@ components:
         count: {$ref: "#/components/schemas/Firing/properties/count"}
         first_planned_at: {$ref: "#/components/schemas/Firing/properties/first_planned_at"}
         pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
-        unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
+        unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
+        released: {$ref: "#/components/schemas/Firing/properties/released"}
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         awaits_reboot: {$ref: "#/components/schemas/Firing/properties/awaits_reboot"}
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
@@ -7432,6 +7442,8 @@ components:
             reason: {$ref: "#/components/schemas/Firing/properties/reason"}
             exit_code: {$ref: "#/components/schemas/Firing/properties/exit_code"}
             rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
+            unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
+            released: {$ref: "#/components/schemas/Firing/properties/released"}
             progress: {$ref: "#/components/schemas/RecentFiring/properties/progress"}
         last_reboot_at:
           description: When it last returned from a reboot in a turn of this job, or began one that it did not return from; or null.
@@ -8899,7 +8911,7 @@ components:
           $ref: "#/components/schemas/Run"
         timetable: *grant_timetable
     OccurrenceDone:
-      description: This occurrence has already succeeded. Don't run the job.
+      description: This occurrence has already succeeded, or has run without reporting a result. Don't run the job.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run]
@@ -8987,7 +8999,7 @@ components:
         the lock, send `wait_ms`.
       type: object
       additionalProperties: false
-      required: [type, title, status, code, detail, holder, token, remaining_ms, acquired_at, holders]
+      required: [type, title, status, code, detail, holder, remaining_ms, acquired_at, holders]
       properties:
         type: {const: "urn:baton:problem:lock_held"}
         title: {$ref: "#/components/schemas/ProblemTitle"}
@@ -9001,9 +9013,6 @@ components:
         holder: &lock_held_holder
           description: The holder of the grant that expires first.
           $ref: "#/components/schemas/Holder"
-        token: &lock_held_token
-          description: The fencing token of the grant that expires first.
-          $ref: "#/components/schemas/Token"
         remaining_ms: &lock_held_remaining_ms
           description: The remaining time of the grant that expires first, in milliseconds; null if all grants are non-expiring.
           type: [integer, "null"]
@@ -9126,7 +9135,7 @@ components:
       description: A schedule cannot be purged while its lock is held.
       type: object
       additionalProperties: false
-      required: [type, title, status, code, detail, holder, token, remaining_ms, acquired_at, holders]
+      required: [type, title, status, code, detail, holder, remaining_ms, acquired_at, holders]
       properties:
         type: {const: "urn:baton:problem:lock_held"}
         title: {$ref: "#/components/schemas/ProblemTitle"}
@@ -9134,7 +9143,6 @@ components:
         code: {const: lock_held}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         holder: *lock_held_holder
-        token: *lock_held_token
         remaining_ms: *lock_held_remaining_ms
         acquired_at: *lock_held_acquired_at
         holders: {$ref: "#/components/schemas/LockHeld/properties/holders"}

@@ -141,6 +141,9 @@ static bool complete_acquire(struct api_request *request, struct api_answer *ans
                       "The field stage requires constraints with \"stage\": \"reported\". Send a stage that never "
                       "changes as constraints.stage.");
     }
+    if (request->timetable.is_given && !slice_is_present(acquire->occurrence)) {
+        acquire->wants_firing = true;
+    }
     acquire->lets_expire = request->has_release && !request->release;
     if (acquire->lets_expire && !check_planned_expiry(request, answer)) {
         return false;

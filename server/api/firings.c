@@ -38,7 +38,7 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
     if (is_open && slice_is_present(reason)) {
         json_put_text(json, "pending_reason", reason);
     }
-    json_put_flag_if_set(json, "unreported", record->is_unreported);
+    render_unreported(json, record->is_unreported, record->lacks_result);
     json_put_flag_if_set(json, "rebooted", record->has_rebooted);
     json_put_flag_if_set(json, "awaits_reboot", firing->awaits_reboot);
     json_put_flag_if_set(json, "trigger", record->trigger != 0);

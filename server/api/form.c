@@ -3,7 +3,7 @@
  *
  * A form field is another spelling of a JSON field: ttl=1h means "ttl_ms": 3600000. Each value is converted to JSON and
  * then validated by that JSON field's row in fields.c, so both formats have the same limits. A form has only some of
- * the fields, and a few rules of its own (take_occurrence_word, take_cron, complete_timetable). */
+ * the fields, and a few rules of its own (take_cron, complete_timetable). */
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -86,16 +86,6 @@ static bool take_yes_or_no(struct given given, const char *text)
     return take_json(given, json_boolean(is_yes));
 }
 
-/* Stores an occurrence, but rejects an unknown @word such as @daily. In a JSON body, such a word is accepted as a fixed
- * occurrence name, under which the job would run only once. */
-static bool take_occurrence_word(struct given given, const char *text)
-{
-    if (text[0] == '@' && strcmp(text, "@firing") != 0 && occurrence_period_s(slice_of(text)) == 0) {
-        return refuse_value(&given, "be an instant, @minute, @hour, @day or @firing");
-    }
-    return take_string(given, text);
-}
-
 /* Stores a cron expression after checking only its syntax. The service later checks the time zone, and that the
  * timetable fires at all. */
 static bool take_cron(struct given given, const char *text)
@@ -129,7 +119,7 @@ static const struct form_field acquire_fields[] = {
     {"ttl", take_duration, "1h", .json_name = "ttl_ms"},
     {"estimate", take_duration, "10m", .json_name = "estimated_duration_ms"},
     {"wait", take_duration, "30s", .json_name = "wait_ms"},
-    {"occurrence", take_occurrence_word, "2027-03-01T02:00:00Z", .json_name = "occurrence"},
+    {"occurrence", take_string, "2027-03-01T02:00:00Z", .json_name = "occurrence"},
     {"release", take_yes_or_no, "no", .json_name = "release"},
     {"cron", take_cron, "'0 3 * * *'", .json_name = "cron", .is_in_timetable = true},
     {"every", take_every, "15m", .json_name = "cron", .is_in_timetable = true},
@@ -263,12 +253,11 @@ static bool check_without_timetable(const struct form *form)
     return true;
 }
 
-/* Checks the form's timetable fields. A form with `cron` or `every` declares a timetable, and requests the lock for the
- * current firing unless `occurrence` names another one. With a timetable, `occurrence` must not be @minute, @hour or
- * @day. */
+/* Checks the form's timetable fields. A form with `cron` or `every` declares a timetable. Its `occurrence` must then
+ * not be @minute, @hour or @day. */
 static bool complete_timetable(const struct form *form)
 {
-    struct acquire_command *acquire = &form->request->command.acquire;
+    const struct acquire_command *acquire = &form->request->command.acquire;
     if (!form_has(form, "cron") && !form_has(form, "every")) {
         return check_without_timetable(form);
     }
@@ -283,7 +272,6 @@ static bool complete_timetable(const struct form *form)
     }
     form->request->timetable.is_given = true;
     form->request->timetable.must_be_valid = true;
-    acquire->wants_firing = !slice_is_present(acquire->occurrence);
     return true;
 }
 

@@ -109,6 +109,12 @@ static void put_end(struct json_writer *json, const struct run_view *run)
     }
 }
 
+void render_unreported(struct json_writer *json, bool is_presumed, bool lacks_result)
+{
+    json_put_flag_if_set(json, "unreported", is_presumed || lacks_result);
+    json_put_flag_if_set(json, "released", lacks_result);
+}
+
 void render_run_fields(struct json_writer *json, const struct run_view *run)
 {
     bool has_late = run->late_outcome != RUN_OUTCOME_NONE;

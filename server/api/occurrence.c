@@ -36,6 +36,10 @@ bool take_occurrence(const struct given *given, struct slice text)
         given->request->command.acquire.wants_firing = true;
         return true;
     }
+    /* Taken as a fixed name, a mistyped keyword such as @daily would let the job run only once. */
+    if (slice_begins(text, slice_of("@")) && occurrence_period_s(text) == 0) {
+        return refuse_value(given, "be an instant, @minute, @hour, @day or @firing, or a name without a leading @");
+    }
     uint8_t joined[LIMIT_OCCURRENCE_BYTES];
     text = instant_without_spaces(text, joined);
     if (!text_is_visible(text, given->row->max)) {

@@ -76,18 +76,23 @@ static bool parse_reason(const struct api_pair *pair, struct api_request *reques
 static bool check_report(const struct release_command *release, struct api_answer *answer)
 {
     enum run_outcome needed = firing_reason_is_voluntary(release->report.failure) ? RUN_ABANDONED : RUN_FAILED;
-    return release->report.failure == FIRING_REASON_NONE || (release->has_outcome && release->outcome == needed) ||
+    return release->report.failure == FIRING_REASON_NONE || release->outcome == needed ||
            refuse(answer, API_INVALID_FIELD, slice_of("reason"),
                   "The query parameter reason requires outcome=%s. Send free text as message.",
                   run_outcome_name(needed));
 }
 
-/* If a release has an exit code but no `outcome`, derives the outcome: 0 means success, and any other code failure. */
+/* Gives a release without `outcome` the one that its exit code implies. Without an exit code, the result is unknown. */
 static void derive_outcome(struct release_command *release)
 {
-    if (!release->has_outcome && release->report.has_exit_code) {
-        release->has_outcome = true;
+    if (release->has_outcome) {
+        return;
+    }
+    release->has_outcome = true;
+    if (release->report.has_exit_code) {
         release->outcome = release->report.exit_code == 0 ? RUN_SUCCEEDED : RUN_FAILED;
+    } else {
+        release->outcome = RUN_ENDED;
     }
 }
 

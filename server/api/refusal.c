@@ -141,7 +141,9 @@ void render_blocked_by(struct json_writer *json, enum outcome_code code)
 
 static bool has_run_unreported(const struct outcome *outcome)
 {
-    return outcome->code == OUTCOME_OCCURRENCE_DONE && outcome->has_run && outcome->run.is_unreported;
+    const struct run_view *run = &outcome->run;
+    bool has_ended = run->late_outcome == RUN_OUTCOME_NONE ? run->outcome == RUN_ENDED : run->late_outcome == RUN_ENDED;
+    return outcome->code == OUTCOME_OCCURRENCE_DONE && outcome->has_run && has_ended;
 }
 
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence)
@@ -190,10 +192,6 @@ static const char *field_detail(enum api_route route, const char *field)
     }
     if (field_is(field, "ttl_ms")) {
         return "Send ttl_ms, or an estimated_duration_ms above 0: the job has no estimate to derive a TTL from.";
-    }
-    if (field_is(field, "outcome")) {
-        return "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or "
-               "outcome=abandoned, or the job's exit_code.";
     }
     if (field_is(field, "group") && route != API_SCHEDULE_PUT) {
         return "The job's policy and its constraints name different groups, and a job has only one. Name the same "
@@ -502,12 +500,13 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
     buffer_append(detail, "", 1);
 }
 
+/* The fencing token appears only in `holders`. A grant has it at the top level, where a script that ignores the HTTP
+ * status would take another host's token for its own. */
 static void put_holders(struct json_writer *json, const struct outcome *outcome)
 {
     if (outcome->n_holders > 0) {
         const struct grant_view *first = &outcome->holders[0];
         json_put_text(json, "holder", first->holder);
-        json_put_number(json, "token", first->token);
         json_put_number_or_null(json, "remaining_ms", !grant_is_endless(first), first->remaining_ms);
         json_put_instant(json, "acquired_at", first->acquired_wall_ms);
     }

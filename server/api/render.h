@@ -17,6 +17,9 @@ void render_runs(struct json_writer *json, const char *key, const struct run_vie
 /* The functions named render_*_fields write an object's fields without its braces, so that the object can be the whole
  * response. */
 void render_lock_fields(struct json_writer *json, const struct grant_view *grant, enum lock_form form);
+/* Writes the flags of a result that nobody reported: `unreported` if the lock was left to expire or was released as
+ * `ended`, and in the second case also `released`. */
+void render_unreported(struct json_writer *json, bool is_presumed, bool lacks_result);
 void render_run_fields(struct json_writer *json, const struct run_view *run);
 void render_schedule_fields(struct json_writer *json, const struct policy_view *view);
 void render_group_fields(struct json_writer *json, const struct group_view *group);

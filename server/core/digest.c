@@ -210,7 +210,8 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     add_number(bytes, record->reason);
     add_number(bytes, record->attempts);
     add_number(bytes, (record->is_ahead ? 1u : 0u) | (record->is_given_up ? 2u : 0u) | (record->is_excused ? 4u : 0u) |
-                          (record->has_rebooted ? 8u : 0u) | (record->is_unreported ? 16u : 0u));
+                          (record->has_rebooted ? 8u : 0u) | (record->is_unreported ? 16u : 0u) |
+                          (record->lacks_result ? 32u : 0u));
     add_number(bytes,
                (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);

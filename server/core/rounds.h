@@ -96,6 +96,7 @@ struct round {
     size_t n_hosts;     /* hosts with a turn in the round; 0: there is no such round */
     size_t counts[ROUND_RESULTS];
     size_t n_rebooted;
+    size_t n_without_result;              /* of the hosts in counts[ROUND_SUCCEEDED], those that reported `ended` */
     size_t n_notable;                     /* hosts that have not succeeded and are not just waiting for their turn */
     struct round_note notes[ROUND_NOTES]; /* the worst of these hosts, worst first */
     /* `n_late` counts the participants that have no turn in the round because they joined the job after it began.

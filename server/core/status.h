@@ -296,6 +296,7 @@ struct job_status {
     struct job_history history;
     int64_t success_wall_ms;  /* the time of the last success; 0: never */
     bool is_unreported;       /* that success is only presumed, because a lock with release=no expired */
+    bool lacks_result;        /* the newest finished run was released without a result */
     int64_t hostless_wall_ms; /* since when the job has met the condition for `no_host`; 0: it does not */
     bool is_policy_overdue;   /* overdue by the policy's expected_every_ms, even if another cause is shown */
     bool has_timetable;

@@ -40,8 +40,7 @@ static const struct {
                            "Duration of the latest run that succeeded, failed or expired."},
     [OVERDUE] = {"baton_schedule_overdue", "Whether no run has succeeded within the interval that the policy expects."},
     [FROZEN] = {"baton_schedule_frozen", "Whether a freeze blocks new grants for this schedule."},
-    [FAILURES] = {"baton_schedule_consecutive_failures",
-                  "Retained runs that failed or expired since the last success."},
+    [FAILURES] = {"baton_schedule_consecutive_failures", "Retained runs that failed or expired in a row."},
     [LAST_EXPIRY] = {"baton_schedule_last_expiry_timestamp_seconds",
                      "Unix time when a lock of this schedule last expired."},
     [ESTIMATE_RISKY] =

@@ -138,8 +138,8 @@ static void describe_requests_outside_window(const struct timetable_definition *
 static void describe_uncounted_requests(const struct job_status *job, struct buffer *text)
 {
     if (job->naming == NAMING_OMITTED) {
-        buffer_printf(text, " The newest run named no firing, so it did not count: a JSON request needs "
-                            "\"occurrence\": \"@firing\".");
+        buffer_printf(text, " The newest run named no firing, so it did not count: a request needs "
+                            "a timetable or the occurrence @firing.");
     }
     if (job->definition.window_ms != 0) {
         describe_requests_outside_window(&job->definition, text);

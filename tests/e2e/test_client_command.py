@@ -36,7 +36,7 @@ def test_a_lock_from_acquire_to_release():
     shown = dict(columns_of(client.done("show", schedule)))
     equal((shown["schedule"], shown["lock"], shown["waiting"], shown["frozen"]), (schedule, "held", "0", "no"), "show")
     check(shown["holder"].startswith(f"host-a, token {token}, "), f"the holder: {shown}")
-    equal(client.done("release", schedule, token), "", "release prints")
+    equal(client.done("release", schedule, token, "--exit-code", "0"), "", "release prints")
     equal(dict(columns_of(client.done("show", schedule)))["lock"], "free", "the lock after release")
     runs = columns_of(client.done("runs", schedule))
     equal((len(runs), runs[0][:3]), (1, [token, "host-a", "succeeded"]), "the runs")
@@ -117,7 +117,6 @@ def test_refusals_say_what_to_do():
     said = f"baton: warning: options that were not given are reset: --group (was {group})\n"
     equal(client.run("schedule", "set", schedule, "--min-hold", "1h")[::2], (OK, said), "the group is dropped")
     token = client.done("acquire", schedule, "--ttl", "1m", "--occurrence", "1").strip()
-    check("--outcome" in client.refused("release", schedule, token, code=USAGE), "an outcome is missing")
     client.done("release", schedule, token, "--outcome", "failed")
     check("try again in 59m" in client.refused("acquire", schedule, "--ttl", "1m"), "it cools down")
     code, out, _ = client.run("acquire", schedule, "--ttl", "1m", "--json")

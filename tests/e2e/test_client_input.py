@@ -44,8 +44,7 @@ def test_acquire_expands_words_for_occurrences():
     occurrence = baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@day")["occurrence"]
     check(occurrence.startswith((before, today())), f"@day became {occurrence}")
     code, _, error = baton.run("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@daily")
-    check(code == 0 and "taken literally" in error, f"an unknown word is a name, with a warning: {code} {error!r}")
-    equal(baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@build-7")["occurrence"], "@build-7", "a name")
+    check(code == USAGE and "@day" in error, f"an unknown word is refused: {code} {error!r}")
 
 
 def test_variables_from_a_windows_file():

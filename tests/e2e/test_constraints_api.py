@@ -131,7 +131,7 @@ def test_constraints_that_contradict_the_state_are_explained() -> None:
 def test_a_batch_keeps_constraints_when_repeated_and_with_an_invalid_timetable() -> None:
     node, job = both()[1], unique("batch")
     items = [{"schedule_id": f"{job}@{host}", "holder": host, "idempotency_key": "key", "ttl_ms": 600000,
-              "timetable": {"cron": "never"}, "constraints": {"job": job, "parallel": parallel}}
+              "occurrence": "one", "timetable": {"cron": "never"}, "constraints": {"job": job, "parallel": parallel}}
              for host, parallel in (("a", 1.0), ("b", 0), ("c", 1))]  # fmt: skip
     tokens = set()
     for _ in range(2):

@@ -63,7 +63,7 @@ def test_a_held_lock_is_refused_through_any_node():
         for holder in ("second", "first"):
             body = problem(other.acquire(schedule, holder=holder), 409, "lock_held")
             equal(body["detail"], f"schedule {schedule} skipped — lock held by peer first", "detail")
-            equal((body["holder"], body["token"]), ("first", token), "holder and token")
+            equal((body["holder"], body.get("token"), body["holders"][0]["token"]), ("first", None, token), "holder and token")
             check(0 < body["remaining_ms"] <= 600000 and INSTANT.match(body["acquired_at"]), "times")
             equal(len(body["holders"]), 1, "holders")
 
@@ -111,7 +111,6 @@ def test_an_occurrence_runs_once():
         schedule = unique("occurrence")
         token = node.acquire(schedule, occurrence="2026-03-01T12:00:00Z").json["token"]
         problem(other.acquire(schedule, holder="x", occurrence="2026-03-01T12:00:00Z"), 409, "lock_held")
-        equal(problem(node.release(schedule, token), 400, "invalid_field")["field"], "outcome", "outcome is required")
         equal(node.release(schedule, token, "succeeded").json["outcome"], "succeeded", "released")
         for same in ("2026-03-01T12:00:00Z", "2026-03-01T13:30:00.000+01:30", "2026-03-01t12:00:00z"):
             body = problem(other.acquire(schedule, holder="x", occurrence=same), 409, "occurrence_done")
@@ -165,7 +164,7 @@ def test_a_release_may_be_repeated():
         schedule = unique("release")
         token = node.acquire(schedule).json["token"]
         first = node.release(schedule, token)
-        equal((first.status, first.json["outcome"], first.json["token"]), (200, "succeeded", token), "release")
+        equal((first.status, first.json["outcome"], first.json["token"]), (200, "ended", token), "release")
         equal(other.release(schedule, token, "failed").json, first.json, "the first run again")
         problem(other.release(schedule, token + 10**9), 409, "lock_lost")
         equal(node.acquire(schedule, holder="next").status, 201, "free again")
@@ -193,7 +192,7 @@ def test_status_shows_holders_and_the_last_run():
         node.release(schedule, lock["token"])
         body = node.status(schedule).json
         equal((body["held"], body["last_run"]["token"], body["last_run"]["outcome"]),
-              (False, lock["token"], "succeeded"), "released")
+              (False, lock["token"], "ended"), "released")
         check(isinstance(body["last_run"]["duration_ms"], int), "duration")
 
 

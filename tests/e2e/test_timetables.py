@@ -128,7 +128,7 @@ def test_an_enforced_timetable_makes_a_bare_acquire_run_once():
         lock = granted(other.request("POST", f"/locks/{schedule}", '{"holder":"a","ttl_ms":60000}'))
         equal((lock["occurrence"], lock["attempt"], verdict(node, schedule, current)), (current, 1, ("running", None)), "named")
         problem(node.acquire(schedule, holder="b"), 409, "lock_held")
-        equal(release(other, lock).json["outcome"], "succeeded", "a release without an outcome")
+        equal(release(other, lock).json["outcome"], "ended", "a release without an outcome")
         problem(node.acquire(schedule, holder="b"), 409, "occurrence_done")
         equal(verdict(other, schedule, current), ("succeeded", None), "the ledger")
 
@@ -141,7 +141,6 @@ def test_the_service_names_the_firing():
         lock = granted(node.acquire(schedule, occurrence="@firing", key="k"))
         equal(lock["occurrence"], current, "the newest planned instant")
         equal(granted(other.acquire(schedule, occurrence="@firing", key="k"))["token"], lock["token"], "a retry")
-        equal(problem(release(node, lock), 400, "invalid_field")["field"], "outcome", "@firing needs an outcome")
         release(node, lock, outcome="succeeded")
         problem(other.acquire(schedule, occurrence=current), 409, "occurrence_done")
 

@@ -99,8 +99,21 @@ bool show_was_left_to_expire(const json_t *run)
 {
     /* An `ended` run with a late outcome did expire, and was not released as `ended`. */
     bool has_ended = text_is_same(json_string_value(json_object_get(run, "outcome")), "ended");
-    return json_is_true(json_object_get(run, "unreported")) ||
+    return (json_is_true(json_object_get(run, "unreported")) && !json_is_true(json_object_get(run, "released"))) ||
            (has_ended && json_is_string(json_object_get(run, "late_outcome")));
+}
+
+bool show_lacks_result(const json_t *object)
+{
+    const char *late = json_string_value(json_object_get(object, "late_outcome"));
+    const char *outcome = late != NULL ? late : json_string_value(json_object_get(object, "outcome"));
+    return json_is_true(json_object_get(object, "released")) ||
+           (text_is_same(outcome, "ended") && !show_was_left_to_expire(object));
+}
+
+const char *show_state(const json_t *firing, const char *state)
+{
+    return text_is_same(state, "succeeded") && show_lacks_result(firing) ? "ended" : state;
 }
 
 enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
@@ -111,9 +124,11 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
     text[0] = 0;
     switch (field->kind) {
     case SHOW_OUTCOME:
+        (void)snprintf(text, size, "%s", show_state(object, string));
+        return show_is_skipped(object) ? TABLE_PLAIN : outcome_colour(text);
     case SHOW_TEXT:
         (void)snprintf(text, size, "%s", string);
-        return field->kind == SHOW_OUTCOME && !show_is_skipped(object) ? outcome_colour(text) : TABLE_PLAIN;
+        break;
     case SHOW_CODE:
         (void)snprintf(text, size, "%s", output->is_terminal ? code_for_terminal(string) : string);
         break;
@@ -148,7 +163,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
         (void)snprintf(text, size, "%s", json_is_true(value) ? field->key : "");
         break;
     case SHOW_UNREPORTED:
-        (void)snprintf(text, size, "%s", output->is_terminal && json_is_true(value) ? "result not reported" : "");
+        if (show_lacks_result(object) || (output->is_terminal && json_is_true(value))) {
+            (void)snprintf(text, size, SHOW_UNREPORTED_TEXT);
+        }
         break;
     case SHOW_WORDS:
         words_value(value, text, size);

@@ -14,6 +14,8 @@
 #define DEFAULT_STOP_REASON  "stopped"
 
 /* How a field's value is rendered. */
+#define SHOW_UNREPORTED_TEXT "result not reported"
+
 enum show_kind {
     SHOW_TEXT,
     SHOW_NUMBER,
@@ -30,7 +32,7 @@ enum show_kind {
     SHOW_YES,        /* a boolean: "yes" or "no" */
     SHOW_FLAG,       /* a boolean: "yes" if true, else empty */
     SHOW_KEY,        /* a boolean: the field's key if true, else empty */
-    SHOW_UNREPORTED, /* the boolean `unreported`: "result not reported" on a terminal, empty in a pipe */
+    SHOW_UNREPORTED, /* "result not reported": if show_lacks_result, and on a terminal also for `unreported` */
     SHOW_WORDS,      /* an array of strings, joined with spaces */
 };
 
@@ -64,5 +66,9 @@ bool show_is_skipped(const json_t *firing);
 /* Whether a run's lock expired because its holder had announced that it would not release it. The run's length is then
  * the TTL, not the job's duration. */
 bool show_was_left_to_expire(const json_t *run);
+/* Whether a run, a firing or a job's last run was released without a result. */
+bool show_lacks_result(const json_t *object);
+/* Returns `state`, or "ended" for a firing that the API lists as `succeeded` although its run reported no result. */
+const char *show_state(const json_t *firing, const char *state);
 
 #endif

@@ -3,10 +3,8 @@
  *
  * An occurrence names one planned execution of the job, usually by its time, so that the service does not grant that
  * execution again once it has succeeded. */
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "cli/api/request.h"
 #include "cli/cmd/command.h"
@@ -23,32 +21,20 @@ struct wanted {
     const char *key;
 };
 
-/* Returns the occurrence to send for `wanted`, the value of --occurrence. @minute, @hour and @day become the start of
- * the current period, which is written into `instant`. Other values are sent as they are. An unknown @word without
- * digits gets a warning: it is probably a typo, and would give every run the same occurrence. */
-static const char *expand_occurrence(const char *wanted, char instant[CLOCK_TEXT_BYTES])
-{
-    char warning[OCCURRENCE_WARNING_BYTES];
-    if (occurrence_is_suspect(wanted, warning)) {
-        command_complain("warning: %s", warning);
-    }
-    const char *expanded = occurrence_expand(wanted, instant);
-    if (expanded != NULL || wanted == NULL) {
-        return expanded;
-    }
-    if (isalpha((unsigned char)wanted[1]) && strpbrk(wanted, "0123456789") == NULL) {
-        command_complain(
-            "warning: --occurrence %.100s is taken literally; only @minute, @hour, @day and @firing are expanded",
-            wanted);
-    }
-    return wanted;
-}
-
 /* Builds the body of the acquire request. Returns NULL after printing an error. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
     char instant[CLOCK_TEXT_BYTES];
-    const char *occurrence = expand_occurrence(wanted->occurrence, instant);
+    const char *occurrence = occurrence_expand(wanted->occurrence, instant);
+    if (occurrence == NULL && wanted->occurrence != NULL) {
+        command_complain("--occurrence %.100s: only @minute, @hour, @day and @firing may begin with @",
+                         wanted->occurrence);
+        return NULL;
+    }
+    char warning[OCCURRENCE_WARNING_BYTES];
+    if (occurrence_is_suspect(wanted->occurrence, warning)) {
+        command_complain("warning: %s", warning);
+    }
     json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,
                              "provisional", true);
     if (body == NULL) {
@@ -199,7 +185,7 @@ int command_acquire(int argc, char **argv)
                  "The job is not stopped when the lock expires: use baton run for that.",
         .example = "token=$(baton acquire nightly --ttl 10m) || exit\n"
                    "/usr/local/bin/nightly-job\n"
-                   "baton release nightly \"$token\"",
+                   "baton release nightly \"$token\" --exit-code $?",
         .options = options,
     };
     if (request_open(&request, &usage, argc, argv)) {

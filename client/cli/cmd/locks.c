@@ -78,7 +78,7 @@ int command_release(int argc, char **argv)
     const struct option_entry options[] = {
         {"outcome", 0, "WORD",
          "succeeded, failed, abandoned (never started) or ended (it ran, result\n"
-         "unknown); a lock with an occurrence requires this or --exit-code",
+         "unknown); default: by --exit-code, or else ended",
          .text = &release.outcome},
         {"exit-code", 0, "N", "the job's exit code; without --outcome, 0 is succeeded, others failed",
          .number = &release.exit_code},
@@ -95,8 +95,8 @@ int command_release(int argc, char **argv)
     if (request_open(&request, &usage, argc, argv)) {
         release.schedule = request.arguments.list[0];
         release.token = request.arguments.list[1];
-        if (release.outcome == NULL && release.exit_code != OPTION_ABSENT) {
-            release.outcome = release.exit_code == 0 ? "succeeded" : "failed";
+        if (release.outcome == NULL && release.exit_code == OPTION_ABSENT) {
+            release.outcome = "ended"; /* a node of 1.0.0 would assume a success */
         }
         if (token_of(release.token, usage.name) == 0) {
             request_fail(&request, EXIT_USAGE);

@@ -98,7 +98,7 @@ static void firing_add(json_t *rows, json_t *row, const struct output *output)
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
         note_add(note, output, &details[i], row);
     }
-    row_add(rows, row, show_is_skipped(row) ? "skipped" : result_string(row, "state"), note,
+    row_add(rows, row, show_is_skipped(row) ? "skipped" : show_state(row, result_string(row, "state")), note,
             result_string(row, "message"));
 }
 

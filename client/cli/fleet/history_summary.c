@@ -72,8 +72,9 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
         int64_t at_ms = history_instant_ms(row, "at");
         int64_t first_ms = field_number(row, "count") > 1 ? history_instant_ms(row, "first_planned_at") : at_ms;
         oldest_ms = oldest_ms == 0 || first_ms < oldest_ms ? first_ms : oldest_ms;
-        if (at_ms >= since_ms && result_has_string(row, "result", "succeeded")) {
-            successes++;
+        bool has_succeeded = result_has_string(row, "result", "succeeded");
+        if (at_ms >= since_ms && (has_succeeded || result_has_string(row, "result", "ended"))) {
+            successes += has_succeeded ? 1 : 0;
             if (json_is_integer(json_object_get(row, "duration_ms"))) {
                 durations_ms[n++] = field_number(row, "duration_ms");
             }

@@ -97,7 +97,8 @@ static void round_add(struct table *table, const struct output *output, const js
     static const struct part summary[] = {
         {"", "planned_at", SHOW_INSTANT, ""}, {"", "text", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part turn[] = {{"", "host", SHOW_TEXT, ""},
-                                       {"", "state", SHOW_TEXT, ""},
+                                       {"", "state", SHOW_OUTCOME, ""},
+                                       {"", "unreported", SHOW_UNREPORTED, ""},
                                        {"", "reason", SHOW_CAUSE, ""},
                                        {"so far ", "pending_reason", SHOW_CAUSE, ""},
                                        {"", "progress", SHOW_TEXT, ""},

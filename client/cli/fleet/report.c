@@ -138,6 +138,8 @@ static void describe_result(const json_t *row, char *text, size_t size)
         (void)snprintf(text, size, "no turn yet");
     } else if (result_string(result, "progress")[0] != 0) {
         (void)snprintf(text, size, "%s", result_string(result, "progress"));
+    } else if (show_lacks_result(result)) {
+        (void)snprintf(text, size, SHOW_UNREPORTED_TEXT);
     } else if (strcmp(reason, "exit_code") == 0 && exit_code != 0) {
         (void)snprintf(text, size, "exit code %lld", exit_code);
     } else if (strcmp(reason, "frozen") == 0) {
@@ -168,7 +170,8 @@ static json_t *row_summary(const struct output *output, json_t *row)
     (void)json_object_set_new(summary, "why", json_string(note));
     phrase(output, parts, summary, note, sizeof note);
     (void)json_object_set_new(summary, "note", json_string(note));
-    (void)json_object_set(summary, "result", json_object_get(json_object_get(row, "last_result"), "state"));
+    const json_t *result = json_object_get(row, "last_result");
+    (void)json_object_set_new(summary, "result", json_string(show_state(result, result_string(result, "state"))));
     return summary;
 }
 

@@ -84,7 +84,7 @@ json_t *timetable_summary(const struct output *output, json_t *timetable)
 {
     static const struct part expression[] = {
         {"", "cron", SHOW_TEXT, ""}, {"@every ", "every_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-    static const struct part firing[] = {{"", "state", SHOW_TEXT, ""},         {"", "reason", SHOW_CODE, ""},
+    static const struct part firing[] = {{"", "state", SHOW_OUTCOME, ""},      {"", "reason", SHOW_CODE, ""},
                                          {"", "planned_at", SHOW_INSTANT, ""}, {"", "count", SHOW_PLURAL, " firings"},
                                          {"on ", "holder", SHOW_TEXT, ""},     {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part unplanned[] = {

@@ -147,7 +147,7 @@ static uint64_t last_attempt_until_ms(const struct step *step, const struct firi
 {
     struct firing *firing = step->firing;
     uint64_t token;
-    (void)result_number(response->problem, "token", &token);
+    (void)result_number(json_array_get(json_object_get(response->problem, "holders"), 0), "token", &token);
     if (token != firing->last_attempt_token || firing->last_attempt_until_ms == 0) {
         firing->last_attempt_token = token;
         firing->last_attempt_until_ms = step->now->boot_ms + FIRING_LAST_ATTEMPT_MS;

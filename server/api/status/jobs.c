@@ -209,7 +209,7 @@ static void put_run_as_firing(struct json_writer *json, const struct job_firing 
     put_exit_code(json, record);
     json_put_text_or_null(json, "message", run->view.message);
     json_put_number(json, "count", 1);
-    json_put_flag_if_set(json, "unreported", record->is_unreported);
+    render_unreported(json, record->is_unreported, record->lacks_result);
 }
 
 static void put_detail(struct json_writer *json, const struct api_job_detail *detail)
@@ -264,7 +264,7 @@ static void put_job_fields(struct json_writer *json, const struct job_status *jo
     put_holders(json, job);
     json_put_number(json, "consecutive_problems", job->history.n_problems);
     json_put_instant_or_null(json, "last_success_at", job->success_wall_ms != 0, job->success_wall_ms);
-    json_put_flag_if_set(json, "unreported", job->is_unreported);
+    render_unreported(json, job->is_unreported, job->lacks_result);
     put_last_problem(json, job);
     put_failed_hosts(json, job);
     json_put_instant_or_null(json, "next_at", job->next_s > 0, job->next_s * 1000);

@@ -35,6 +35,7 @@ static void put_last_result(struct json_writer *json, const struct report_row *r
         json_put_signed(json, "exit_code", note->exit_code);
     }
     json_put_flag_if_set(json, "rebooted", row->turn.has_rebooted);
+    render_unreported(json, row->turn.is_unreported, row->turn.lacks_result);
     render_turn_progress(json, note);
     json_end(json, '}');
 }

@@ -135,6 +135,9 @@ void render_round_text(struct json_writer *json, const char *key, const struct r
     if (round->n_notable > ROUND_NOTES) {
         buffer_printf(&text, "; and %zu more", round->n_notable - ROUND_NOTES);
     }
+    if (round->n_without_result > 0) {
+        buffer_printf(&text, "; result not reported by %zu", round->n_without_result);
+    }
     if (round->n_rebooted > 0) {
         buffer_printf(&text, "; %zu rebooted", round->n_rebooted);
     }

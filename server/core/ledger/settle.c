@@ -114,6 +114,8 @@ static void settle_started(struct lock_table *table, size_t position, const stru
     struct firing_image *record = &table->draft.firings[position];
     if (run != NULL) {
         show_run(record, run);
+        record->lacks_result = state == FIRING_SUCCEEDED && run_lacks_result(run) &&
+                               table->numbers.rules_version >= RULES_VERSION_UNKNOWN_RESULTS;
     }
     record->attempts = record->attempts > 0 ? record->attempts : 1;
     if (state == FIRING_SUCCEEDED || !keeps_reasons(table) || !firing_reason_is_miss(record->reason)) {

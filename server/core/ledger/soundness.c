@@ -125,6 +125,10 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
         (record->state != FIRING_SUCCEEDED || numbers->rules_version < RULES_VERSION_PLANNED_EXPIRY)) {
         return false;
     }
+    if (record->lacks_result &&
+        (record->state != FIRING_SUCCEEDED || numbers->rules_version < RULES_VERSION_UNKNOWN_RESULTS)) {
+        return false;
+    }
     if (record->is_excused &&
         (record->state != FIRING_MISSED || numbers->rules_version < RULES_VERSION_REBOOT_DELAYS)) {
         return false;

@@ -172,6 +172,8 @@
 #define RULES_VERSION_ENDED_PAUSES       10u
 /* The version of release 1.1.0. Each behaviour that the release adds has a name of its own below, with this value. */
 #define RULES_VERSION_RELEASE_1_1        11u
+/* A firing's record notes that its run was released without a result. */
+#define RULES_VERSION_UNKNOWN_RESULTS    11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -158,6 +158,7 @@ struct firing_image {
     bool is_excused;
     bool has_rebooted;  /* an attempt included a reboot (ledger/reboot_history.h); since feature version 7 */
     bool is_unreported; /* the success is only presumed (run_is_unreported); since feature version 8 */
+    bool lacks_result;  /* FIRING_SUCCEEDED only stands for `ended` (run_lacks_result); since feature version 11 */
     /* If a pause or drain blocks the firing: the time at which a tick will close the record, unless the block ends
      * first (ledger/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
     int64_t skip_s;

@@ -193,6 +193,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_IS_EXCUSED    2048u
 #define RECORD_HAS_REBOOTED  4096u
 #define RECORD_IS_UNREPORTED 8192u
+#define RECORD_LACKS_RESULT  16384u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -204,7 +205,8 @@ static unsigned record_flags(const struct firing_image *record)
            (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0) |
            (record->local_s != 0 ? RECORD_HAS_LOCAL : 0) | (record->is_given_up ? RECORD_IS_GIVEN_UP : 0) |
            (record->skip_s != 0 ? RECORD_HAS_SKIP : 0) | (record->is_excused ? RECORD_IS_EXCUSED : 0) |
-           (record->has_rebooted ? RECORD_HAS_REBOOTED : 0) | (record->is_unreported ? RECORD_IS_UNREPORTED : 0);
+           (record->has_rebooted ? RECORD_HAS_REBOOTED : 0) | (record->is_unreported ? RECORD_IS_UNREPORTED : 0) |
+           (record->lacks_result ? RECORD_LACKS_RESULT : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -261,6 +263,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .is_excused = (flags & RECORD_IS_EXCUSED) != 0,
                                     .has_rebooted = (flags & RECORD_HAS_REBOOTED) != 0,
                                     .is_unreported = (flags & RECORD_IS_UNREPORTED) != 0,
+                                    .lacks_result = (flags & RECORD_LACKS_RESULT) != 0,
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);
     record->first_s = record->planned_s;

@@ -40,6 +40,13 @@ static inline bool run_closes_occurrence(const struct run_image *run)
     return run_is_success(run) || (run->outcome == RUN_ENDED && !run->lets_expire) || run->late_outcome == RUN_ENDED;
 }
 
+/* Whether the holder reported the outcome `ended`, in time or late, so that the run completes its occurrence without
+ * being a success. */
+static inline bool run_lacks_result(const struct run_image *run)
+{
+    return run_closes_occurrence(run) && !run_is_success(run);
+}
+
 /* Whether the run completes its occurrence and did not end by a planned expiry, so that its length can be taken as the
  * job's duration. */
 static inline bool run_is_timed_success(const struct run_image *run)

@@ -21,14 +21,14 @@ static bool run_could_not_start(const struct run_image *run)
 }
 
 /* Classifies a run as a success, a problem (a failure, an unplanned expiry or a failed start) or neither. Examples of
- * neither are a run that is still going, was revoked, was given back voluntarily, or has an unknown result. */
+ * neither are a run that is still going, was revoked, or was given back voluntarily. A run that was released without a
+ * result ends a series of problems, as its firing does in the ledger. */
 static enum verdict run_verdict(const struct run_image *run)
 {
-    if (run_is_success(run)) {
+    if (run_closes_occurrence(run)) {
         return VERDICT_SUCCESS;
     }
-    bool has_failed =
-        run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run) && !run_closes_occurrence(run));
+    bool has_failed = run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run));
     return has_failed || run_could_not_start(run) ? VERDICT_PROBLEM : VERDICT_NONE;
 }
 
@@ -39,6 +39,7 @@ static struct job_firing firing_of_run(const struct run_image *run)
                                   .state = run->outcome == RUN_RUNNING ? FIRING_RUNNING : FIRING_SUCCEEDED,
                                   .attempts = run->attempt > 0 ? run->attempt : 1,
                                   .is_unreported = run_is_unreported(run),
+                                  .lacks_result = run_lacks_result(run),
                                   .has_exit_code = run->report.has_exit_code,
                                   .exit_code = run->report.exit_code,
                                   .token = run->token,

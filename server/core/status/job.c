@@ -107,6 +107,16 @@ static bool last_success_is_unreported(const struct schedule_image *image)
     return false;
 }
 
+static bool last_run_lacks_result(const struct schedule_image *image)
+{
+    for (size_t i = image->n_runs; i-- > 0;) {
+        if (image->runs[i].outcome != RUN_RUNNING && run_counts(&image->runs[i])) {
+            return run_lacks_result(&image->runs[i]);
+        }
+    }
+    return false;
+}
+
 static bool describe_schedule(struct derivation *derivation, struct job_status *status)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
@@ -128,6 +138,7 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
     status->success_ms = image->has_success ? image->last_success_ms : 0;
     status->is_unreported = last_success_is_unreported(image);
+    status->lacks_result = last_run_lacks_result(image);
     return true;
 }
 
@@ -167,6 +178,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->success_wall_ms = summary->success_wall_ms;
     status->success_ms = summary->success_ms;
     status->is_unreported = false;
+    status->lacks_result = false;
     status->next_s = summary->next_s;
     status->usual_ms = summary->usual_ms;
     status->n_conflicts = summary->n_conflicts;

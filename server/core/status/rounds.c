@@ -281,6 +281,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, const
     round->rerun_of_s = record->trigger == round->key.trigger ? record->rerun_of_s : round->rerun_of_s;
     round->n_hosts++;
     round->n_rebooted += record->has_rebooted;
+    round->n_without_result += record->lacks_result;
     round->counts[round->latest.result]++;
     if (note_rank(&round->latest) > 0) {
         round_add_note(round, &round->latest);

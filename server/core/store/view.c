@@ -239,13 +239,12 @@ static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
     return sorted[(n * percent + 99) / 100 - 1];
 }
 
-/* Counts the runs since the last success that failed or expired, and finds the time of the latest expiry among all kept
- * runs. A success is whatever `run_is_success` accepts, which includes a success that was reported late. An expired run
- * is counted only if it counts as an attempt (`run_counts`). All other runs, such as those that are running or were
- * abandoned, revoked or released as `ended`, are skipped. */
+/* Counts the runs that failed or expired since the last one that succeeded or was released as `ended`, which also ends
+ * a series of problems in status. An expired run is counted only if it counts as an attempt (`run_counts`). Also finds
+ * the time of the latest expiry among all kept runs. */
 static void count_failures(const struct schedule_image *image, struct schedule_statistics *statistics)
 {
-    for (size_t i = image->n_runs; i-- > 0 && !run_is_success(&image->runs[i]);) {
+    for (size_t i = image->n_runs; i-- > 0 && !run_closes_occurrence(&image->runs[i]);) {
         const struct run_image *run = &image->runs[i];
         statistics->n_failures += run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run));
     }

@@ -24,7 +24,8 @@ import { el, table } from "./dom.js";
  * @property {string} [job] only in the event of a rolling job's member
  * @property {string | null} [rerun_of]
  * @property {boolean} [rebooted]
- * @property {boolean} [unreported] its lock was left to expire, and counts as a success
+ * @property {boolean} [unreported] its holder reported no result
+ * @property {boolean} [released] with `unreported`: its lock was released, and not left to expire
  * @property {boolean} [forced]
  * @property {boolean} [ahead]
  * @property {boolean} [unplanned]
@@ -112,7 +113,12 @@ const isProblem = (firing) => firing.state === "missed" || firing.state === "fai
 export const isExcused = (firing) => firing.state === "missed" && ["skipped", "frozen", isOfMember(firing) && "drained"].includes(firing.reason ?? "");
 
 /** @param {Firing} firing */
-export const stateText = (firing) => (firing.reason === "skipped" ? "skipped" : firing.state);
+export const stateText = (firing) => {
+    if (firing.reason === "skipped") {
+        return "skipped";
+    }
+    return firing.released ? "ended" : firing.state;
+};
 
 /**
  * Includes the reason's code, which is what metrics, logs and the manual use. A code of one word would only repeat the sentence.

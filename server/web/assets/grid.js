@@ -1,7 +1,7 @@
 // The report as a grid: a row for each host and a column for each rolling job, both with the worst first. It draws one page of hosts.
 import { fromNow, moment, nodeNow } from "./clock.js";
 import { el, patch, put, setText, table } from "./dom.js";
-import { explained } from "./firings.js";
+import { explained, UNREPORTED } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { Report } from "./report.js";
@@ -63,9 +63,9 @@ function cell(row) {
     const isOpen = result?.state === "running" || result?.state === "waiting";
     return el("td", { class: result && RESULTS[result.state], title: result?.progress ?? (result?.reason && explained(result.reason, true)) },
         row.halts && el("strong", { class: "chip halts" }, "halts the job"),
-        el("p", {}, result ? [el("strong", {}, `${MARKS[result.state]} ${result.state}`), " ", !isOpen && ago(result.at)] : "never ran"),
+        el("p", {}, result ? [el("strong", {}, result.released ? UNREPORTED : `${MARKS[result.state]} ${result.state}`), " ", !isOpen && ago(result.at)] : "never ran"),
         result?.progress && el("small", {}, result.progress),
-        result && result.state !== "succeeded" && el("small", {}, success ? ["last success ", ago(success)] : "no success yet"),
+        result && (result.state !== "succeeded" || result.released) && el("small", {}, success ? ["last success ", ago(success)] : "no success yet"),
         reboot && el("small", {}, "↻ rebooted ", ago(reboot)),
         ...obstacles(row).map((state) => el("span", { class: "chip warn" }, state)));
 }

@@ -70,7 +70,7 @@ const firingRow = (firing, run) => ({
     at: firing.started_at ?? firing.planned_at,
     host: firing.host ?? firing.holder,
     lateMs: Date.parse(firing.started_at ?? "") - Date.parse(firing.planned_at),
-    tookMs: firing.unreported || (run && wasLeftToExpire(run)) ? NaN : Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
+    tookMs: (firing.unreported && !firing.released) || (run && wasLeftToExpire(run)) ? NaN : Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
     result: stateText(firing),
     notes: [firing.count > 1 && plannedText(firing), ...notesOf(firing), triggerName(firing), ...(run ? runNotes(run) : [])],
     message: firing.message ?? run?.message,
@@ -84,7 +84,7 @@ const firingRow = (firing, run) => ({
 const runRow = (run) => ({
     at: run.acquired_at, host: run.holder, lateMs: NaN, tookMs: wasLeftToExpire(run) ? NaN : run.duration_ms ?? NaN,
     result: runResult(run), message: run.message,
-    notes: [run.unreported && UNREPORTED, run.exit_code && `exit code ${run.exit_code}`, ...runNotes(run), run.occurrence && `occurrence ${run.occurrence}`],
+    notes: [(run.unreported || runResult(run) === "ended") && UNREPORTED, run.exit_code && `exit code ${run.exit_code}`, ...runNotes(run), run.occurrence && `occurrence ${run.occurrence}`],
 });
 
 /**

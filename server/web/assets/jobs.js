@@ -113,7 +113,7 @@ export class Jobs {
             el("span", { class: "what" }, jobLink(id),
                 isRolling(job) && el("span", { class: "chip" }, "each host"),
                 runningChip(Math.max(job.holders.length, job.round?.running ?? 0)),
-                job.state === "ok" && job.unreported && el("span", { class: "chip", title: "The last run left its lock to expire." }, UNREPORTED),
+                job.state === "ok" && job.unreported && el("span", { class: "chip", title: job.released ? "The last run sent no exit code." : "The last run left its lock to expire." }, UNREPORTED),
                 job.halt && el("span", { class: "chip bad", title: `Halted by ${job.halt.host}` }, "halted"),
                 Boolean(job.conflicts) && el("span", { class: "chip warn", title: "A host declares a different timetable or different constraints." }, "conflict"),
                 el("code", { class: "timetable" }, timetableText(job))),

@@ -12,7 +12,7 @@ function recordText(record) {
     if (record.state === "missed") {
         return `${plannedText(record)} ${problemText(record)}`;
     }
-    if (record.unreported) {
+    if (record.unreported || record.state === "ended") {
         return `${moment(record.started_at)} started on ${record.holder}, ${UNREPORTED}`;
     }
     const took = record.ended_at ? ` after ${duration(Date.parse(record.ended_at) - Date.parse(record.started_at))}` : "";
@@ -46,7 +46,7 @@ function bars(runs, span) {
         return { run, time, track };
     });
     return placed.map(({ run, time, track }) => {
-        const bar = el("span", { class: `run ${run.state}`, title: recordText(run) },
+        const bar = el("span", { class: `run ${run.released ? "ended" : run.state}`, title: recordText(run) },
             el("span", { class: "who" }, run.holder), MARKS[run.state] && el("span", { class: "mark" }, MARKS[run.state]));
         bar.style.top = `${(100 * track) / ends.length}%`;
         bar.style.height = `${100 / ends.length}%`;

@@ -6,7 +6,7 @@ import { readLocal } from "./status.js";
  * @property {string} job
  * @property {string} host
  * @property {string | null} last_success_at
- * @property {{state: import("./rounds.js").Result, at: string, reason: string | null, progress?: string} | null} last_result
+ * @property {{state: import("./rounds.js").Result, at: string, reason: string | null, progress?: string, released?: boolean} | null} last_result
  * @property {string | null} last_reboot_at
  * @property {string | null} agent
  * @property {boolean} rebooting

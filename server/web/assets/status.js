@@ -15,7 +15,8 @@ import { reasonSuffix } from "./reasons.js";
  * @property {{holder: string, token: number, started_at: string}[]} holders
  * @property {number} [consecutive_problems]
  * @property {string | null} [last_success_at]
- * @property {boolean} [unreported] that success is only presumed
+ * @property {boolean} [unreported] that success is only presumed, unless `released` is set
+ * @property {boolean} [released] the last run was released without a result
  * @property {boolean} [agentless]
  * @property {boolean} [scripted] a script takes its lock, and would not get a rerun
  * @property {(Firing & {at: string, round: string | null}) | null} [last_problem]

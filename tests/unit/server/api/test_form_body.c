@@ -186,7 +186,7 @@ static void a_wrong_form_is_shown_the_right_one(void **state)
         {"cron=@daily&every=1d", "A timetable has cron or every, not both."},
         {"every=1d&attempts=0", "The field attempts must be an integer from 1 to 1000000. Example: attempts=3\n"},
         {"every=1d&occurrence=@day", "The timetable already names the firing: remove occurrence=@day.\n"},
-        {"occurrence=@daily", "The field occurrence must be an instant, @minute, @hour, @day or @firing."},
+        {"occurrence=@daily", "The field occurrence must be an instant, @minute, @hour, @day or @firing, or a name"},
         {"timezone=UTC", "The field timezone needs a timetable: add cron='0 3 * * *' or every=15m.\n"},
         {"window=1h", "The field window needs a timetable"},
         {"occurrence=@day&attempts=2", "The field attempts needs a timetable"},

@@ -25,7 +25,8 @@ static void release_takes_its_token_and_outcome_from_the_query(void **state)
     parsed_close(&parsed);
     parsed_request(&parsed, RELEASE, "token=1", NULL);
     assert_true(parsed.ok);
-    assert_false(parsed.request.command.release.has_outcome);
+    assert_true(parsed.request.command.release.has_outcome);
+    assert_int_equal(parsed.request.command.release.outcome, RUN_ENDED);
     parsed_close(&parsed);
     assert_taken(RELEASE, "token=1&outcome=succeeded", NULL);
     assert_taken(RELEASE, "token=1&outcome=abandoned", NULL);

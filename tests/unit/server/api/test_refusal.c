@@ -14,7 +14,7 @@ static void a_held_lock_names_its_holders_without_metadata(void **state)
                    "{\"type\":\"urn:baton:problem:lock_held\",\"title\":\"The lock is "
                    "held\",\"status\":409,\"code\":\"lock_held\","
                    "\"detail\":\"schedule db.backup skipped \xe2\x80\x94 lock held by peer n1\",\"holder\":\"n1\","
-                   "\"token\":9007199254740991,\"remaining_ms\":59999,\"acquired_at\":\"2026-01-02T03:04:05.678Z\","
+                   "\"remaining_ms\":59999,\"acquired_at\":\"2026-01-02T03:04:05.678Z\","
                    "\"holders\":[" FULL_HOLDER "," FULL_HOLDER_OPEN ",\"revoking\":true}]}");
 }
 
@@ -140,8 +140,6 @@ static void a_missing_field_found_by_the_table_gets_advice(void **state)
     (void)state;
     static const char *const cases[][2] = {
         {"ttl_ms", "Send ttl_ms, or an estimated_duration_ms above 0: the job has no estimate to derive a TTL from."},
-        {"outcome", "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or "
-                    "outcome=abandoned, or the job's exit_code."},
         {"holder", "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder."},
         {"stage",
          "A stage orders the hosts of a round. Declare a timetable, and send one of its firings as occurrence."},

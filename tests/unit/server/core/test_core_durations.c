@@ -114,6 +114,9 @@ static void failures_count_since_the_newest_success(void **state)
     expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_int_equal(statistics_of(&f).n_failures, 0);
     assert_true(statistics_of(&f).has_expired);
+    run_for(&f, 10, RUN_FAILED);
+    run_for(&f, 10, RUN_ENDED);
+    assert_int_equal(statistics_of(&f).n_failures, 0);
     fixture_close(&f);
 }
 

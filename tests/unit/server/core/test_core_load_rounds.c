@@ -116,6 +116,7 @@ SINCE_VERSION_8(CHANGE_DEFINE)
     X(long_obstacle, (waiting(specimen), grants[0].reboot.obstacle.name = long_slice(LIMIT_NAME_BYTES + 1)))           \
     X(planned_expiry_that_failed, runs[0].lets_expire = true)                                                          \
     X(unreported_but_open, record.is_unreported = true)                                                                \
+    X(no_result_but_open, record.lacks_result = true)                                                                  \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 

@@ -1,0 +1,50 @@
+"""What an acquire or a release means when it leaves a field out, and how status shows a run without a result."""
+
+import ledger
+from harness import check, equal, leader_and_follower, shared_cluster, unique
+from program import Client
+
+
+def job_status(node, job):
+    return node.request("GET", f"/status/{job}").json
+
+
+def test_a_timetable_without_an_occurrence_runs_each_firing_once():
+    cron, at_s = ledger.daily()
+    for node in leader_and_follower():
+        job = unique("inline")
+        lock = ledger.granted(node.acquire(job, "a", timetable={"cron": cron, "max_attempts": 2}))
+        equal(ledger.seconds(lock["occurrence"]), at_s, "the firing")
+        equal(ledger.release(node, lock).json["outcome"], "ended", "a release without a result")
+        item = {"schedule_id": job, "idempotency_key": job, "holder": "b", "ttl_ms": 60000, "timetable": {"cron": cron, "max_attempts": 2}}
+        refusal = node.request("POST", "/acquisitions", {"locks": [item]}).json["results"][0]
+        equal(refusal["code"], "occurrence_done", "a second host, in a batch")
+        check("not reported" in refusal["detail"], refusal["detail"])
+
+
+def test_a_firing_without_a_result_is_not_shown_as_a_success():
+    node, job = shared_cluster().nodes[0], unique("ended")
+    baton = Client(node)
+    lock = ledger.granted(node.acquire(job, timetable={"cron": ledger.daily()[0]}))
+    baton.done("release", job, str(lock["token"]))
+    status = job_status(node, job)
+    equal((status["state"], status["last_success_at"], status["unreported"], status["released"]), ("ok", None, True, True), "the job")
+    for shown in (baton.done("status", job), baton.done("history", job)):
+        check("result not reported" in shown and "succeeded" not in shown, shown)
+    check("\tended\t" in baton.done("firings", job), "the list of firings")
+
+
+def test_a_run_without_a_result_ends_a_series_of_failures():
+    node, job = shared_cluster().nodes[0], unique("plain")
+    ledger.release(node, ledger.granted(node.acquire(job)), exit_code=3)
+    equal(job_status(node, job)["state"], "failing", "after a failure")
+    ledger.release(node, ledger.granted(node.acquire(job)))
+    status = job_status(node, job)
+    equal((status["state"], status["last_success_at"], status["released"]), ("ok", None, True), "after a release without a result")
+    ledger.release(node, ledger.granted(node.acquire(job)), exit_code=0)
+    check("unreported" not in job_status(node, job), "after a success")
+
+
+def test_an_unknown_keyword_is_no_occurrence():
+    answer = shared_cluster().nodes[0].acquire(unique("daily"), occurrence="@daily")
+    equal((answer.status, answer.json["field"]), (400, "occurrence"), repr(answer))
