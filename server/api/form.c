@@ -120,7 +120,7 @@ static const struct form_field acquire_fields[] = {
     {"estimate", take_duration, "10m", .json_name = "estimated_duration_ms"},
     {"wait", take_duration, "30s", .json_name = "wait_ms"},
     {"occurrence", take_string, "2027-03-01T02:00:00Z", .json_name = "occurrence"},
-    {"release", take_yes_or_no, "no", .json_name = "release"},
+    {"release", take_yes_or_no, "yes", .json_name = "release"},
     {"cron", take_cron, "'0 3 * * *'", .json_name = "cron", .is_in_timetable = true},
     {"every", take_every, "15m", .json_name = "cron", .is_in_timetable = true},
     {"timezone", take_string, "Europe/Berlin", .json_name = "timezone", .is_in_timetable = true},

@@ -216,6 +216,17 @@ def test_each_sample_sends_the_zone_of_its_host_and_never_guesses():
 
 
 @marks.root
+def test_guard_sh_sends_the_zone_of_the_cron_daemon():
+    require_cron()
+    node = shared_cluster().nodes[0]
+    host, job = host_in("Asia/Tokyo"), Job(GUARD_LINE)
+    install_crontab(host, [job.command("cron", node.http_port)], "TZ=America/New_York\n")
+    with cron_on(host, TZ="Europe/Paris"):
+        wait_for(job.runs, "cron starts the job")
+    equal(job.timetable(node)["timezone"], "Europe/Paris", "the zone")
+
+
+@marks.root
 @marks.takes(20)
 def test_cron_and_a_second_host_run_each_sample_once():
     require_cron()

@@ -42,9 +42,9 @@ export class Locks {
     }
 
     nothing() {
-        const token = hasToken() ? " -H \"Authorization: Bearer $TOKEN\"" : "";
+        const curl = hasToken() ? "sed 's/^/Authorization: Bearer /' TOKEN_FILE | curl -H @-" : "curl";
         return ["No lock is held. To acquire one for a minute:",
-            el("code", { class: "block" }, `curl${token} -d '{"holder": "host-a", "ttl_ms": 60000}' ${ROOT}/locks/first`)];
+            el("code", { class: "block" }, `${curl} -d '{"holder": "host-a", "ttl_ms": 60000}' ${ROOT}/locks/first`)];
     }
 
     makeRow(first) {

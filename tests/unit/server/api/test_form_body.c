@@ -179,7 +179,7 @@ static void a_wrong_form_is_shown_the_right_one(void **state)
         {"ttl_ms=60000", "There is no field ttl_ms. Did you mean ttl? Example: ttl=1h&holder=db-1\n"},
         {"ttl=1h&%0A=1", "There is no field %0A. Remove it: this request accepts holder, ttl,"},
         {"ttl=1h&\n=1", "There is no field with this name."},
-        {"release=0", "The field release must be yes or no. Example: release=no\n"},
+        {"release=0", "The field release must be yes or no. Example: release=yes\n"},
         {"release=no&every=1d&attempts=2", "The field release can't be off with several attempts"},
         {"cron=0 3 * *", "The field cron is invalid: "},
         {"every=90", "The field every is invalid: \"90\" isn't a duration"},
