@@ -345,9 +345,9 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '422':
           description: |-
-            The TTL is too short or too long, or `@firing` was sent and the schedule has no timetable. No lock was granted.
+            The TTL is too short or too long, `@firing` was sent and the schedule has no timetable, or the request's timetable is outdated. No lock was granted.
 
-            Codes: `ttl_too_short`, `ttl_too_long`, `no_timetable`.
+            Codes: `ttl_too_short`, `ttl_too_long`, `no_timetable`, `timetable_outdated`.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'
@@ -1861,8 +1861,11 @@ paths:
       description: |-
         Tells the cluster when the job is due, so that it can record every firing. Omitted fields get their defaults.
 
-        - Each host may **declare** the timetable, and is then one of its declarers. The latest declaration wins, and an unchanged
-          one writes nothing. A declared timetable affects acquires only through the number of attempts and their delay.
+        - Each host may **declare** the timetable, and is then one of its declarers. The newest change wins, and an unchanged
+          declaration writes nothing.
+        - A host is **outdated** if it only repeats other times than those in force. While other hosts run the job at the times in
+          force, its declaration replaces nothing, and an acquire that carries it gets `timetable_outdated` for a firing that the
+          timetable in force lacks. A request without `holder` is never outdated.
         - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
           who sets `enforced` or changes an enforced timetable gets 403.
 
@@ -9597,7 +9600,7 @@ components:
           description: |-
             In an error: Identifies the error.
 
-            Known values: `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`. A later release may add others.
+            Known values: `invalid_field`, `unknown_field`, `forbidden`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `timetable_outdated`, `no_leader`, `not_ready`, `overloaded`, `outcome_unknown`, `capacity`. A later release may add others.
           type: string
         detail:
           description: 'In an error: A sentence for people, which says what to do.'
@@ -10292,7 +10295,7 @@ components:
       properties:
         status:
           description: |-
-            `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was false. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the cluster cannot evaluate it.
+            `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was false or the host is outdated. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the cluster cannot evaluate it.
 
             Known values: `unchanged`, `declared`, `differs`, `enforced`, `capacity`, `invalid`. A later release may add others.
           type: string
@@ -12316,7 +12319,7 @@ components:
       - text
       properties:
         code:
-          description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue` or `expired`.
+          description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue`, `timetable_outdated` or `expired`.
           type: string
         holder:
           description: The host concerned, if there is one.
@@ -13395,7 +13398,7 @@ components:
           description: |-
             Identifies the error.
 
-            Known values: `invalid_field`, `unknown_field`, `unauthenticated`, `forbidden`, `body_too_large`, `too_many_failures`, `no_leader`, `not_ready`, `overloaded`, `malformed_json`, `invalid_name`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `outcome_unknown`, `capacity`, `lock_lost`, `unknown_group`, `not_found`, `firing_open`, `none_remaining`, `group_in_use`, `unknown_revision`, `host_is_up`, `name_in_use`, `change_in_progress`, `last_voter`, `would_lose_quorum`. A later release may add others.
+            Known values: `invalid_field`, `unknown_field`, `unauthenticated`, `forbidden`, `body_too_large`, `too_many_failures`, `no_leader`, `not_ready`, `overloaded`, `malformed_json`, `invalid_name`, `idempotency_conflict`, `grant_ended`, `outside_window`, `occurrence_done`, `attempts_exhausted`, `frozen`, `lock_held`, `cooling_down`, `group_full`, `ttl_too_short`, `ttl_too_long`, `no_timetable`, `timetable_outdated`, `outcome_unknown`, `capacity`, `lock_lost`, `unknown_group`, `not_found`, `firing_open`, `none_remaining`, `group_in_use`, `unknown_revision`, `host_is_up`, `name_in_use`, `change_in_progress`, `last_voter`, `would_lose_quorum`. A later release may add others.
           type: string
         detail:
           description: A sentence for people, which says what to do.

@@ -143,7 +143,7 @@ info:
     | The idempotency key was used with another body, or its grant has ended | `idempotency_conflict`, `grant_ended` |
     | The job doesn't allow `"release": false` | `invalid_field` |
     | The TTL is out of range | `ttl_too_short`, `ttl_too_long` |
-    | The firing is not due | `no_timetable`, `outside_window` |
+    | The firing is not due, or only an outdated timetable has it | `no_timetable`, `outside_window`, `timetable_outdated` |
     | The occurrence has succeeded, is running, or has used all attempts | `occurrence_done`, `lock_held`, `attempts_exhausted` |
     | The firing is a rerun, and the request lacks `reruns` | `frozen` (`rerun`) |
     | `start_within_ms` rules out a start now | `outside_window` |
@@ -449,7 +449,8 @@ paths:
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422":
           description: >-
-            The TTL is too short or too long, or `@firing` was sent and the schedule has no timetable. No lock was granted.
+            The TTL is too short or too long, `@firing` was sent and the schedule has no timetable, or the request's timetable is
+            outdated. No lock was granted.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -460,10 +461,12 @@ paths:
                   - $ref: "#/components/schemas/TtlTooShort"
                   - $ref: "#/components/schemas/TtlTooLong"
                   - $ref: "#/components/schemas/NoTimetable"
+                  - $ref: "#/components/schemas/TimetableOutdated"
               examples:
                 ttl_too_short: {$ref: "#/components/examples/ttl_too_short"}
                 ttl_too_long: {$ref: "#/components/examples/ttl_too_long"}
                 no_timetable: {$ref: "#/components/examples/no_timetable"}
+                timetable_outdated: {$ref: "#/components/examples/timetable_outdated"}
             text/plain; charset=utf-8:
               schema: {$ref: "#/components/schemas/ErrorLine"}
               examples:
@@ -1027,8 +1030,11 @@ paths:
       description: |
         Tells the cluster when the job is due, so that it can record every firing. Omitted fields get their defaults.
 
-        - Each host may **declare** the timetable, and is then one of its declarers. The latest declaration wins, and an unchanged
-          one writes nothing. A declared timetable affects acquires only through the number of attempts and their delay.
+        - Each host may **declare** the timetable, and is then one of its declarers. The newest change wins, and an unchanged
+          declaration writes nothing.
+        - A host is **outdated** if it only repeats other times than those in force. While other hosts run the job at the times in
+          force, its declaration replaces nothing, and an acquire that carries it gets `timetable_outdated` for a firing that the
+          timetable in force lacks. A request without `holder` is never outdated.
         - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
           who sets `enforced` or changes an enforced timetable gets 403.
 
@@ -4506,6 +4512,16 @@ components:
         detail: >-
           The schedule has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the agent that
           runs the job.
+    timetable_outdated:
+      summary: The job has moved, and this host still has the old time
+      value:
+        type: urn:baton:problem:timetable_outdated
+        title: The host's timetable is outdated
+        status: 422
+        code: timetable_outdated
+        detail: >-
+          This host's timetable ('0 3 * * *' in UTC) is outdated: the job now has '0 5 * * *' in UTC. Correct the job on this
+          host. If this host is right, run: baton schedule set nightly --cron '0 3 * * *' --timezone UTC
     outside_window:
       summary: The firing's window has closed
       value:
@@ -6424,6 +6440,7 @@ components:
               - $ref: "#/components/schemas/TtlTooShort"
               - $ref: "#/components/schemas/TtlTooLong"
               - $ref: "#/components/schemas/NoTimetable"
+              - $ref: "#/components/schemas/TimetableOutdated"
               - $ref: "#/components/schemas/NoLeader"
               - $ref: "#/components/schemas/NotReady"
               - $ref: "#/components/schemas/Overloaded"
@@ -6899,7 +6916,7 @@ components:
           required: [code, holder, text]
           properties:
             code:
-              description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue` or `expired`.
+              description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue`, `timetable_outdated` or `expired`.
               type: string
               maxLength: 32
             holder:
@@ -7701,8 +7718,8 @@ components:
         status:
           description: >-
             `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was
-            false. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the cluster cannot evaluate
-            it.
+            false or the host is outdated. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the
+            cluster cannot evaluate it.
           type: string
           enum: [unchanged, declared, differs, enforced, capacity, invalid]
         detail:
@@ -9156,6 +9173,19 @@ components:
         title: {$ref: "#/components/schemas/ProblemTitle"}
         status: {const: 422}
         code: {const: no_timetable}
+        detail: {$ref: "#/components/schemas/ProblemDetail"}
+    TimetableOutdated:
+      description: >-
+        The request repeats a timetable that has since been changed, and asks for a firing that the timetable in force doesn't
+        have. Report the error, and don't retry. The job is `failing` until the host's timetable is corrected or withdrawn.
+      type: object
+      additionalProperties: false
+      required: [type, title, status, code, detail]
+      properties:
+        type: {const: "urn:baton:problem:timetable_outdated"}
+        title: {$ref: "#/components/schemas/ProblemTitle"}
+        status: {const: 422}
+        code: {const: timetable_outdated}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     GroupInUse:
       description: >-

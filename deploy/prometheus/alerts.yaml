@@ -454,7 +454,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Hosts declare different timetables for {{ $labels.schedule }}: its job may run too often"
+          summary: "Hosts declare different timetables for {{ $labels.schedule }}: some of them may be refused"
           runbook_url: docs/operations/monitoring.md#batontimetablemismatch
 
       - alert: BatonFiringUnplanned

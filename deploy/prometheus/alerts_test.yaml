@@ -744,7 +744,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, schedule: nightly}
             exp_annotations:
-              summary: "Hosts declare different timetables for nightly: its job may run too often"
+              summary: "Hosts declare different timetables for nightly: some of them may be refused"
               runbook_url: docs/operations/monitoring.md#batontimetablemismatch
 
   - name: a host runs a job at another time

@@ -7,7 +7,10 @@
 
 #include "api/render.h"
 #include "base/limits.h"
+#include "base/shell.h"
 #include "core/model/released_outcome.h"
+#include "problems/text.h"
+#include "shared/time/duration.h"
 
 /* The default texts for one refusal code. `reason` is a short phrase for the log, and `detail` tells the client what to
  * do. */
@@ -67,6 +70,8 @@ static const struct refusal_row refusals[] = {
     {OUTCOME_NO_TIMETABLE, "it has no timetable",
      "The job has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the "
      "agent that runs the job."},
+    {OUTCOME_TIMETABLE_OUTDATED, "this host's timetable is outdated",
+     "This host's timetable is outdated. Correct the job on this host."},
     {OUTCOME_OUTSIDE_WINDOW, "no firing is due",
      "The window of the last firing has closed, or the timetable changed after it. Try again at next_at, or have an "
      "admin trigger a firing."},
@@ -446,6 +451,27 @@ static void write_obstacle(const struct api_request *request, const struct outco
     buffer_printf(detail, ". %s", obstacles[obstacle].advice);
 }
 
+/* Names both timetables, and the two ways to make them agree. */
+static void write_outdated(const struct acquire_command *acquire, const struct timetable_plan *in_force,
+                           struct buffer *detail)
+{
+    const struct timetable_definition *own = &acquire->declaration->definition;
+    buffer_printf(detail, "This host's timetable (");
+    append_times(detail, own);
+    buffer_printf(detail, ") is outdated: the job now has ");
+    append_times(detail, &in_force->definition);
+    buffer_printf(detail, ". Correct the job on this host. If this host is right, run: baton schedule set ");
+    shell_append_word(detail, acquire->schedule_id);
+    if (own->every_ms != 0) {
+        buffer_printf(detail, " --every %s", DURATION_TEXT(own->every_ms));
+        return;
+    }
+    buffer_printf(detail, " --cron ");
+    shell_append_word(detail, own->cron);
+    buffer_printf(detail, " --timezone ");
+    shell_append_word(detail, own->timezone);
+}
+
 void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
 {
     const char *special = firing_detail(request, outcome);
@@ -466,6 +492,8 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != NULL) {
         declaration_write_detail(outcome, detail);
+    } else if (outcome->code == OUTCOME_TIMETABLE_OUTDATED && request->command.acquire.declaration != NULL) {
+        write_outdated(&request->command.acquire, &outcome->timetable->plan, detail);
     } else if (has_run_unreported(outcome)) {
         buffer_printf(detail, "This occurrence has already run, and its result was not reported. No action is needed.");
     } else if (no_ttl_will_do(outcome)) {

@@ -35,6 +35,7 @@ static const struct field firing_facts_fields[] = {
     {"previous_s", .value = AT(firing_facts, previous_s), .rule = &seconds_rule},
     {"next_s", .value = AT(firing_facts, next_s), .rule = &seconds_rule},
     {"local_s", .value = AT(firing_facts, local_s), .rule = &seconds_rule},
+    {"stray_s", .value = AT(firing_facts, stray_s), .rule = &seconds_rule},
 };
 static const struct layout firing_facts_layout = {&wire__firing_facts__descriptor, sizeof(struct firing_facts),
                                                   FIELDS(firing_facts_fields), .is_empty = firing_facts_are_empty,

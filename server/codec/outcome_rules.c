@@ -45,8 +45,8 @@ static bool runs_are_valid(const struct outcome *outcome)
     return outcome->n_runs == 0 || (outcome->code == OUTCOME_DONE && outcome->n_holders == 0);
 }
 
-/* Checks that a refusal includes its cause, if that is a freeze, a group, or a `blocker` (the job and host that keep
- * this run from starting). */
+/* Checks that a refusal includes its cause, if that is a freeze, a group, a timetable, or a `blocker` (the job
+ * and host that keep this run from starting). */
 static bool terms_are_valid(const struct outcome *outcome)
 {
     if (outcome_has_blocker(outcome->code)) {
@@ -57,6 +57,8 @@ static bool terms_are_valid(const struct outcome *outcome)
         return outcome->has_freeze;
     case OUTCOME_GROUP_FULL:
         return outcome->has_group && outcome->n_holders <= LIMIT_GROUP_HOLDERS;
+    case OUTCOME_TIMETABLE_OUTDATED:
+        return outcome->timetable != NULL;
     case OUTCOME_UNKNOWN_GROUP:
     case OUTCOME_GROUP_IN_USE:
         return outcome->has_group;

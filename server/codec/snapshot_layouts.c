@@ -278,6 +278,8 @@ static const struct field declarer_image_fields[] = {
     {"is_agent", .value = AT(declarer_image, is_agent)},
     {"is_superseded", .value = AT(declarer_image, is_superseded)},
     {"constraints_hash", .value = AT(declarer_image, constraints_hash)},
+    {"is_outdated", .value = AT(declarer_image, is_outdated)},
+    {"has_deferred", .value = AT(declarer_image, has_deferred)},
 };
 static const struct layout declarer_image_layout = {&wire__declarer_image__descriptor, sizeof(struct declarer_image),
                                                     FIELDS(declarer_image_fields)};
@@ -310,6 +312,7 @@ static const struct field timetable_image_fields[] = {
     {"note_halting_host", .value = AT(timetable_image, note.cause.halting_host), .rule = &declarer_rule},
     {"note_has_stage_failed", .value = AT(timetable_image, note.cause.has_stage_failed)},
     {"note_wall_ms", .value = AT(timetable_image, note.wall_ms)},
+    {"changed_firing_s", .value = AT(timetable_image, changed_firing_s)},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

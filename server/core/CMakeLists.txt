@@ -40,6 +40,7 @@ baton_room(core
         ledger/local_time.c
         ledger/participants.c
         ledger/lost_periods.c
+        ledger/outdated.c
         ledger/parents.c
         ledger/precedence.c
         ledger/reboot_history.c

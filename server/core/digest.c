@@ -242,6 +242,19 @@ static void add_firings(struct buffer *bytes, const struct schedule_image *image
     }
 }
 
+/* Adds the timetable fields of feature version 11, unless all are unset. */
+static void add_outdated_hosts(struct buffer *bytes, const struct timetable_image *timetable)
+{
+    uint64_t flags = 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        flags |= (uint64_t)(timetable->declarers[i].is_outdated + 2 * timetable->declarers[i].has_deferred) << (2 * i);
+    }
+    if (flags != 0 || timetable->changed_firing_s != 0) {
+        add_number(bytes, flags);
+        add_number(bytes, (uint64_t)timetable->changed_firing_s);
+    }
+}
+
 /* Adds the notifier and timetable fields of feature version 5 and later. Unset fields add no bytes, so a schedule that
  * uses only version 4 keeps its digest. */
 static void add_presence(struct buffer *bytes, const struct schedule_image *image)
@@ -260,6 +273,7 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
                                 (uint64_t)timetable->note.planned_s,
                                 timetable->note.trigger,
                                 timetable->note.reason};
+    add_outdated_hosts(bytes, timetable);
     if (timetable->info.first_request_within_ms != 0 || timetable->info.last_request_within_ms != 0) {
         add_number(bytes, timetable->info.first_request_within_ms);
         add_number(bytes, timetable->info.last_request_within_ms);

@@ -246,9 +246,9 @@ bool lock_table_next_due(const struct lock_table *table, uint64_t *position, str
 bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms,
                                  struct outcome *outcome);
 
-/* True if applying the acquire would store the timetable that it carries, provided that the table has room. The caller
- * must have checked that the fields of that declaration are within their ranges. */
-bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command);
+/* True if applying the acquire at `wall_ms` would store the timetable that it carries, provided that the table has
+ * room. The caller must have checked that the fields of that declaration are within their ranges. */
+bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command, int64_t wall_ms);
 
 /* ---- events ---- */
 

@@ -52,6 +52,7 @@ enum job_cause_kind {
     CAUSE_PARTICIPANT_DOWN, /* a participant's agent is down or, with `on_error: stop`, has stopped */
     CAUSE_LAST_PROBLEM,
     CAUSE_OVERDUE,
+    CAUSE_OUTDATED,     /* a host requests firings of an older timetable (ledger/outdated.h) */
     CAUSE_CANNOT_START, /* no available agent can start the job; in the states new and ok, only a warning */
 };
 
@@ -137,7 +138,7 @@ struct job_cause {
     struct slice holder;  /* the host that the cause is about; absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     enum overrun_basis basis;
-    size_t n_others; /* OVERDUE: the number of overdue hosts besides `holder` */
+    size_t n_others; /* OVERDUE, OUTDATED: the number of such hosts besides `holder` */
     /* The expiry, in Unix seconds, of a certificate of this node that was expired when the job's hosts stopped reaching
      * the service, and so may be the reason. 0: there is no such certificate. server/service sets this field. */
     int64_t certificate_expired_s;

@@ -799,6 +799,16 @@ static void advise_without_agent(struct advice *advice, const struct job_status 
     }
 }
 
+static bool host_is_outdated(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_OUTDATED;
+}
+
+static void advise_look_at_timetable(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, action_on_job(ADVISE_SCHEDULE_GET, job));
+}
+
 /* ---- the rules ---- */
 
 enum scope {
@@ -812,6 +822,9 @@ static const struct rule {
     bool (*applies)(const struct job_status *job);
     void (*advise)(struct advice *advice, const struct job_status *job);
 } rules[] = {
+    /* No run ends this problem, only a change on the host. */
+    {"host is outdated", FAILING, host_is_outdated, advise_look_at_timetable},
+
     /* Missing hosts. The advice never continues a round past a missing host. */
     {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
     {"retry waits for a dead host", ANY_STATE, retry_awaits_dead_host, advise_awaiting_dead_host},
@@ -875,7 +888,7 @@ static const struct rule *rule_find(const struct job_status *job)
 /* The job, or the host of a rolling job, whose next run would end the problem or the halt; NULL: no run would. */
 static const struct retry_facts *find_runner(const struct job_status *job)
 {
-    if (job->state == JOB_PAUSED || job->state == JOB_STUCK) {
+    if (job->state == JOB_PAUSED || job->state == JOB_STUCK || host_is_outdated(job)) {
         return NULL;
     }
     if (host_is_missing(job)) {

@@ -257,6 +257,17 @@ static void describe_overdue(const struct job_status *job, struct buffer *text)
     buffer_printf(text, ".");
 }
 
+static void describe_outdated(const struct job_status *job, struct buffer *text)
+{
+    buffer_printf(text, "An outdated timetable on %.*s", SLICE_PRINT(job->cause.holder));
+    if (job->cause.n_others > 0) {
+        buffer_printf(text, " and %zu more", job->cause.n_others);
+    }
+    buffer_printf(text, " asks for firings that are refused, because the job now has ");
+    append_times(text, &job->definition);
+    buffer_printf(text, ". Correct the job there or, if the old time is right, declare it with baton schedule set.");
+}
+
 static const char *describe_cause(const struct job_status *job, struct buffer *text)
 {
     const struct job_cause *cause = &job->cause;
@@ -286,6 +297,9 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
         }
         describe_overdue(job, text);
         return "overdue";
+    case CAUSE_OUTDATED:
+        describe_outdated(job, text);
+        return "timetable_outdated";
     case CAUSE_CANNOT_START:
         if (slice_is_present(job->constraints.job)) {
             buffer_printf(text, "%.*s cannot start it, and will miss its next firing.", SLICE_PRINT(cause->holder));

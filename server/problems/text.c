@@ -48,3 +48,13 @@ void append_actor_and_reason(struct buffer *text, const struct freeze_view *free
         buffer_printf(text, ": %.*s", SLICE_PRINT(freeze->reason));
     }
 }
+
+void append_times(struct buffer *text, const struct timetable_definition *definition)
+{
+    if (definition->every_ms != 0) {
+        buffer_printf(text, "a firing every ");
+        append_duration(text, definition->every_ms);
+    } else {
+        buffer_printf(text, "'%.*s' in %.*s", SLICE_PRINT(definition->cron), SLICE_PRINT(definition->timezone));
+    }
+}

@@ -70,6 +70,7 @@ static struct firing_facts make_facts(const struct contract_facts *facts)
                                  .is_planned = facts->is_planned,
                                  .previous_s = facts->previous_s,
                                  .next_s = facts->next_s,
+                                 .stray_s = facts->stray_s,
                                  .local_s = facts->local_s};
 }
 

@@ -169,6 +169,7 @@ struct contract_facts core_facts(const struct firing_facts *facts)
                                    .is_planned = facts->is_planned,
                                    .previous_s = facts->previous_s,
                                    .next_s = facts->next_s,
+                                   .stray_s = facts->stray_s,
                                    .local_s = facts->local_s};
 }
 

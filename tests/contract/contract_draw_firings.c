@@ -131,6 +131,11 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
     bool has_timetable = contract_model_timetable(model, acquire->name, &timetable);
     acquire->has_declaration = percent(draw, 30);
     draw_declaration(draw, model, acquire, 3);
+    if (draw->rules >= 11 && !draw->time.no_growth && percent(draw, 15)) { /* a host that keeps an old line */
+        struct contract_definition *old = &acquire->declaration.definition;
+        *old = (struct contract_definition){.every_ms = 7000, .timezone = "UTC", .max_attempts = 1};
+        old->rule = contract_core_rule(old);
+    }
     uint64_t dice = below(draw, 100);
     if (dice < 25) {
         body->occurrence[0] = '\0';
@@ -176,7 +181,8 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
         return;
     }
     bool keeps =
-        has_timetable && (!declares || command->declaration.keeps_existing || timetable.definition.is_enforced);
+        has_timetable && (!declares || command->declaration.keeps_existing || timetable.definition.is_enforced ||
+                          (draw->rules >= 11 && percent(draw, 50))); /* the leader takes the host for outdated */
     struct contract_definition in_force = keeps ? timetable.definition : *declared;
     if (draw->rules >= 5 && has_timetable && strcasecmp(in_force.timezone, timetable.definition.timezone) == 0) {
         copy_text(in_force.timezone, timetable.definition.timezone);
@@ -190,6 +196,11 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
                (command->body.wants_firing || definition->is_enforced)) {
         resolve(draw, definition, planned_until(draw, definition, now_s(draw) + period_of(definition) / 4 % 61),
                 &command->facts);
+    }
+    if (draw->rules >= 11 && command->facts.rule != 0 && command->facts.declared_rule != 0) {
+        int64_t own_s = planned_until(draw, declared, instant.is_valid ? instant.s : now_s(draw));
+        bool is_meant = !instant.is_valid || own_s == instant.s;
+        command->facts.stray_s = is_meant && planned_until(draw, definition, own_s) != own_s ? own_s : 0;
     }
 }
 

@@ -16,6 +16,7 @@ struct terms {
     bool is_named;
     bool is_elsewhere; /* the firing has been granted as another instant */
     bool is_overlap_skip;
+    bool is_outdated; /* the host was outdated when the acquire arrived */
     struct model_turn turn;
 };
 
@@ -202,6 +203,17 @@ static const struct contract_firing *oldest_open_trigger(const struct contract_m
     return NULL;
 }
 
+static const struct contract_firing *granted_at(const struct contract_schedule *schedule, int64_t planned_s)
+{
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        const struct contract_firing *firing = &schedule->firings[i];
+        if (firing->trigger == 0 && firing->planned_s == planned_s && model_firing_is_granted(firing)) {
+            return firing;
+        }
+    }
+    return NULL;
+}
+
 /* Picks the firing for an acquire that leaves the choice to the service. Returns the code of a refusal, or NULL if
  * terms->occurrence may be tried. */
 static const char *name_firing(struct contract_model *model, struct contract_schedule *schedule,
@@ -220,7 +232,14 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
     bool is_before_change =
         timetable->has_changed && facts->instant_s * 1000 < timetable->changed_wall_ms - MODEL_CHANGE_MS;
     const char *refusal = "outside_window";
-    if (facts->is_planned && model->wall_ms < planned.window_end_ms && !is_before_change) {
+    if (terms->is_outdated && facts->stray_s != 0) {
+        const struct contract_firing *own = granted_at(schedule, facts->stray_s);
+        refusal = "timetable_outdated";
+        if (own != NULL && model->wall_ms < own->window_end_ms) {
+            contract_firing_name(own, terms->occurrence);
+            refusal = refuse_occurrence(model, schedule, terms->occurrence, answer);
+        }
+    } else if (facts->is_planned && model->wall_ms < planned.window_end_ms && !is_before_change) {
         const struct contract_firing *granted = model_ledger_superseding(schedule, facts, true);
         terms->is_elsewhere = granted != NULL;
         contract_firing_name(granted != NULL ? granted : &planned, terms->occurrence);
@@ -737,6 +756,15 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
         answer->notes.next_s = model->wall_is_agreed ? schedule->timetable.next_s : 0;
         return model->wall_is_agreed ? "outside_window" : "not_ready";
     }
+    const struct contract_facts *facts = &command->facts;
+    if (terms->is_outdated && asked[0] != '\0' && facts->rule != 0) {
+        if (facts->rule != schedule->timetable.definition.rule) {
+            return "not_ready";
+        }
+        if (facts->stray_s != 0 && granted_at(schedule, facts->stray_s) == NULL) {
+            return "timetable_outdated";
+        }
+    }
     const struct contract_firing *twin = twin_of(schedule, &command->facts, asked);
     terms->is_elsewhere = twin != NULL && model_firing_is_granted(twin);
     if (terms->is_elsewhere) {
@@ -748,11 +776,11 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
 }
 
 /* Decides an acquire without changing the state. Returns the response code, or NULL for a new grant. */
-static const char *decide(struct contract_model *model, const struct contract_command *command, struct terms *terms,
-                          struct contract_answer *answer)
+static const char *decide(struct contract_model *model, const struct contract_command *command, bool is_outdated,
+                          struct terms *terms, struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    *terms = (struct terms){.policy = model_policy_in_force(model, schedule)}; /* the occurrence is set later */
+    *terms = (struct terms){.policy = model_policy_in_force(model, schedule), .is_outdated = is_outdated};
     terms->turn = model_turn_begin(model, command);
     const char *again = answer_endless(model, schedule, command, answer);
     if (again != NULL) {
@@ -797,17 +825,21 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     if (!model_text_equal(answer->code, "done")) {
         return;
     }
+    bool is_outdated = model_acquire_is_outdated(model, command);
     if (command->has_declaration) {
         (void)model_declare(model, command, &answer->notes);
     }
     (void)model_record_statement(model, command);
-    const char *code = decide(model, command, &terms, answer);
+    const char *code = decide(model, command, is_outdated, &terms, answer);
     model_turn_record(model, &terms.turn, code == NULL);
     model->counts.asked_elsewhere += terms.is_elsewhere;
     if (code == NULL) {
         grant(model, command, &terms, answer);
     } else {
         answer->code = code;
+    }
+    if (model_text_equal(answer->code, "timetable_outdated")) {
+        answer->has_timetable = contract_model_timetable(model, command->name, &answer->timetable);
     }
     note_occurrence(model, command, terms.occurrence, answer->code, &answer->notes);
     if (answer->notes.is_unplanned && !answer->repeated) {
@@ -834,7 +866,7 @@ const char *contract_model_probe(struct contract_model *model, const struct cont
 {
     struct terms terms;
     model_begin_answer(answer);
-    const char *code = decide(model, command, &terms, answer);
+    const char *code = decide(model, command, model_acquire_is_outdated(model, command), &terms, answer);
     answer->code = code == NULL || model_text_equal(code, "capacity") ? "done" : code;
     return answer->code;
 }

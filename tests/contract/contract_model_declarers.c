@@ -105,6 +105,90 @@ static void remove_declarer(struct contract_timetable *timetable, struct contrac
     memmove(declarer, declarer + 1, behind * sizeof *declarer);
 }
 
+/* ---- outdated hosts ---- */
+
+static bool has_definition(const struct contract_declarer *declarer, const struct contract_definition *definition)
+{
+    return model_say_the_same(&declarer->definition, definition) ||
+           model_differ_only_in_marker(&declarer->definition, definition);
+}
+
+/* Whether a host declares other times than those in force, for a job to which the rule about outdated hosts applies. */
+static bool has_other_times(const struct contract_model *model, const struct contract_schedule *schedule,
+                            const struct contract_command *command)
+{
+    return model->rules >= 11 && schedule != NULL && schedule->has_timetable &&
+           !schedule->timetable.definition.is_enforced && schedule->rolling.constraints.job[0] == '\0' &&
+           command->body.holder[0] != '\0' && !command->declaration.is_admin &&
+           !model_have_same_times(&command->declaration.definition, &schedule->timetable.definition);
+}
+
+/* Whether the definition is the host's last one or, if the host isn't listed, that of any declarer. */
+static bool has_sent_before(const struct contract_timetable *timetable, const struct contract_command *command,
+                            bool counts_deferred)
+{
+    bool by_any = false;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct contract_declarer *declarer = &timetable->declarers[i];
+        bool has_sent =
+            has_definition(declarer, &command->declaration.definition) && (counts_deferred || !declarer->has_deferred);
+        if (model_text_equal(declarer->name, command->body.holder)) {
+            return has_sent;
+        }
+        by_any = by_any || has_sent;
+    }
+    return by_any;
+}
+
+/* Replays the history of the timetable in force, oldest first. */
+static bool is_served(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    const struct contract_timetable *timetable = &schedule->timetable;
+    bool served = false;
+    int64_t set_wall_ms = INT64_MIN;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct contract_declarer *declarer = &timetable->declarers[i];
+        if (agrees(timetable, declarer) && declarer->name[0] == '\0') {
+            set_wall_ms = declarer->seen_wall_ms;
+        }
+        served |= agrees(timetable, declarer) && declarer->is_agent && is_active(model, schedule, declarer);
+    }
+    served |= set_wall_ms >= timetable->changed_wall_ms;
+    for (size_t i = schedule->n_firings; i > 0; i--) {
+        const struct contract_firing *firing = &schedule->firings[i - 1];
+        int64_t planned_ms = firing->planned_s * 1000;
+        bool is_current = planned_ms > timetable->changed_wall_ms || firing->planned_s == timetable->changed_firing_s ||
+                          (firing->attempts > 0 && firing->started_wall_ms >= timetable->changed_wall_ms);
+        if (!is_current || firing->trigger != 0 || firing->is_unplanned || firing->is_ahead) {
+            continue;
+        }
+        if (model_firing_is_granted(firing)) {
+            served = true;
+        } else if (model_firing_is_closed(firing) || model->wall_ms - planned_ms >= 15 * 60000) {
+            served = set_wall_ms >= planned_ms;
+        }
+    }
+    bool repeats =
+        strncmp(timetable->definition.cron, "@manual", 7) != 0 && strncmp(timetable->definition.cron, "@at ", 4) != 0;
+    return served && repeats && !model_is_orphaned(timetable);
+}
+
+bool model_is_outdated(const struct contract_model *model, const struct contract_schedule *schedule,
+                       const struct contract_command *command)
+{
+    return has_other_times(model, schedule, command) &&
+           has_sent_before(&schedule->timetable, command, command->declaration.keeps_existing) &&
+           is_served(model, schedule);
+}
+
+static int64_t stray_of(const struct contract_model *model, const struct contract_schedule *schedule,
+                        const struct contract_command *command)
+{
+    bool applies =
+        model_is_outdated(model, schedule, command) && command->facts.rule == schedule->timetable.definition.rule;
+    return applies ? command->facts.stray_s : 0;
+}
+
 /* ---- unlisted declarers ---- */
 
 static struct contract_unlisted *find_unlisted(struct contract_timetable *timetable, const char *name)
@@ -176,7 +260,7 @@ static struct contract_declarer *make_place(struct contract_model *model, struct
         return &timetable->declarers[timetable->n_declarers++];
     }
     struct contract_declarer *oldest = longest_unseen(model, timetable, comer);
-    if (!is_author && !was_unseen_for_a_day(model, oldest)) {
+    if (!is_author && !comer->is_outdated && !was_unseen_for_a_day(model, oldest)) {
         return NULL;
     }
     if (!is_stale(timetable, oldest->seen_wall_ms)) {
@@ -210,7 +294,9 @@ static enum model_news write_declarer(struct contract_model *model, struct contr
     struct contract_declarer *entry = find_declarer(timetable, comer->name);
     bool is_known =
         entry != NULL && model_say_the_same(&entry->definition, &comer->definition) && !entry->is_superseded;
-    if (is_known && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent) {
+    if (is_known && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent &&
+        entry->is_outdated == comer->is_outdated && entry->has_deferred == comer->has_deferred &&
+        !(is_author && model->rules >= 11)) {
         return NEWS_NONE;
     }
     entry = entry != NULL ? entry : make_place(model, timetable, comer, is_author);
@@ -239,6 +325,12 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
     const struct contract_declarer *entry = find_declarer(timetable, comer.name);
     if (entry != NULL) {
         comer.statement = entry->statement;
+    }
+    if (declared.is_kept_out) {
+        comer.is_outdated = stray_of(model, schedule, command) != 0 ||
+                            (entry != NULL && entry->is_outdated && has_definition(entry, &comer.definition));
+        comer.has_deferred = command->declaration.keeps_existing && has_other_times(model, schedule, command) &&
+                             !has_sent_before(timetable, command, false);
     }
     bool is_author = declared.is_in_force && model->rules >= 5;
     if (is_author && (entry == NULL || !model_say_the_same(&entry->definition, &comer.definition))) {

@@ -57,6 +57,7 @@ struct contract_facts {
     int64_t previous_s;
     int64_t next_s;
     int64_t local_s; /* 0: none */
+    int64_t stray_s; /* the firing by the acquire's own declaration, if `rule` lacks it; 0: none */
 };
 
 struct contract_tick {

@@ -32,6 +32,8 @@ struct contract_declarer {
     int64_t seen_wall_ms;
     bool is_agent;
     bool is_superseded;
+    bool is_outdated;  /* it has asked for a stray firing while it was outdated */
+    bool has_deferred; /* its definition has only ever come with keeps_existing */
     struct model_statement statement;
 };
 
@@ -53,6 +55,7 @@ struct contract_timetable {
     bool has_changed;
     uint64_t changed_ms;
     int64_t changed_wall_ms;
+    int64_t changed_firing_s; /* the firing that was due when an acquire changed the times; 0: none */
     int64_t last_closed_s;
     int64_t idle_since_s;
     char unplanned_occurrence[CONTRACT_TEXT];
@@ -222,11 +225,19 @@ bool model_has_only_agents(const struct contract_model *model, const struct cont
 /* Whether an agent of the host `holder` is up and lists the schedule. */
 bool model_is_agent(const struct contract_model *model, const char *schedule, const char *holder);
 bool model_is_orphaned(const struct contract_timetable *timetable);
+/* Whether the host only repeats other times than those of a timetable that is served. `schedule` may be NULL, and the
+ * command's zone must be spelled as in the timetable in force. */
+bool model_is_outdated(const struct contract_model *model, const struct contract_schedule *schedule,
+                       const struct contract_command *command);
+/* Like model_is_outdated, for an acquire as it was sent. Call it before its declaration is recorded. */
+bool model_acquire_is_outdated(struct contract_model *model, const struct contract_command *command);
+bool model_have_same_times(const struct contract_definition *a, const struct contract_definition *b);
 /* Whether a host other than `holder` has declared the definition in force, or may have because the list of declarers
  * is full. */
 bool model_keeps_marker(const struct contract_timetable *timetable, const char *holder);
 enum model_news { NEWS_NONE, NEWS_SEEN, NEWS_DEFINITION };
 struct model_declared {
+    bool is_kept_out;   /* its status is "differs" */
     bool is_in_force;   /* this declaration set the definition in force */
     size_t freed_bytes; /* freed by the declaration; on a full disk, a new declarer may use them */
 };

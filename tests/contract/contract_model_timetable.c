@@ -46,6 +46,11 @@ static bool is_same_but_marker(const struct contract_definition *a, const struct
            model_text_equal(a->timezone, b->timezone) && a->every_ms == b->every_ms;
 }
 
+bool model_have_same_times(const struct contract_definition *a, const struct contract_definition *b)
+{
+    return a->rule == b->rule || is_same_but_marker(a, b);
+}
+
 bool model_differ_only_in_marker(const struct contract_definition *a, const struct contract_definition *b)
 {
     struct contract_definition other = *b;
@@ -91,7 +96,7 @@ static const char *judge(const struct contract_model *model, const struct contra
         return "enforced";
     }
     bool adopts = model_is_orphaned(&schedule->timetable) && model_is_agent(model, schedule->id, command->body.holder);
-    if (declaration->keeps_existing && !is_about_marker && !adopts) {
+    if ((declaration->keeps_existing && !is_about_marker && !adopts) || model_is_outdated(model, schedule, command)) {
         return "differs";
     }
     return model->no_growth && length_of_texts(wanted) > length_of_texts(in_force) ? "capacity" : "declared";
@@ -119,6 +124,13 @@ static void install(struct contract_model *model, struct contract_schedule *sche
         timetable->changed_wall_ms = model->wall_ms;
         model_text(timetable->unplanned_occurrence, "");
         model_text(timetable->unplanned_holder, "");
+        const struct contract_facts *facts = &command->facts;
+        bool is_due = model->rules >= 11 && facts->rule == wanted->rule && facts->is_planned &&
+                      facts->instant_s * 1000 + MODEL_CHANGE_MS >= model->wall_ms;
+        timetable->changed_firing_s = is_due ? facts->instant_s : 0;
+        for (size_t i = 0; i < timetable->n_declarers; i++) {
+            timetable->declarers[i].is_outdated = false;
+        }
         model_ledger_drop_unasked(model, schedule);
     }
     schedule->has_timetable = true;
@@ -182,6 +194,17 @@ static struct contract_command respell(struct contract_model *model, const struc
     return spelled;
 }
 
+bool model_acquire_is_outdated(struct contract_model *model, const struct contract_command *command)
+{
+    if (!command->has_declaration) {
+        return false;
+    }
+    const struct contract_command spelled = respell(model, command);
+    const struct contract_schedule *schedule = model_schedule(model, command->name);
+    return model_text_equal(judge(model, schedule, &spelled), "differs") &&
+           model_is_outdated(model, schedule, &spelled);
+}
+
 bool model_declare(struct contract_model *model, const struct contract_command *command, struct contract_notes *notes)
 {
     const struct contract_command spelled = respell(model, command);
@@ -208,6 +231,7 @@ bool model_declare(struct contract_model *model, const struct contract_command *
     enum model_news news = model_record_declarer(
         model, schedule, command,
         (struct model_declared){.is_in_force = is_declared,
+                                .is_kept_out = model_text_equal(notes->declaration, "differs"),
                                 .freed_bytes = model->no_growth ? bytes - bytes_of_timetable(schedule) : 0});
     model_note_conflicts(model, schedule, notes);
     if (((is_declared && differs) || news == NEWS_DEFINITION) && model_has_mismatch(model, schedule)) {

@@ -39,6 +39,13 @@ def attempts_exhausted(node, schedule):
     return node.acquire(schedule, occurrence="o")
 
 
+def timetable_outdated(node, schedule):
+    old = {"cron": "0 3 * * *", "timezone": "UTC"}
+    equal(node.request("PUT", f"/schedules/{schedule}/timetable", {**old, "holder": "old"}).status, 200, "the old time")
+    equal(node.request("PUT", f"/schedules/{schedule}/timetable", {**old, "cron": "0 5 * * *"}).status, 200, "the move")
+    return node.acquire(schedule, holder="old", occurrence="@firing", timetable=old)
+
+
 def lock_held(node, schedule):
     node.acquire(schedule)
     return node.acquire(schedule, holder="x")
@@ -111,6 +118,7 @@ SIMPLE = {
     (422, "ttl_too_short"): lambda node, schedule: node.acquire(schedule, ttl_ms=1),
     (422, "ttl_too_long"): lambda node, schedule: node.acquire(schedule, ttl_ms=7 * 86400000 + 1),
     (422, "no_timetable"): lambda node, schedule: node.acquire(schedule, occurrence="@firing"),
+    (422, "timetable_outdated"): timetable_outdated,
     (422, "unknown_group"): lambda node, schedule: node.request("PUT", f"/schedules/{schedule}", {"group": schedule}),
 }  # fmt: skip
 # What takes a cluster of its own, and the test of it.

@@ -13,6 +13,7 @@
 #include "core/ledger/declare.h"
 #include "core/ledger/participants.h"
 #include "core/ledger/precedence.h"
+#include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/event.h"
@@ -334,6 +335,10 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
     case OUTCOME_TURN_PAUSE:
         outcome->remaining_ms = acquisition->remaining_ms;
         break;
+    case OUTCOME_TIMETABLE_OUTDATED:
+        timetable_view_of(table, draft, &table->outcome_timetable);
+        outcome->timetable = &table->outcome_timetable;
+        break;
     case OUTCOME_GROUP_FULL:
         outcome_set_group_holders(outcome, table, acquisition->group);
         break;
@@ -366,23 +371,22 @@ bool acquire_declares_as_admin(const struct acquire_command *command)
     return command->declaration->is_admin || command->declaration->definition.is_enforced;
 }
 
-static enum declaration_status acquire_declare(struct lock_table *table, bool no_growth,
-                                               const struct acquire_command *command)
+static struct declared acquire_declare(struct lock_table *table, bool no_growth, const struct acquire_command *command)
 {
     if (command->declaration == NULL || !acquire_is_well_formed(command)) {
-        return DECLARATION_NONE;
+        return (struct declared){.status = DECLARATION_NONE};
     }
     if (acquire_declares_as_admin(command)) {
-        return DECLARATION_INVALID;
+        return (struct declared){.status = DECLARATION_INVALID};
     }
     const struct put_timetable_command put = acquire_as_put(command);
-    return timetable_declare(table, no_growth, &put).status;
+    return timetable_declare(table, no_growth, &put);
 }
 
 /* Stores the request's constraints, and then its timetable. If the constraints can't be stored, `outcome` is the
  * refusal. */
-static enum declaration_status acquire_state(struct lock_table *table, bool no_growth,
-                                             const struct acquire_command *command, struct outcome *outcome)
+static struct declared acquire_state(struct lock_table *table, bool no_growth, const struct acquire_command *command,
+                                     struct outcome *outcome)
 {
     if (!command->has_constraints || !acquire_is_well_formed(command)) {
         return acquire_declare(table, no_growth, command);
@@ -390,9 +394,9 @@ static enum declaration_status acquire_state(struct lock_table *table, bool no_g
     const struct put_timetable_command put = acquire_as_put(command);
     (void)statement_apply(table, no_growth, &put, STATED_BY_ACQUIRE, outcome);
     if (outcome->code != OUTCOME_DONE) {
-        return DECLARATION_NONE;
+        return (struct declared){.status = DECLARATION_NONE};
     }
-    enum declaration_status declared = acquire_declare(table, no_growth, command);
+    const struct declared declared = acquire_declare(table, no_growth, command);
     (void)statement_record_declarer(table, &put, STATED_BY_ACQUIRE);
     return declared;
 }
@@ -408,15 +412,15 @@ static bool may_inform(const struct acquisition *acquisition, enum declaration_s
 void apply_acquire(struct lock_table *table, bool no_growth, const struct acquire_command *command,
                    struct outcome *outcome)
 {
-    enum declaration_status declared = acquire_state(table, no_growth, command, outcome);
+    const struct declared declared = acquire_state(table, no_growth, command, outcome);
     if (outcome->code != OUTCOME_DONE) {
         return;
     }
-    struct acquisition acquisition = {.table = table, .command = command};
+    struct acquisition acquisition = {.table = table, .command = command, .is_outdated = declared.is_outdated};
     acquire_decide(&acquisition, no_growth);
-    if (may_inform(&acquisition, declared) &&
+    if (may_inform(&acquisition, declared.status) &&
         timetable_inform(table, acquisition.handle, no_growth, command->declaration)) {
-        acquisition = (struct acquisition){.table = table, .command = command};
+        acquisition = (struct acquisition){.table = table, .command = command, .is_outdated = declared.is_outdated};
         acquire_decide(&acquisition, no_growth);
     }
     if (table->numbers.rules_version >= RULES_VERSION_FIRINGS) {
@@ -437,7 +441,7 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
         }
         acquire_show(&acquisition, outcome);
     }
-    if (declared != DECLARATION_NONE) {
-        outcome_set_declaration(outcome, table, declared);
+    if (declared.status != DECLARATION_NONE) {
+        outcome_set_declaration(outcome, table, declared.status);
     }
 }

@@ -20,7 +20,7 @@ struct asked_trigger {
     bool is_solo;
 };
 
-/* The caller sets the first three fields, and acquire_decide fills the rest. Fields of checks that were not reached
+/* The caller sets the first four fields, and acquire_decide fills the rest. Fields of checks that were not reached
  * stay zero. A name in capitals beside a field is the outcome code with which that field is set. */
 struct acquisition {
     struct lock_table *table;
@@ -28,6 +28,9 @@ struct acquisition {
     /* If set, the acquire is decided as if the command's constraints had been stored. The draft must not be stored
      * then. */
     bool is_preview;
+    /* The request's declaration has shown its host to be outdated (ledger/outdated.h). A preview finds that out
+     * itself. */
+    bool is_outdated;
 
     /* The decision. DONE is a new grant, unless `repeated` is set. */
     enum outcome_code code;

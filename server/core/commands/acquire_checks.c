@@ -8,6 +8,8 @@
 
 #include "core/commands/acquire.h"
 #include "core/commands/apply.h"
+#include "core/ledger/declare.h"
+#include "core/ledger/outdated.h"
 #include "core/ledger/participants.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -338,6 +340,55 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
                      OUTCOME_ATTEMPTS_EXHAUSTED);
 }
 
+/* ---- the firing of an outdated host ---- */
+
+static bool is_from_outdated_host(const struct acquisition *acquisition)
+{
+    if (!acquisition->is_preview || acquisition->command->declaration == NULL) {
+        return acquisition->is_outdated;
+    }
+    const struct put_timetable_command put = acquire_as_put(acquisition->command);
+    return timetable_judge_command(acquisition->table, acquisition->handle, &put).is_outdated;
+}
+
+/* Returns the instant that an outdated host means, if the timetable in force does not plan it. Otherwise returns 0. */
+static int64_t find_stray_s(const struct acquisition *acquisition)
+{
+    int64_t stray_s = firing_stray_s(&acquisition->draft->image, &acquisition->command->facts);
+    return stray_s != 0 && is_from_outdated_host(acquisition) ? stray_s : 0;
+}
+
+/* Returns the record of the firing at `planned_s` if it has been granted, and otherwise NULL. */
+static const struct firing_image *find_granted(struct schedule_draft *draft, int64_t planned_s)
+{
+    size_t position = ledger_find_instant(draft, planned_s);
+    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : NULL;
+}
+
+/* Checks the firing that an outdated host leaves to the service to name. A firing that was granted before the change
+ * keeps its further attempts until its window ends. */
+static bool acquire_refuses_named_stray(struct acquisition *acquisition, int64_t stray_s)
+{
+    const struct firing_image *granted = find_granted(acquisition->draft, stray_s);
+    if (granted == NULL || acquisition->table->numbers.wall_ms >= granted->window_end_ms) {
+        return refuse(acquisition, OUTCOME_TIMETABLE_OUTDATED);
+    }
+    return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(granted, acquisition->name)));
+}
+
+/* Checks the instant that a host names itself, if the host is outdated. The leader may have evaluated another timetable
+ * than the one in force, because it didn't know of an entry in flight. The client must then retry. */
+static bool acquire_refuses_stray(struct acquisition *acquisition)
+{
+    const struct firing_facts *facts = &acquisition->command->facts;
+    if (facts->hash != 0 && !firing_facts_hold(&acquisition->draft->image, facts)) {
+        return refuse_if(is_from_outdated_host(acquisition), acquisition, OUTCOME_NOT_READY);
+    }
+    int64_t stray_s = find_stray_s(acquisition);
+    return refuse_if(stray_s != 0 && find_granted(acquisition->draft, stray_s) == NULL, acquisition,
+                     OUTCOME_TIMETABLE_OUTDATED);
+}
+
 /* ---- a firing that the service names ---- */
 
 static bool is_enforced(const struct schedule_image *image)
@@ -376,6 +427,10 @@ static bool is_outside_window(const struct timetable_image *timetable, const str
 static bool acquire_refuses_planned(struct acquisition *acquisition)
 {
     const struct firing_facts *facts = &acquisition->command->facts;
+    int64_t stray_s = find_stray_s(acquisition);
+    if (stray_s != 0) {
+        return acquire_refuses_named_stray(acquisition, stray_s);
+    }
     if (is_outside_window(&acquisition->draft->image.timetable, facts, acquisition->table->numbers.wall_ms)) {
         acquisition->next_s = facts->next_s;
         return refuse(acquisition, OUTCOME_OUTSIDE_WINDOW);
@@ -440,7 +495,8 @@ static bool acquire_refuses_firing(struct acquisition *acquisition)
         return false;
     }
     const struct occurrence_key key = key_of(acquisition, command->occurrence);
-    return acquire_refuses_future(acquisition, &key) || acquire_refuses_instant(acquisition, &key);
+    return acquire_refuses_future(acquisition, &key) || acquire_refuses_stray(acquisition) ||
+           acquire_refuses_instant(acquisition, &key);
 }
 
 /* ---- a held lock ---- */

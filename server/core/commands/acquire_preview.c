@@ -22,12 +22,11 @@ static uint64_t count_free_slots(const struct acquisition *acquisition)
 /* True if even a refusal of the acquire would change the state. This modifies the draft, but doesn't store it. */
 static bool needs_entry(const struct acquisition *acquisition)
 {
-    const struct acquire_command *command = acquisition->command;
+    const struct put_timetable_command put = acquire_as_put(acquisition->command);
     const struct traces traces = acquire_leave_traces(acquisition);
     return traces.is_mismatch || traces.is_refusal || traces.is_report || acquisition->restates ||
-           (command->declaration != NULL &&
-            timetable_would_change(acquisition->table, command->holder, command->declaration,
-                                   acquisition->table->numbers.wall_ms));
+           (acquisition->command->declaration != NULL &&
+            timetable_would_change(acquisition->table, &put, acquisition->table->numbers.wall_ms));
 }
 
 void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe)

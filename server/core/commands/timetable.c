@@ -41,7 +41,7 @@ static bool put_is_forbidden(struct lock_table *table, const struct put_timetabl
     const struct declaration *declaration = &command->declaration;
     (void)table_open_draft(table, command->schedule_id);
     bool repeats_enforced = image->has_timetable && image->timetable.definition.is_enforced &&
-                            timetable_judge(table, command->holder, declaration) == DECLARATION_UNCHANGED;
+                            timetable_compare(table, command->holder, declaration) == DECLARATION_UNCHANGED;
     return timetable_lacks_policy(table, command) ||
            (declaration->definition.is_enforced && !declaration->is_admin && !repeats_enforced);
 }
@@ -120,20 +120,18 @@ bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_time
                                  struct outcome *outcome)
 {
     if (field_out_of_bounds(command) != NULL || !table_wall_is_sound(wall_ms) || put_is_forbidden(table, command) ||
-        timetable_would_change(table, command->holder, &command->declaration, wall_ms) ||
-        timetable_would_inform(table, &command->declaration) ||
+        timetable_would_change(table, command, wall_ms) || timetable_would_inform(table, &command->declaration) ||
         !statement_judge(table, command, STATED_BY_PUT).has_no_effect) {
         return false;
     }
-    answer_put(table, (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)},
-               outcome);
+    answer_put(table, timetable_judge(table, command->holder, &command->declaration, wall_ms), outcome);
     return outcome->code == OUTCOME_DONE;
 }
 
-bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command)
+bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command, int64_t wall_ms)
 {
     (void)table_open_draft(table, command->schedule_id);
-    return timetable_judge(table, command->holder, command->declaration) == DECLARATION_DECLARED;
+    return timetable_judge(table, command->holder, command->declaration, wall_ms).status == DECLARATION_DECLARED;
 }
 
 /* Opens the draft from a copy of the packed schedule, so that the outcome can still show the timetable after the table

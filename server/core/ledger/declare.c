@@ -4,6 +4,7 @@
 #include "core/ledger/cursor.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/local_time.h"
+#include "core/ledger/outdated.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
@@ -23,11 +24,22 @@ static struct timetable_definition definition_of(const struct lock_table *table,
                                   table->numbers.rules_version);
 }
 
-static struct declarer_image declarer_of_declaration(const struct lock_table *table, struct slice holder,
-                                                     const struct declaration *declaration, int64_t wall_ms)
+/* Builds the entry that records the command's declaration. Call it before the declaration changes the draft. */
+static struct declarer_image declarer_of_command(const struct lock_table *table,
+                                                 const struct put_timetable_command *command, struct declared judged,
+                                                 int64_t wall_ms)
 {
-    const struct timetable_definition definition = definition_of(table, declaration);
-    return declarer_of(table, holder, timetable_definition_hash(&definition), wall_ms);
+    const struct schedule_image *image = &table->draft.image;
+    const struct timetable_definition definition = definition_of(table, &command->declaration);
+    struct declarer_image declarer =
+        declarer_of(table, command->holder, timetable_definition_hash(&definition), wall_ms);
+    if (judged.status == DECLARATION_DIFFERS) {
+        const struct declarer_image *own = declarers_find(&image->timetable, command->holder);
+        bool was_outdated = own != NULL && own->is_outdated && timetable_hashes_agree(own->hash, declarer.hash);
+        declarer.is_outdated = was_outdated || (judged.is_outdated && firing_stray_s(image, &command->facts) != 0);
+        declarer.has_deferred = host_defers_change(table, command->holder, &command->declaration);
+    }
+    return declarer;
 }
 
 /* ---- job information ---- */
@@ -116,8 +128,8 @@ static enum declaration_status judge_marker(const struct timetable_image *timeta
     return stays ? DECLARATION_UNCHANGED : DECLARATION_DECLARED;
 }
 
-enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
-                                        const struct declaration *declaration)
+enum declaration_status timetable_compare(const struct lock_table *table, struct slice holder,
+                                          const struct declaration *declaration)
 {
     const struct schedule_image *image = &table->draft.image;
     if (!image->has_timetable) {
@@ -143,15 +155,23 @@ enum declaration_status timetable_judge(const struct lock_table *table, struct s
     return keeps ? DECLARATION_DIFFERS : DECLARATION_DECLARED;
 }
 
-bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
-                            int64_t wall_ms)
+struct declared timetable_judge(struct lock_table *table, struct slice holder, const struct declaration *declaration,
+                                int64_t wall_ms)
 {
-    if (timetable_field_out_of_range(&declaration->definition) != NULL) {
+    if (host_is_outdated(table, holder, declaration, wall_ms)) {
+        return (struct declared){.status = DECLARATION_DIFFERS, .is_outdated = true};
+    }
+    return (struct declared){.status = timetable_compare(table, holder, declaration)};
+}
+
+bool timetable_would_change(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms)
+{
+    if (timetable_field_out_of_range(&command->declaration.definition) != NULL) {
         return false;
     }
-    const struct declarer_image declarer = declarer_of_declaration(table, holder, declaration, wall_ms);
-    return timetable_judge(table, holder, declaration) == DECLARATION_DECLARED ||
-           declarers_would_record(table, &declarer);
+    const struct declared judged = timetable_judge(table, command->holder, &command->declaration, wall_ms);
+    const struct declarer_image declarer = declarer_of_command(table, command, judged, wall_ms);
+    return judged.status == DECLARATION_DECLARED || declarers_would_record(table, &declarer);
 }
 
 /* Drops the open planned firings that no host has requested and that came due less than FIRING_CHANGE_MS ago. The
@@ -170,7 +190,7 @@ static void drop_unasked(struct lock_table *table)
     }
 }
 
-static void note_change_of_instants(struct lock_table *table)
+static void note_change_of_instants(struct lock_table *table, const struct firing_facts *facts)
 {
     struct timetable_image *timetable = &table->draft.image.timetable;
     timetable->has_changed = true;
@@ -178,16 +198,14 @@ static void note_change_of_instants(struct lock_table *table)
     timetable->changed_wall_ms = table->numbers.wall_ms;
     timetable->unplanned_occurrence = (struct slice){0};
     timetable->unplanned_holder = (struct slice){0};
+    bool is_firing_due = firing_facts_hold(&table->draft.image, facts) && facts->is_planned &&
+                         facts->instant_s * 1000 >= table->numbers.wall_ms - FIRING_CHANGE_MS;
+    timetable->changed_firing_s =
+        is_firing_due && table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS ? facts->instant_s : 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        table->draft.declarers[i].is_outdated = false; /* the host may have the new times */
+    }
     drop_unasked(table);
-}
-
-/* Whether two definitions plan different instants. The DST marker (`DST=cron`) is ignored, so that firings that were
- * due before an upgraded host added the marker are still due afterwards. */
-static bool has_other_times(const struct timetable_definition *a, const struct timetable_definition *b)
-{
-    const struct timetable_definition plain_a = timetable_without_marker(a);
-    const struct timetable_definition plain_b = timetable_without_marker(b);
-    return timetable_instants_hash(&plain_a) != timetable_instants_hash(&plain_b);
 }
 
 bool timetable_install(struct lock_table *table, const struct table_handle *handle, bool no_growth,
@@ -198,7 +216,7 @@ bool timetable_install(struct lock_table *table, const struct table_handle *hand
     bool is_first = !image->has_timetable;
     bool has_other_instants =
         is_first || timetable_instants_hash(&image->timetable.definition) != timetable_instants_hash(&definition);
-    bool is_change = !is_first && has_other_times(&image->timetable.definition, &definition);
+    bool is_change = !is_first && timetable_has_other_times(&image->timetable.definition, &definition);
     image->has_timetable = true;
     image->timetable.definition = definition;
     if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) ||
@@ -218,7 +236,7 @@ bool timetable_install(struct lock_table *table, const struct table_handle *hand
         local_time_forget_all(&table->draft);
     }
     if (is_change) {
-        note_change_of_instants(table);
+        note_change_of_instants(table, &command->facts);
     }
     draft_set_forgetting(&table->draft, table->numbers.now_ms);
     const struct timetable_plan plan = timetable_plan_of(&table->draft);
@@ -272,7 +290,7 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
     if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return (struct declared){.status = DECLARATION_CAPACITY, .field = "max_schedules", .is_rejected = true};
     }
-    return (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)};
+    return timetable_judge(table, command->holder, &command->declaration, table->numbers.wall_ms);
 }
 
 struct declared timetable_declare(struct lock_table *table, bool no_growth, const struct put_timetable_command *command)
@@ -284,23 +302,22 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
         return judged;
     }
     enum declaration_status status = judged.status;
+    const struct declarer_image declarer = declarer_of_command(table, command, judged, table->numbers.wall_ms);
     uint64_t hash_before = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
     if (status == DECLARATION_DECLARED && !timetable_install(table, handle, no_growth, command)) {
         (void)table_open_draft(table, command->schedule_id);
         return (struct declared){.status = DECLARATION_CAPACITY};
     }
-    const struct declarer_image declarer =
-        declarer_of_declaration(table, command->holder, &command->declaration, table->numbers.wall_ms);
     enum recorded recorded = declarers_record(table, handle, no_growth, &declarer, status == DECLARATION_DECLARED);
     if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING) {
-        return (struct declared){.status = status};
+        return judged;
     }
     if (recorded == RECORDED_DEFINITION || (status == DECLARATION_DECLARED && declarer.hash != hash_before)) {
         tell_conflict(table, declarer.name);
     }
     image->timetable.idle_since_s = 0;
     table_keep(table, handle, &table->draft);
-    return (struct declared){.status = status, .has_changed = true};
+    return (struct declared){.status = status, .has_changed = true, .is_outdated = judged.is_outdated};
 }
 
 void timetable_delete(struct lock_table *table)

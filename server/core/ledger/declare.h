@@ -2,9 +2,9 @@
  *
  * A declaration comes either with a PUT_TIMETABLE or with an acquire. An acquire's declaration is applied before the
  * acquire is decided. A declaration normally replaces the stored timetable. It does not if it asks to keep an existing
- * timetable, or if the timetable is enforced and the client is not an admin. The client is then still recorded as a
- * declarer, so that the conflict is visible. If a declaration both replaces the timetable and causes a conflict,
- * EVENT_TIMETABLE is sent before EVENT_MISMATCH.
+ * timetable, if its host is outdated (outdated.h), or if the timetable is enforced and the client is not an admin. The
+ * client is then still recorded as a declarer, so that the conflict is visible. If a declaration both replaces the
+ * timetable and causes a conflict, EVENT_TIMETABLE is sent before EVENT_MISMATCH.
  *
  * `timetable_judge` makes the decision. It has special rules for a stored definition that no declarer uses any more,
  * and for definitions that differ only in the prefix `DST=cron`.
@@ -20,6 +20,7 @@ struct declared {
     const char *field;              /* the invalid field for INVALID, or the quota that was reached for CAPACITY */
     bool has_changed;
     bool is_rejected; /* the command was refused before it was compared with the stored timetable */
+    bool is_outdated; /* the status is DIFFERS because the host is outdated */
 };
 /* Applies the command's declaration: opens the schedule in the table's draft, and stores the draft if anything changes.
  * The caller must have checked the lengths of the schedule id and the holder. */
@@ -36,11 +37,13 @@ bool timetable_lacks_policy(const struct lock_table *table, const struct put_tim
 
 /* Compares a valid declaration with the timetable in the draft, and returns the status that it would get. Changes
  * nothing, and does not check whether the table has room. */
-enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
-                                        const struct declaration *declaration);
+struct declared timetable_judge(struct lock_table *table, struct slice holder, const struct declaration *declaration,
+                                int64_t wall_ms);
+/* The part of `timetable_judge` that does not depend on the time: it takes no host for outdated. */
+enum declaration_status timetable_compare(const struct lock_table *table, struct slice holder,
+                                          const struct declaration *declaration);
 /* Whether the declaration would change the timetable in the draft, or its declarers. Does not check for room. */
-bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
-                            int64_t wall_ms);
+bool timetable_would_change(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms);
 
 /* Whether the declaration would change the `job_info` (description, estimate and so on) of the timetable in the
  * draft. */

@@ -209,15 +209,19 @@ static size_t place_of(const struct lock_table *table, const struct declarer_ima
     const struct timetable_image *timetable = &table->draft.image.timetable;
     const struct declarer_image *own = declarers_find(timetable, declarer->name);
     if (own != NULL) {
-        bool differs = own->hash != declarer->hash || own->is_agent != declarer->is_agent || own->is_superseded;
-        return differs || was_seen_long_ago(own, declarer->seen_wall_ms) ? (size_t)(own - timetable->declarers)
-                                                                         : NO_DECLARER;
+        bool differs = own->hash != declarer->hash || own->is_agent != declarer->is_agent || own->is_superseded ||
+                       own->has_deferred != declarer->has_deferred || own->is_outdated != declarer->is_outdated;
+        bool dates_change = is_author && table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS;
+        return differs || dates_change || was_seen_long_ago(own, declarer->seen_wall_ms)
+                   ? (size_t)(own - timetable->declarers)
+                   : NO_DECLARER;
     }
     if (timetable->n_declarers < LIMIT_DECLARERS) {
         return timetable->n_declarers;
     }
     size_t place = longest_unseen(table, declarer);
-    return is_author || was_seen_long_ago(&timetable->declarers[place], declarer->seen_wall_ms) ? place : NO_DECLARER;
+    bool needs_entry = is_author || declarer->is_outdated;
+    return needs_entry || was_seen_long_ago(&timetable->declarers[place], declarer->seen_wall_ms) ? place : NO_DECLARER;
 }
 
 /* Whether recording `declarer` would change the unlisted entries, given that it gets no entry in the list of declarers.
@@ -419,6 +423,32 @@ bool declarers_disagree(const struct lock_table *table)
         }
     }
     return false;
+}
+
+bool declarers_have_agreeing_agent(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    uint64_t hash = timetable_definition_hash(&image->timetable.definition);
+    for (size_t i = 0; i < image->timetable.n_declarers; i++) {
+        const struct declarer_image *declarer = &image->timetable.declarers[i];
+        if (declarer->is_agent && timetable_hashes_agree(declarer->hash, hash) && is_active(table, image, declarer)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+size_t timetable_outdated_hosts(const struct lock_table *table, const struct schedule_image *image,
+                                const struct declarer_image *hosts[LIMIT_DECLARERS])
+{
+    size_t n = 0;
+    for (size_t i = 0; i < image->timetable.n_declarers; i++) {
+        const struct declarer_image *declarer = &image->timetable.declarers[i];
+        if (declarer->is_outdated && is_active(table, image, declarer)) {
+            hosts[n++] = declarer;
+        }
+    }
+    return n;
 }
 
 bool declarers_want_other_constraints(const struct lock_table *table, struct slice holder, uint32_t hash)

@@ -30,7 +30,7 @@ static bool needs_copy(const struct lock_table *table, struct slice job, struct 
     }
     *copy = (struct put_timetable_command){.declaration = {.definition = plan.definition, .is_admin = true},
                                            .facts.declared_next_s = plan.next_s};
-    return timetable_judge(table, copy->holder, &copy->declaration) == DECLARATION_DECLARED;
+    return timetable_compare(table, copy->holder, &copy->declaration) == DECLARATION_DECLARED;
 }
 
 static void tell_timetable(struct lock_table *table)

@@ -52,6 +52,17 @@ static bool unplanned_is_sound(const struct timetable_image *timetable)
            is_within(timetable->unplanned_holder, LIMIT_NAME_BYTES);
 }
 
+/* Validates the fields that feature version 11 has added to a timetable. */
+static bool outdated_hosts_are_sound(const struct timetable_image *timetable, const struct table_image *numbers)
+{
+    bool is_used = timetable->changed_firing_s != 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        is_used = is_used || timetable->declarers[i].is_outdated || timetable->declarers[i].has_deferred;
+    }
+    return !is_used || (numbers->rules_version >= RULES_VERSION_OUTDATED_HOSTS && timetable->changed_firing_s >= 0 &&
+                        timetable->changed_firing_s < FIRING_NEVER_S);
+}
+
 /* Validates the fields that feature versions 5 and 6 have added to a timetable: the declarers' flags, the unlisted
  * declarers, `hostless_wall_ms` and the job information. */
 static bool presence_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
@@ -102,7 +113,8 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
            unplanned_is_sound(timetable) && declarers_are_sound(timetable) && presence_is_sound(timetable, numbers) &&
-           note_is_sound(&timetable->note, numbers) && cause_is_sound(&timetable->note, numbers);
+           outdated_hosts_are_sound(timetable, numbers) && note_is_sound(&timetable->note, numbers) &&
+           cause_is_sound(&timetable->note, numbers);
 }
 
 /* ---- records ---- */

@@ -128,9 +128,10 @@ struct acquire_command {
      *   NO_TIMETABLE     the schedule has none
      *   NOT_READY        the facts were not computed from the timetable in force
      *   OUTSIDE_WINDOW   the window has ended, or the instant is more than FIRING_CHANGE_MS before a timetable change
+     *   TIMETABLE_OUTDATED  the host is outdated, and means a firing that the timetable lacks (ledger/outdated.h)
      *
-     * Where the result would be OUTSIDE_WINDOW, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED, the table tries the oldest open,
-     * unclaimed trigger whose window has not ended, if there is one.
+     * Where the result would be one of the last two, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED, the table tries the oldest
+     * open, unclaimed trigger whose window has not ended, if there is one.
      *
      * Since feature version 5, an enforced timetable also refuses an `occurrence` that is more than LIMIT_AHEAD_MS in
      * the future: with OUTSIDE_WINDOW, or with NOT_READY if the wall clock is not agreed. */

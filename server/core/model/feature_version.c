@@ -42,6 +42,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->facts.stray_s != 0) {
+        return RULES_VERSION_OUTDATED_HOSTS;
+    }
     if (acquire->lets_expire) {
         return RULES_VERSION_PLANNED_EXPIRY;
     }

@@ -174,6 +174,9 @@
 #define RULES_VERSION_RELEASE_1_1        11u
 /* A firing's record notes that its run was released without a result. */
 #define RULES_VERSION_UNKNOWN_RESULTS    11u
+/* A host that only repeats an older timetable does not replace the one in force, and is refused the firings that only
+ * its own timetable has (ledger/outdated.h). */
+#define RULES_VERSION_OUTDATED_HOSTS     11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

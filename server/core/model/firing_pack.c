@@ -26,6 +26,7 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
     put_number(out, (uint64_t)timetable->n_declarers << 1 | (timetable->has_changed ? 1u : 0u));
     put_number(out, timetable->changed_ms);
     put_signed(out, timetable->changed_wall_ms);
+    put_signed(out, timetable->changed_firing_s);
     put_signed(out, timetable->last_closed_s);
     put_signed(out, timetable->idle_since_s);
     put_slice(out, &timetable->unplanned_occurrence);
@@ -53,7 +54,8 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
         put_number(out, declarer->hash);
         put_signed(out, declarer->seen_wall_ms);
         put_number(out, (declarer->is_agent ? 1u : 0u) | (declarer->is_superseded ? 2u : 0u) |
-                            (uint64_t)declarer->constraints_hash << 2);
+                            (declarer->is_outdated ? 4u : 0u) | (declarer->has_deferred ? 8u : 0u) |
+                            (uint64_t)declarer->constraints_hash << 4);
     }
 }
 
@@ -80,6 +82,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     timetable->has_changed = (declarers & 1) != 0;
     timetable->changed_ms = take_number(in);
     timetable->changed_wall_ms = take_signed(in);
+    timetable->changed_firing_s = take_signed(in);
     timetable->last_closed_s = take_signed(in);
     timetable->idle_since_s = take_signed(in);
     timetable->unplanned_occurrence = take_slice(in);
@@ -107,7 +110,9 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
         uint64_t flags = take_number(in);
         draft->declarers[i].is_agent = (flags & 1) != 0;
         draft->declarers[i].is_superseded = (flags & 2) != 0;
-        draft->declarers[i].constraints_hash = (uint32_t)(flags >> 2);
+        draft->declarers[i].is_outdated = (flags & 4) != 0;
+        draft->declarers[i].has_deferred = (flags & 8) != 0;
+        draft->declarers[i].constraints_hash = (uint32_t)(flags >> 4);
     }
 }
 

@@ -39,7 +39,8 @@
     X(UNKNOWN_REVISION, "unknown_revision")                                                                            \
     X(HOST_IS_UP, "host_is_up")                                                                                        \
     X(FIRING_OPEN, "firing_open")                                                                                      \
-    X(NONE_REMAINING, "none_remaining")
+    X(NONE_REMAINING, "none_remaining")                                                                                \
+    X(TIMETABLE_OUTDATED, "timetable_outdated")
 
 /* Refusals that have no code of their own in the API or between members. released_outcome.h says how each appears
  * there. */
@@ -279,7 +280,8 @@ struct outcome {
 
     struct acquire_notes notes;
     struct fleet_notes fleet;
-    /* Set for DONE of PUT_TIMETABLE and DELETE_TIMETABLE, also if nothing changed (`repeated`); otherwise NULL. */
+    /* Set for DONE of PUT_TIMETABLE and DELETE_TIMETABLE, also if nothing changed (`repeated`), and for
+     * TIMETABLE_OUTDATED; otherwise NULL. */
     const struct timetable_view *timetable;
     bool is_timetable_gone;           /* DELETE_TIMETABLE removed the timetable; `timetable` shows its last state */
     const struct firing_view *firing; /* DONE of a trigger; else NULL */

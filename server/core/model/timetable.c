@@ -111,6 +111,13 @@ bool timetable_hashes_agree(uint64_t a, uint64_t b)
     return (a | MARKER_BIT) == (b | MARKER_BIT);
 }
 
+bool timetable_has_other_times(const struct timetable_definition *a, const struct timetable_definition *b)
+{
+    const struct timetable_definition plain_a = timetable_without_marker(a);
+    const struct timetable_definition plain_b = timetable_without_marker(b);
+    return timetable_instants_hash(&plain_a) != timetable_instants_hash(&plain_b);
+}
+
 const char *declaration_status_name(enum declaration_status status)
 {
     static const char *const names[] = {"", "unchanged", "declared", "differs", "enforced", "capacity", "invalid"};

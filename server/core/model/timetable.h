@@ -40,6 +40,9 @@ uint64_t timetable_instants_hash(const struct timetable_definition *definition);
 uint64_t timetable_definition_hash(const struct timetable_definition *definition);
 /* Whether two results of timetable_definition_hash belong to definitions that differ at most in the DST marker. */
 bool timetable_hashes_agree(uint64_t a, uint64_t b);
+/* Whether two definitions plan different instants. The DST marker is ignored, so that firings that were due before an
+ * upgraded host added the marker are still due afterwards. */
+bool timetable_has_other_times(const struct timetable_definition *a, const struct timetable_definition *b);
 
 int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s);
 bool timetable_repeats(const struct timetable_definition *definition);    /* false for @manual and @at */
@@ -126,6 +129,9 @@ struct firing_facts {
     int64_t previous_s; /* this and `next_s`: the planned instants around `instant_s`; 0 and FIRING_NEVER_S: none */
     int64_t next_s;
     int64_t local_s; /* the local time of a planned instant (ledger/local_time.h); 0: none. Since feature version 5 */
+    /* The firing that the acquire means by its own declaration, if the timetable in force does not plan that instant;
+     * otherwise 0. Since feature version 11. */
+    int64_t stray_s;
 };
 
 /* The parts of a timetable that the leader needs to compute facts and ticks. EVENT_TIMETABLE carries them too. */
@@ -176,6 +182,11 @@ struct declarer_image {
     bool is_agent;             /* when the host last declared, one of its agents was up and listed the schedule */
     bool is_superseded;        /* another host has changed the definition since this host last declared */
     uint32_t constraints_hash; /* constraints_hash of the constraints that this host last sent */
+    /* Since feature version 11 (ledger/outdated.h). */
+    bool is_outdated; /* while outdated, the host has requested a firing that the times in force don't have */
+    /* The host has sent its definition only with "replace": false, so the definition still counts as a change. An agent
+     * whose job was edited may request a firing before its PUT arrives. */
+    bool has_deferred;
 };
 
 /* The message of the newest refused acquire that the ledger has recorded. `planned_s` and `trigger` identify the
@@ -225,6 +236,9 @@ struct timetable_image {
     struct job_info info;
     struct refusal_note note;
     int64_t expected_wall_ms; /* since when `info.expected_every_ms` has been set, or 0; since feature version 6 */
+    /* The firing of the acquire that last changed the expression or zone, if it was still due then; otherwise 0. An
+     * earlier timetable may have opened that firing, and another host may have got it. Since feature version 11. */
+    int64_t changed_firing_s;
 };
 
 #endif

@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #include "base/checksum.h"
+#include "core/ledger/declarers.h"
 #include "core/status/derive.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
@@ -33,6 +34,8 @@ static const char *cause_name(const struct job_status *status)
         return "overrun 0"; /* the name that `search_add_lock` gives a host's first overrun */
     case CAUSE_OVERDUE:
         return "overdue";
+    case CAUSE_OUTDATED:
+        return "timetable_outdated";
     default:
         return firing_reason_name(status->history.problem.view.record.reason);
     }
@@ -197,6 +200,10 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
         job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
     } else if (search.ack != NULL) {
         job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
+    }
+    const struct declarer_image *outdated[LIMIT_DECLARERS];
+    for (size_t i = timetable_outdated_hosts(table, image, outdated); i-- > 0;) {
+        causes_add(causes, "timetable_outdated", outdated[i]->name, 0); /* the other hosts' successes don't end it */
     }
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);

@@ -271,7 +271,7 @@ int64_t participant_absence_wall_ms(struct derivation *derivation)
 }
 
 /* Whether the schedule is `failing`. If so, sets the cause in `status`. Of several causes, the last one checked is
- * shown, because each is more informative than those before it. */
+ * shown, because each is more informative than those before it. But an outdated host never hides another cause. */
 static bool check_failing(struct derivation *derivation, struct job_status *status)
 {
     const struct lock_table *table = derivation->table;
@@ -296,6 +296,12 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
     }
     if (image->rolling.halt.token != 0) {
         cause = (struct job_cause){.kind = CAUSE_HALT, .holder = image->rolling.halt.holder};
+    }
+    const struct declarer_image *outdated[LIMIT_DECLARERS];
+    size_t n_outdated = cause.kind == CAUSE_NONE ? timetable_outdated_hosts(table, image, outdated) : 0;
+    if (n_outdated > 0) {
+        cause = (struct job_cause){.kind = CAUSE_OUTDATED, .holder = outdated[0]->name, .n_others = n_outdated - 1};
+        status_add_cause(status, image->timetable.changed_wall_ms, cause);
     }
     status->cause = cause;
     return cause.kind != CAUSE_NONE;

@@ -3,6 +3,7 @@
  * command that it packs. */
 #include "replica/timetables/facts.h"
 
+#include "core/model/feature_version.h"
 #include "core/model/instant.h"
 #include "replica/state/feature_version.h"
 #include "replica/timetables/timetables.h"
@@ -52,8 +53,9 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
         return is_stored;
     }
     resolve_declaration(replica, now, &declaration->definition, is_stored ? plan : NULL, &acquire->facts);
-    if (acquire->facts.declared_hash == 0 || (is_stored && (plan->hash == acquire->facts.declared_hash ||
-                                                            !lock_table_acquire_declares(replica->table, acquire)))) {
+    if (acquire->facts.declared_hash == 0 ||
+        (is_stored && (plan->hash == acquire->facts.declared_hash ||
+                       !lock_table_acquire_declares(replica->table, acquire, now.ms)))) {
         return is_stored;
     }
     const struct timetable_definition definition =
@@ -68,6 +70,27 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
     return true;
 }
 
+/* For an acquire that declares other instants than `plan` has, returns the firing that it means by its own declaration.
+ * `asked` is the instant that the client has named, or NULL if the service names the firing. Returns 0 if the declared
+ * timetable has no such firing, and for any other acquire. */
+static int64_t resolve_own_firing_s(struct replica *replica, struct replica_wall_time now,
+                                    const struct timetable_plan *plan, const struct acquire_command *acquire,
+                                    const struct instant *asked)
+{
+    struct timetable own;
+    if (acquire->declaration == NULL || acquire->facts.declared_hash == 0 ||
+        acquire->facts.declared_hash == plan->hash ||
+        feature_version_in_force(replica) < RULES_VERSION_OUTDATED_HOSTS ||
+        !timetables_load(replica, &acquire->declaration->definition, now.ms, &own)) {
+        return 0;
+    }
+    if (asked != NULL) {
+        return timetable_fires_at(&own, asked->seconds) ? asked->seconds : 0;
+    }
+    int64_t own_s;
+    return timetable_name(&own, now.ms, &own_s) && is_recordable(own_s) ? own_s : 0;
+}
+
 static void resolve_instant(struct replica *replica, struct replica_wall_time now, const struct timetable_plan *plan,
                             struct acquire_command *acquire)
 {
@@ -77,7 +100,12 @@ static void resolve_instant(struct replica *replica, struct replica_wall_time no
     bool has_occurrence = slice_is_present(acquire->occurrence);
     bool is_named = !has_occurrence && (acquire->wants_firing || plan->definition.is_enforced) && knows_time(now);
     bool is_instant = has_occurrence && instant_parse(acquire->occurrence, &instant) && is_recordable(instant.seconds);
-    if ((!is_named && !is_instant) || !timetables_load_plan(replica, plan, now.ms, &timetable)) {
+    if (!is_named && !is_instant) {
+        return;
+    }
+    /* This comes first, because only the timetable that was loaded last is valid. */
+    int64_t own_s = resolve_own_firing_s(replica, now, plan, acquire, is_instant ? &instant : NULL);
+    if (!timetables_load_plan(replica, plan, now.ms, &timetable)) {
         return;
     }
     if (is_named) {
@@ -93,6 +121,7 @@ static void resolve_instant(struct replica *replica, struct replica_wall_time no
     if (facts->is_planned) {
         facts->local_s = timetables_local_s(&timetable, facts->instant_s);
     }
+    facts->stray_s = own_s != 0 && !timetable_fires_at(&timetable, own_s) ? own_s : 0;
 }
 
 /* A cheap check that spares most acquires the lookup of a timetable. In a cluster without timetables, it is true only

@@ -330,7 +330,7 @@ static void a_timetable_has_the_marker_while_a_host_declares_it(void **state)
         const struct acquire_command acquire = {.schedule_id = slice_of("job"),
                                                 .holder = put.put_timetable.holder,
                                                 .declaration = &put.put_timetable.declaration};
-        bool is_predicted = lock_table_acquire_declares(f.table, &acquire);
+        bool is_predicted = lock_table_acquire_declares(f.table, &acquire, 0);
         expect_in_force(&f, put, steps[i][2]);
         assert_int_equal(is_predicted, f.outcome.notes.declaration == DECLARATION_DECLARED);
     }
