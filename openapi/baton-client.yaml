@@ -12128,7 +12128,8 @@ components:
           type: string
         state:
           description: |-
-            The first of these states that applies.
+            The first of these states that applies. A job without agents and without a window is also `failing` if no host has
+            asked for a planned firing 15 minutes after its hosts usually do. That firing stays open, and its success ends the state.
 
             Known values: `paused`, `no_host`, `stuck`, `failing`, `new`, `ok`. A later release may add others.
           type: string

@@ -6901,7 +6901,9 @@ components:
           description: The schedule id.
           $ref: "#/components/schemas/ScheduleId"
         state:
-          description: The first of these states that applies.
+          description: |
+            The first of these states that applies. A job without agents and without a window is also `failing` if no host has
+            asked for a planned firing 15 minutes after its hosts usually do. That firing stays open, and its success ends the state.
           type: string
           enum: [paused, no_host, stuck, failing, new, ok]
         since:

@@ -33,8 +33,16 @@ static void delays_add(struct delays *delays, int64_t delay_ms)
     delays->ms[place] = delay_ms;
 }
 
-/* Collects the delays of the planned firings before `record`. A firing with several attempts is left out, because its
- * record has only the start of the last attempt. A change of the timetable may or may not change the delay, so the
+/* Whether the record is a planned firing that was granted within its window. A firing with several attempts doesn't
+ * count, because its record has only the start of the last attempt. */
+static bool firing_shows_delay(const struct firing_image *record)
+{
+    bool is_planned = record->trigger == 0 && !record->is_unplanned && !record->is_ahead;
+    return is_planned && record->attempts == 1 && record->started_wall_ms != 0 &&
+           record->started_wall_ms < record->window_end_ms;
+}
+
+/* Collects the delays of the firings before `record`. A change of the timetable may or may not change the delay, so the
  * grants from before the change count only until there are two newer ones. */
 static struct delays delays_before(struct schedule_draft *draft, const struct firing_image *record)
 {
@@ -43,8 +51,7 @@ static struct delays delays_before(struct schedule_draft *draft, const struct fi
     size_t n_since_change = 0;
     for (size_t i = 0; delays.n < RECENT_GRANTS && ledger_reach(draft, i); i++) {
         const struct firing_image *older = &draft->firings[i];
-        if (older->planned_s >= record->first_s || older->trigger != 0 || older->is_unplanned || older->is_ahead ||
-            older->attempts != 1 || older->started_wall_ms == 0) {
+        if (older->planned_s >= record->first_s || !firing_shows_delay(older)) {
             continue;
         }
         if (older->started_wall_ms / 1000 >= changed_s) {
@@ -57,8 +64,8 @@ static struct delays delays_before(struct schedule_draft *draft, const struct fi
     return delays;
 }
 
-/* Returns the longest of the delays, or the second longest if the longest looks like a manual run. It does so if the
- * job otherwise starts at a steady time, or if it lies far beyond the other delays. `period_ms` is the time between two
+/* Returns the longest of the delays, or the second longest if the longest looks like a manual run: the job
+ * otherwise starts at a steady time, or that delay lies far beyond the others. `period_ms` is the time between two
  * firings. */
 static int64_t usual_delay_ms(const struct delays *delays, int64_t period_ms)
 {
@@ -134,7 +141,8 @@ static bool firing_was_awaited(struct schedule_draft *draft, const struct firing
         }
     }
     for (size_t i = 0; ledger_reach(draft, i); i++) {
-        if (draft->firings[i].planned_s < record->planned_s) {
+        const struct firing_image *older = &draft->firings[i];
+        if (older->planned_s < record->planned_s && older->started_wall_ms < record->planned_s * 1000) {
             return true;
         }
     }

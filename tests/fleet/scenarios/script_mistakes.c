@@ -164,14 +164,15 @@ SCENARIO(a_long_ttl_that_may_be_harmless_is_a_note_only_after_a_miss)
 SCENARIO(a_script_that_keeps_asking_early_is_a_note_until_it_is_corrected)
 {
     advance_to("05:00:01");
-    take("moved", HOUR_MS, EVERY_6H);
-    take("rezoned", HOUR_MS, EVERY_6H);
+    take("moved", MINUTE_MS, EVERY_6H);
+    take("rezoned", MINUTE_MS, EVERY_6H);
     expect_json(http("GET /status"), "{'notes': []}");
     advance_to("11:00:03");
-    take("moved", HOUR_MS, EVERY_6H);
-    take("rezoned", HOUR_MS, EVERY_6H);
+    take("moved", MINUTE_MS, EVERY_6H);
+    take("rezoned", MINUTE_MS, EVERY_6H);
     expect_contains(note_of("moved"), "asks_early: Its script asks about 1h before");
     expect_contains(note_of("moved"), "cron='0 */6 * * *' and timezone=UTC");
+    advance_to("11:01:10"); /* the second grant came late, so the jobs are failing until their locks end */
     expect_contains(baton_ok("status"), "note\trezoned\tasks_early\t");
 
     advance_to("12:00:10");

@@ -84,6 +84,18 @@ SCENARIO(a_first_run_by_hand_is_neither_late_nor_the_usual_time)
     expect_text(state_at("06:15:05", "sync"), "failing");
 }
 
+SCENARIO(runs_for_dates_before_the_timetable_are_neither_late_nor_the_usual_time)
+{
+    static const char *const dates[] = {"2027-02-20T03:00:00Z", "2027-02-21T03:00:00Z", "2027-02-28T03:00:00Z"};
+    for (size_t i = 0; i < sizeof dates / sizeof dates[0]; i++) {
+        json_int_t token =
+            peer_acquire("backup", format("'occurrence': '%s', 'timetable': {" EVERY_NIGHT "}", dates[i]));
+        baton_ok("status");
+        succeed("backup", token);
+    }
+    expect_text(state_at("03:15:05", "backup"), "failing");
+}
+
 SCENARIO(a_job_that_always_starts_late_keeps_its_delay_when_it_is_moved)
 {
     run_at("03:40", "sync", EVERY_3H);

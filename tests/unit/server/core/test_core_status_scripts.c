@@ -191,7 +191,7 @@ static void an_expired_lock_is_not_blamed_once_its_run_is_reported_as_abandoned(
     uint64_t token = take((struct request){.ttl_s = 3 * HOUR_S / 2});
     expect_blocked(HOUR_S);
     advance_to(3 * HOUR_S / 2);
-    advance_to(5 * HOUR_S / 2);
+    advance_to(2 * HOUR_S + 60);
     expect_covered_gap(HOUR_S);
     assert_int_equal(job.history.problem.blocking_lock.length_ms, 90 * MINUTE_MS);
     expect_code(fixture_release(&f, "job", token, RUN_ABANDONED), OUTCOME_LOCK_LOST);
