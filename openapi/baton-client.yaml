@@ -14319,12 +14319,19 @@ components:
           description: Only if there are any. Hosts whose turn included a reboot.
           type: integer
           format: int64
+        unreported:
+          description: 'Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left
+            to expire with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.'
+          type: boolean
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
+          type: boolean
         retried:
           description: Only if there are any. Hosts that are counted by a retry instead of their turn.
           type: integer
           format: int64
         succeeded:
-          description: Hosts that have succeeded.
+          description: Hosts that have succeeded, or have reported the outcome `ended`.
           type: integer
           format: int64
         skipped:
@@ -14424,12 +14431,19 @@ components:
           description: Only if there are any. Hosts whose turn included a reboot.
           type: integer
           format: int64
+        unreported:
+          description: 'Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left
+            to expire with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.'
+          type: boolean
+        released:
+          description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
+          type: boolean
         retried:
           description: Only if there are any. Hosts that are counted by a retry instead of their turn.
           type: integer
           format: int64
         succeeded:
-          description: Hosts that have succeeded.
+          description: Hosts that have succeeded, or have reported the outcome `ended`.
           type: integer
           format: int64
         skipped:

@@ -7362,12 +7362,14 @@ components:
           description: Only if there are any. Hosts whose turn included a reboot.
           type: integer
           minimum: 1
+        unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
+        released: {$ref: "#/components/schemas/Firing/properties/released"}
         retried:
           description: Only if there are any. Hosts that are counted by a retry instead of their turn.
           type: integer
           minimum: 1
         succeeded:
-          description: Hosts that have succeeded.
+          description: Hosts that have succeeded, or have reported the outcome `ended`.
           type: integer
           minimum: 0
         skipped:

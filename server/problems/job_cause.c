@@ -255,6 +255,9 @@ static void describe_overdue(const struct job_status *job, struct buffer *text)
     buffer_printf(text, "within ");
     append_duration(text, cause->expected_ms);
     buffer_printf(text, ".");
+    if (job->lacks_result) {
+        buffer_printf(text, " The last run reported no result: send the job's exit_code with the release.");
+    }
 }
 
 static void describe_outdated(const struct job_status *job, struct buffer *text)

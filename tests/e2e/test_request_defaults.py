@@ -1,7 +1,7 @@
 """What an acquire or a release means when it leaves a field out, and how status shows a run without a result."""
 
 import ledger
-from harness import check, equal, leader_and_follower, shared_cluster, unique
+from harness import check, equal, leader_and_follower, shared_cluster, unique, wait_for
 from program import Client
 
 
@@ -43,6 +43,22 @@ def test_a_run_without_a_result_ends_a_series_of_failures():
     equal((status["state"], status["last_success_at"], status["released"]), ("ok", None, True), "after a release without a result")
     ledger.release(node, ledger.granted(node.acquire(job)), exit_code=0)
     check("unreported" not in job_status(node, job), "after a success")
+
+
+def test_an_overdue_job_is_told_to_send_its_exit_code():
+    node, job = shared_cluster().nodes[0], unique("overdue")
+    equal(node.request("PUT", f"/schedules/{job}", {"expected_every_ms": 1000}).status, 200, "the policy")
+    ledger.release(node, ledger.granted(node.acquire(job)))
+    cause = wait_for(lambda: job_status(node, job)["cause"], "the job to be overdue")
+    check("exit_code" in cause["text"], cause)
+
+
+def test_a_round_without_a_result_is_not_shown_as_a_success():
+    node, job = shared_cluster().nodes[0], unique("round")
+    ledger.release(node, ledger.granted(node.acquire(f"{job}@h", timetable={"cron": ledger.daily()[0]}, constraints={"job": job})))
+    for command in ("status", "firings", "report"):
+        shown = Client(node).on_terminal(command, job, columns=200)
+        check("result not reported" in str(shown) and "succeeded" not in str(shown), shown)
 
 
 def test_an_unknown_keyword_is_no_occurrence():

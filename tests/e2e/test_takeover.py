@@ -113,7 +113,7 @@ def test_a_standby_is_told_to_ask_again_after_a_grant_has_lapsed():
         check("which standbys are still reachable" in found["detail"], f"the detail: {found}")
         # The leader dismisses by its clock, so the response can precede the entry that ends the grant.
         wait_for(lambda other=other, schedule=schedule: runs(other, schedule)[0]["outcome"] != "running", "the grant ends")
-        equal([run["outcome"] for run in runs(other, schedule)], ["abandoned", "succeeded"], "the runs")
+        equal([run["outcome"] for run in runs(other, schedule)], ["abandoned", "ended"], "the runs")
 
 
 def test_a_late_success_ends_an_unconfirmed_attempt():
@@ -153,8 +153,8 @@ def test_every_refusal_says_what_became_of_the_declaration():
         found = problem(node.acquire(schedule, **odd), 409, code)
         equal((found["timetable"]["status"], found["ahead"], found["unplanned"]), ("unchanged", True, True), code)
     schedule = unique("refused")
-    run(schedule, "succeeded", key="k")
-    for code, fields in (("grant_ended", {"key": "k"}), ("idempotency_conflict", {"key": "k", "holder": "other"}),
+    run(schedule, "succeeded", key="k", occurrence="one")
+    for code, fields in (("grant_ended", {"key": "k", "occurrence": "one"}), ("idempotency_conflict", {"key": "k", "holder": "other"}),
                          ("outside_window", {"occurrence": "@firing"})):  # fmt: skip
         found = problem(node.acquire(schedule, timetable={"cron": cron, "window_ms": 1000}, **fields), 409, code)
         check(found["timetable"]["status"] in ("declared", "unchanged"), f"{code}: {found}")

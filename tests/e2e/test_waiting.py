@@ -81,7 +81,7 @@ def test_who_comes_later_is_behind():
             release(node, schedule, token)
             late = problem(node.acquire(schedule, holder="late"), 409, "lock_held")
             token = waiter.granted()["token"]
-            equal(late["token"], token, "it was given to who waited")
+            equal(late["holders"][0]["token"], token, "it was given to who waited")
         release(node, schedule, token)
 
 
@@ -323,7 +323,7 @@ def test_a_wait_ends_with_what_was_in_its_way():
         body = problem(waiter.answer(), 409, "lock_held")
         check(time.monotonic() - waiter.began >= 0.69, "it waited")
         equal(body["detail"], f"schedule {schedule} skipped — lock held by peer keeper", "detail")
-        equal((body["holder"], body["token"], len(body["holders"])), ("keeper", token, 1), "who has it")
+        equal((body["holder"], body["holders"][0]["token"], len(body["holders"])), ("keeper", token, 1), "who has it")
         release(node, schedule, token)
         schedule = unique("end")
         put(node, schedule, min_hold_ms=HOUR)
@@ -448,7 +448,7 @@ def test_a_grant_to_who_went_is_given_back_and_with_a_key_kept():
                     if key is None:
                         wait_for(lambda: granted(other, schedule, "next"), "it is free for the next")  # noqa: B023: used at once
                         outcomes = {run["holder"]: run["outcome"] for run in runs(leader, schedule)}
-                        equal(outcomes, {"first": "succeeded", "w0": "abandoned", "next": "running"}, "given back")
+                        equal(outcomes, {"first": "ended", "w0": "abandoned", "next": "running"}, "given back")
                     else:
                         kept = get(other, f"/locks/{schedule}")["holders"][0]
                         answer = other.acquire(schedule, holder="w0", key=key)

@@ -179,6 +179,8 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
     const char *round = result_string(json_object_get(job, "round"), "text");
     if (strstr(item->cause, round) == NULL) {
         (void)snprintf(item->round, sizeof item->round, "Round: %s", round);
+    } else if (show_lacks_result(job) && item->cause[0] == 0) {
+        item->cause = SHOW_UNREPORTED_TEXT;
     }
     if (!result_has_string(job, "state", "failing") || !status_cause_is_last_problem(job)) {
         return;

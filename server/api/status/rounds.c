@@ -167,6 +167,7 @@ static void put_round_fields(struct json_writer *json, const struct round *round
     json_put_instant(json, "planned_at", record.planned_s * 1000);
     json_put_instant_or_null(json, "rerun_of", round->rerun_of_s != 0, round->rerun_of_s * 1000);
     json_put_word(json, "state", firing_state_name(round_state(round)));
+    render_unreported(json, false, round_state(round) == FIRING_SUCCEEDED && round->n_without_result > 0);
     json_put_number(json, "total", round->n_hosts);
     for (size_t result = 0; result < ROUND_RESULTS; result++) {
         json_put_number(json, round_result_names[result], round->counts[result]);

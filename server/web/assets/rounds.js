@@ -144,7 +144,7 @@ export class Rounds {
         const page = this.pager.slice(found, PAGE);
         const rows = page.map(({ turn, result }) => el("tr", { "data-host": turn.host },
             el("th", { scope: "row" }, holderName(turn.host)),
-            el("td", {}, stateChip(result, RESULTS)),
+            el("td", {}, stateChip(turn.released ? "ended" : result, RESULTS)),
             el("td", {}, turn.started_at && moment(turn.started_at)),
             el("td", {}, turn.started_at && turn.ended_at && duration(Date.parse(turn.ended_at) - Date.parse(turn.started_at))),
             detailsCell([...notesOf(turn), turn.stage !== undefined && `in stage ${turn.stage}`], turn.message),
