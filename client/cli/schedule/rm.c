@@ -38,7 +38,7 @@ static json_t *participants_remove(struct request *request, const json_t *partic
     return last;
 }
 
-/* Removes the timetable or the occurrence memory, as `route` selects, from the job and from each of its participants. */
+/* Removes the timetable or the occurrence memory, as `route` selects, from the job and from its participants. */
 static void remove_from_all_hosts(struct request *request, const char *job, const char *route, bool is_timetable)
 {
     json_t *participants = rolling_participants(request, job);

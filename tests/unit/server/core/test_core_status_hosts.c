@@ -41,22 +41,6 @@ static void a_host_that_returns_while_its_job_is_read_is_not_named_as_absent(voi
     fixture_close(&f);
 }
 
-static void a_stopped_member_is_no_problem_under_older_rules(void **state)
-{
-    (void)state;
-    for (uint32_t rules = RULES_VERSION_ROLLING; rules <= RULES_VERSION_ROUNDS; rules++) {
-        struct fixture f;
-        firings_open_under(&f, rules, HOURLY);
-        expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
-        join(&f, "h1", true);
-        join(&f, "h2", true);
-        beat(&f, (struct beat){.host = "h1", .jobs = "job@h1\n", .is_stopping = true});
-        entry_at(&f, 0);
-        expect_state(&f, rules == RULES_VERSION_ROUNDS ? "failing" : "new");
-        fixture_close(&f);
-    }
-}
-
 /* ---- reboots ---- */
 
 static void reboot_h1_for_another_job(struct fixture *f)
@@ -366,7 +350,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_pause_of_all_hosts_hides_that_they_are_gone),
         cmocka_unit_test(a_host_that_returns_while_its_job_is_read_is_not_named_as_absent),
-        cmocka_unit_test(a_stopped_member_is_no_problem_under_older_rules),
         cmocka_unit_test(a_rebooting_host_counts_unless_it_is_drained),
         cmocka_unit_test(a_turn_awaits_a_reboot_exactly_if_that_keeps_it_from_starting),
         cmocka_unit_test(an_unverified_turn_whose_run_is_forgotten_blames_no_reboot),

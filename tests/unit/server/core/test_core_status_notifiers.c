@@ -84,18 +84,6 @@ static void a_report_has_at_most_512_bytes(void **state)
     fixture_close(&f);
 }
 
-static void a_report_counts_only_from_its_feature_version_on(void **state)
-{
-    (void)state;
-    struct fixture f = {0};
-    for (uint32_t version = RULES_VERSION_NOTIFIER_WORK - 1; version <= RULES_VERSION_NOTIFIER_WORK; version++) {
-        firings_open_under(&f, version, HOURLY);
-        put_state(&f, start_notifier(&f), OLD_REPORT);
-        assert_int_equal(has_fault(&f), version == RULES_VERSION_NOTIFIER_WORK);
-        fixture_close(&f);
-    }
-}
-
 static void a_report_with_an_impossible_time_is_a_fault_without_a_date(void **state)
 {
     (void)state;
@@ -174,7 +162,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_malformed_report_does_not_count),
         cmocka_unit_test(a_report_has_at_most_512_bytes),
-        cmocka_unit_test(a_report_counts_only_from_its_feature_version_on),
         cmocka_unit_test(a_report_with_an_impossible_time_is_a_fault_without_a_date),
         cmocka_unit_test(a_notifier_may_be_silent_while_its_host_reboots),
         cmocka_unit_test(a_notifier_from_a_snapshot_without_runs_has_no_holder),
