@@ -938,9 +938,9 @@ paths:
       - locks
       summary: Revoke a lock
       description: |-
-        Takes a lock away from its holder. The run ends at once and counts as an attempt, and renewals fail. Because the job may
-        still be running, the slot stays occupied (`revoking`) until the holder releases it or its deadline passes. If you know
-        that the job has stopped, `"force": true` frees the slot at once.
+        Takes a lock away from its holder. The run ends at once and counts as an attempt, and renewals fail. The service can't
+        stop the job itself. Because the job may still be running, the slot stays occupied (`revoking`) until the holder releases it
+        or its deadline passes. If you know that the job has stopped, `"force": true` frees the slot at once.
 
         Revoking the same grant again changes nothing and returns its run. With `force`, it frees the slot and replaces the run's
         `actor` and `reason`.
@@ -2849,7 +2849,7 @@ paths:
               $ref: '#/components/schemas/StopRequest'
       responses:
         '200':
-          description: Stopped. Each holder finds out at its next renewal.
+          description: Stopped. Each holder finds out at its next renewal, so a script that never renews keeps running.
           headers:
             Baton-Node:
               $ref: '#/components/headers/Baton-Node'
@@ -10572,6 +10572,15 @@ components:
         released:
           description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
+        duration_ms:
+          description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
+          type: integer
+          format: int64
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
             succeeded, or got the permission and never released the lock.'
@@ -10701,6 +10710,15 @@ components:
           description: Only if its instant is not in the timetable. A run that lay over 60 s in the future when the timetable changed
             may also have the mark.
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
+        duration_ms:
+          description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
+          type: integer
+          format: int64
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
             succeeded, or got the permission and never released the lock.'
@@ -10820,6 +10838,15 @@ components:
         released:
           description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
+        duration_ms:
+          description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
+          type: integer
+          format: int64
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
             succeeded, or got the permission and never released the lock.'
@@ -13671,6 +13698,15 @@ components:
         released:
           description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
+        duration_ms:
+          description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
+          type: integer
+          format: int64
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
             succeeded, or got the permission and never released the lock.'
@@ -14106,6 +14142,15 @@ components:
           type: integer
           format: int64
           nullable: true
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
+        duration_ms:
+          description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
+          type: integer
+          format: int64
         rebooted:
           description: 'Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
             succeeded, or got the permission and never released the lock.'
@@ -14248,7 +14293,8 @@ components:
           format: date-time
           nullable: true
         duration_ms:
-          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running.
+          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running. See
+            also `outlived_lock`.
           type: integer
           format: int64
           nullable: true
@@ -14529,6 +14575,11 @@ components:
           description: 'Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing.
             The run counts as a success, and its length is that of the lock, not of the job.'
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
         acquired_at:
           description: When the lock was granted.
           type: string
@@ -14539,7 +14590,8 @@ components:
           format: date-time
           nullable: true
         duration_ms:
-          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running.
+          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running. See
+            also `outlived_lock`.
           type: integer
           format: int64
           nullable: true
@@ -14620,6 +14672,11 @@ components:
           description: 'Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing.
             The run counts as a success, and its length is that of the lock, not of the job.'
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
         acquired_at:
           description: When the lock was granted.
           type: string
@@ -14630,7 +14687,8 @@ components:
           format: date-time
           nullable: true
         duration_ms:
-          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running.
+          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running. See
+            also `outlived_lock`.
           type: integer
           format: int64
           nullable: true
@@ -14720,6 +14778,11 @@ components:
           description: 'Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing.
             The run counts as a success, and its length is that of the lock, not of the job.'
           type: boolean
+        outlived_lock:
+          description: 'Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end
+            of the lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.'
+          type: boolean
         acquired_at:
           description: When the lock was granted.
           type: string
@@ -14730,7 +14793,8 @@ components:
           format: date-time
           nullable: true
         duration_ms:
-          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running.
+          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running. See
+            also `outlived_lock`.
           type: integer
           format: int64
           nullable: true

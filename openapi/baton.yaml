@@ -709,9 +709,9 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Revoke a lock
       description: |
-        Takes a lock away from its holder. The run ends at once and counts as an attempt, and renewals fail. Because the job may
-        still be running, the slot stays occupied (`revoking`) until the holder releases it or its deadline passes. If you know
-        that the job has stopped, `"force": true` frees the slot at once.
+        Takes a lock away from its holder. The run ends at once and counts as an attempt, and renewals fail. The service can't
+        stop the job itself. Because the job may still be running, the slot stays occupied (`revoking`) until the holder releases it
+        or its deadline passes. If you know that the job has stopped, `"force": true` frees the slot at once.
 
         Revoking the same grant again changes nothing and returns its run. With `force`, it frees the slot and replaces the run's
         `actor` and `reason`.
@@ -1433,7 +1433,7 @@ paths:
                 value: {actor: alice, reason: it slows down the database}
       responses:
         "200":
-          description: Stopped. Each holder finds out at its next renewal.
+          description: Stopped. Each holder finds out at its next renewal, so a script that never renews keeps running.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -6122,6 +6122,13 @@ components:
             counts as a success, and its length is that of the lock, not of the job.
           type: boolean
           const: true
+        outlived_lock:
+          description: >-
+            Only if a script reported its result after its lock had expired or was taken away. `ended_at` is then the end of the
+            lock, and `duration_ms` the time until the report: the job took at most that long. A holder counts as a script unless
+            its acquire was `provisional`, as those of agents, `baton run` and the libraries are.
+          type: boolean
+          const: true
         acquired_at:
           description: When the lock was granted.
           $ref: "#/components/schemas/Instant"
@@ -6131,7 +6138,9 @@ components:
           format: date-time
           pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
         duration_ms:
-          description: The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running.
+          description: >-
+            The time from the grant to the end of the run, in milliseconds of cluster time; null while it is running. See also
+            `outlived_lock`.
           type: [integer, "null"]
           minimum: 0
         actor: &run_actor
@@ -6838,6 +6847,11 @@ components:
           description: Only with `unreported`, if the lock was released with the outcome `ended`. The run is not a success.
           type: boolean
           const: true
+        outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
+        duration_ms:
+          description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
+          type: integer
+          minimum: 1
         rebooted:
           description: >-
             Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
@@ -7311,6 +7325,8 @@ components:
         pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
         unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
         released: {$ref: "#/components/schemas/Firing/properties/released"}
+        outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
+        duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         awaits_reboot: {$ref: "#/components/schemas/Firing/properties/awaits_reboot"}
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
@@ -7462,6 +7478,8 @@ components:
               $ref: "#/components/schemas/Instant"
             reason: {$ref: "#/components/schemas/Firing/properties/reason"}
             exit_code: {$ref: "#/components/schemas/Firing/properties/exit_code"}
+            outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
+            duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
             rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
             unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
             released: {$ref: "#/components/schemas/Firing/properties/released"}
@@ -8094,6 +8112,7 @@ components:
         outcome: {$ref: "#/components/schemas/Run/properties/outcome"}
         late_outcome: {$ref: "#/components/schemas/Run/properties/late_outcome"}
         unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
+        outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
         acquired_at: {$ref: "#/components/schemas/Run/properties/acquired_at"}
         ended_at: {$ref: "#/components/schemas/Run/properties/ended_at"}
         duration_ms: {$ref: "#/components/schemas/Run/properties/duration_ms"}
@@ -8253,6 +8272,8 @@ components:
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
         ahead: *firing_ahead
         unplanned: *firing_unplanned
+        outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
+        duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}

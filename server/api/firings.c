@@ -19,6 +19,14 @@ static void put_run_of_firing(struct json_writer *json, const struct firing_view
     json_put_text_or_null(json, "message", firing->message);
 }
 
+void render_outlived_lock(struct json_writer *json, const struct firing_image *record)
+{
+    if (record->outlived_ms != 0) {
+        json_put_flag(json, "outlived_lock", true);
+        json_put_number(json, "duration_ms", record->outlived_ms);
+    }
+}
+
 void render_firing_fields(struct json_writer *json, const struct firing_view *firing)
 {
     const struct firing_image *record = &firing->record;
@@ -39,6 +47,7 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
         json_put_text(json, "pending_reason", reason);
     }
     render_unreported(json, record->is_unreported, record->lacks_result);
+    render_outlived_lock(json, record);
     json_put_flag_if_set(json, "rebooted", record->has_rebooted);
     json_put_flag_if_set(json, "awaits_reboot", firing->awaits_reboot);
     json_put_flag_if_set(json, "trigger", record->trigger != 0);

@@ -126,6 +126,7 @@ void render_run_fields(struct json_writer *json, const struct run_view *run)
     json_put_word(json, "outcome", run_outcome_name(run->outcome));
     json_put_text_or_null(json, "late_outcome", slice_of(late));
     json_put_flag_if_set(json, "unreported", run->is_unreported);
+    json_put_flag_if_set(json, "outlived_lock", run->has_outlived_lock);
     json_put_instant(json, "acquired_at", run->acquired_wall_ms);
     put_end(json, run);
     json_put_text_or_null(json, "actor", run->actor);

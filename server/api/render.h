@@ -35,6 +35,8 @@ void render_list_end(struct json_writer *json, const struct api_answer *answer);
 /* ---- firings.c ---- */
 
 void render_firing_fields(struct json_writer *json, const struct firing_view *firing);
+/* Writes `outlived_lock` and `duration_ms`, if the record's script reported after it had lost the lock. */
+void render_outlived_lock(struct json_writer *json, const struct firing_image *record);
 void render_definition_fields(struct json_writer *json, const struct timetable_plan *plan);
 /* These two write a timetable, without and with its braces. From `answer`, they read only `now_ms` and
  * `has_fleetlock`. */

@@ -92,6 +92,7 @@ static const struct field run_fields[] = {
     {"is_newly_freed", .value = AT(run_view, is_newly_freed)},
     {"report", .value = AT(run_view, report), .layout = &report_layout},
     {"is_unreported", .value = AT(run_view, is_unreported)},
+    {"has_outlived_lock", .value = AT(run_view, has_outlived_lock)},
 };
 static const struct layout run_layout = {&wire__run__descriptor,   sizeof(struct run_view), FIELDS(run_fields),
                                          .is_valid = run_is_valid, .to_wire = run_to_wire,  .from_wire = run_from_wire};

@@ -245,6 +245,8 @@ static const struct field run_image_fields[] = {
     {"may_overlap", .value = AT(run_image, may_overlap)},
     {"lets_expire", .value = AT(run_image, lets_expire)},
     {"takes_triggers", .value = AT(run_image, takes_triggers)},
+    {"is_scripted", .value = AT(run_image, is_scripted)},
+    {"outlived_ms", .value = AT(run_image, outlived_ms)},
 };
 static const struct layout run_image_layout = {&wire__run_image__descriptor, sizeof(struct run_image),
                                                FIELDS(run_image_fields), .to_wire = run_image_to_wire,
@@ -280,6 +282,7 @@ static const struct field declarer_image_fields[] = {
     {"constraints_hash", .value = AT(declarer_image, constraints_hash)},
     {"is_outdated", .value = AT(declarer_image, is_outdated)},
     {"has_deferred", .value = AT(declarer_image, has_deferred)},
+    {"is_former", .value = AT(declarer_image, is_former)},
 };
 static const struct layout declarer_image_layout = {&wire__declarer_image__descriptor, sizeof(struct declarer_image),
                                                     FIELDS(declarer_image_fields)};
@@ -313,6 +316,7 @@ static const struct field timetable_image_fields[] = {
     {"note_has_stage_failed", .value = AT(timetable_image, note.cause.has_stage_failed)},
     {"note_wall_ms", .value = AT(timetable_image, note.wall_ms)},
     {"changed_firing_s", .value = AT(timetable_image, changed_firing_s)},
+    {"has_had_agent", .value = AT(timetable_image, has_had_agent)},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

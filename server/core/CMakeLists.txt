@@ -40,6 +40,7 @@ baton_room(core
         ledger/local_time.c
         ledger/participants.c
         ledger/lost_periods.c
+        ledger/migration.c
         ledger/outdated.c
         ledger/parents.c
         ledger/precedence.c
@@ -96,6 +97,7 @@ baton_room(core
         status/rounds.c
         status/scan.c
         status/script_mistakes.c
+        status/script_overrun.c
         status/state.c
         status/unasked.c
         store/actions.c

@@ -153,7 +153,8 @@ static void add_run(struct buffer *bytes, const struct lock_table *table, const 
     if (has_firings(table)) {
         add_number(bytes, run->is_unconfirmed);
         add_number(bytes, (uint64_t)run->is_named | (uint64_t)run->may_overlap << 1 | (uint64_t)run->lets_expire << 2 |
-                              (uint64_t)run->takes_triggers << 3);
+                              (uint64_t)run->takes_triggers << 3 | (uint64_t)run->is_scripted << 4 |
+                              run->outlived_ms << 5);
         add_slice(bytes, run->report.message);
         add_number(bytes, run->report.has_exit_code);
         add_number(bytes, (uint64_t)(int64_t)run->report.exit_code);
@@ -183,7 +184,7 @@ static void add_timetable(struct buffer *bytes, const struct timetable_image *ti
     add_number(bytes, timetable->definition.max_attempts);
     add_number(bytes, timetable->definition.is_enforced);
     add_number(bytes, (uint64_t)timetable->next_s);
-    add_number(bytes, timetable->has_changed);
+    add_number(bytes, (timetable->has_changed ? 1u : 0u) | (timetable->has_had_agent ? 2u : 0u));
     add_number(bytes, timetable->changed_ms);
     add_number(bytes, (uint64_t)timetable->changed_wall_ms);
     add_number(bytes, (uint64_t)timetable->last_closed_s);
@@ -195,6 +196,9 @@ static void add_timetable(struct buffer *bytes, const struct timetable_image *ti
         add_slice(bytes, timetable->declarers[i].name);
         add_number(bytes, timetable->declarers[i].hash ^ timetable->declarers[i].constraints_hash);
         add_number(bytes, (uint64_t)timetable->declarers[i].seen_wall_ms);
+        if (timetable->declarers[i].is_former) {
+            add_number(bytes, true);
+        }
     }
 }
 
@@ -211,7 +215,7 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     add_number(bytes, record->attempts);
     add_number(bytes, (record->is_ahead ? 1u : 0u) | (record->is_given_up ? 2u : 0u) | (record->is_excused ? 4u : 0u) |
                           (record->has_rebooted ? 8u : 0u) | (record->is_unreported ? 16u : 0u) |
-                          (record->lacks_result ? 32u : 0u));
+                          (record->lacks_result ? 32u : 0u) | record->outlived_ms << 6);
     add_number(bytes,
                (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);

@@ -133,6 +133,15 @@ static bool planned_expiry_is_sound(const struct run_image *run, const struct ta
            (numbers->rules_version >= RULES_VERSION_PLANNED_EXPIRY && is_unreleased && !run->is_unconfirmed);
 }
 
+static bool script_is_sound(const struct run_image *run, const struct table_image *numbers)
+{
+    if (!run->is_scripted) {
+        return run->outlived_ms == 0;
+    }
+    bool has_reported_late = run_has_lost_lock(run) && run->late_outcome != RUN_OUTCOME_NONE;
+    return numbers->rules_version >= RULES_VERSION_OUTLIVED_LOCKS && (run->outlived_ms == 0 || has_reported_late);
+}
+
 /* Checks the run's report, and the flags that feature version 4 and later have added to a run. */
 static bool report_is_sound(const struct run_image *run, const struct table_image *numbers)
 {
@@ -179,7 +188,8 @@ static bool run_end_is_sound(const struct schedule_image *image, const struct ru
 {
     bool has_grant = schedule_image_has_grant(image, run->token);
     if (!late_outcome_is_sound(run, has_grant, numbers) || !report_is_sound(run, numbers) ||
-        !planned_expiry_is_sound(run, numbers) || !revocation_is_sound(run) || !success_is_remembered(image, run)) {
+        !planned_expiry_is_sound(run, numbers) || !script_is_sound(run, numbers) || !revocation_is_sound(run) ||
+        !success_is_remembered(image, run)) {
         return false;
     }
     if (run->outcome == RUN_RUNNING) {

@@ -81,6 +81,7 @@ struct ancestors {
         bool has_awaited_ancestor;
         /* The job may have succeeded in the cluster from before a restore. */
         bool is_result_unknown;
+        bool may_still_run; /* see job_may_still_run */
         /* The drain or else the pause that keeps the job from succeeding; hidden if the permit does not cover it. */
         struct freeze_view hold;
         struct slice held_host; /* the host that `hold` is about; absent: the whole job is paused */
@@ -144,6 +145,7 @@ struct job_cause {
     int64_t certificate_expired_s;
     uint64_t token;         /* HOST_DOWN, OVERRUN: the lock's fencing token */
     bool is_revoked;        /* that lock is revoked, but stays until its release or expiry */
+    bool is_scripted;       /* a script holds that lock, and goes on if the lock is revoked */
     int64_t absent_wall_ms; /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is absent; else 0 */
     /* Only status_of_job fills the following fields. */
     enum agent_state agent; /* rolling job: the state of `holder`'s agent; AGENT_UP if none, or rebooting */
@@ -176,6 +178,7 @@ struct job_firing {
     bool is_awaited;         /* for a problem: the job could not start, and agents are trying again */
     bool has_expired;        /* for a run: its lock expired */
     bool is_unreturned;      /* for a problem: its lock expired during a reboot */
+    bool may_still_run;      /* for a problem: its script has lost the lock, and has not reported since */
     struct slice occurrence; /* for a run: its occurrence; absent: none */
     enum next_attempt next_attempt;
     struct expiring_lock blocking_lock; /* for a problem: the release=no lock that caused the miss */
@@ -245,6 +248,14 @@ struct slow_run {
     struct name_copy holder;
 };
 
+/* A run whose script reported its result after the lock had expired. */
+struct outlived_lock {
+    uint64_t duration_ms; /* from the grant to the report; 0: there is no such run */
+    uint64_t held_ms;     /* from the grant to the expiry */
+    int64_t expired_wall_ms;
+    struct name_copy holder;
+};
+
 /* A lock with release=no whose TTL is so long that it is still held when the next firing is due. */
 struct long_lock {
     struct expiring_lock newest;
@@ -261,6 +272,8 @@ struct job_notes {
     /* The newest successful run, if it was unusually slow. In a rolling job, each host's newest success is judged, and
      * the longest of the slow ones is kept. */
     struct slow_run slow_run;
+    /* The run that ended last, if it outlived its lock. In a rolling job, the longest such run of any host is kept. */
+    struct outlived_lock outlived_lock;
     int64_t closed_s; /* the first future firing that is already closed; 0: none */
     struct long_lock long_lock;
     /* The job's script keeps requesting the lock this long before a firing is due, and so gets the previous firing.

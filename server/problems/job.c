@@ -112,6 +112,21 @@ static void note_slow_run(const struct job_status *job, struct problem_list *lis
     advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
+static void note_outlived_lock(const struct job_status *job, struct problem_list *list)
+{
+    const struct outlived_lock *run = &job->notes.outlived_lock;
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "outlived_lock");
+    note->since_wall_ms = run->expired_wall_ms;
+    buffer_printf(&note->text, "Its last run, on %.*s, outlived its lock: it took up to ",
+                  SLICE_PRINT(name_copy_get(&run->holder)));
+    append_duration(&note->text, run->duration_ms);
+    buffer_printf(&note->text, ", and the lock expired after ");
+    append_duration(&note->text, run->held_ms);
+    buffer_printf(&note->text, ". Raise the script's ttl or the job's estimate, or two runs can overlap.");
+    problem_set_host(note, name_copy_get(&run->holder));
+    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+}
+
 static void note_closed_firing(const struct job_status *job, struct problem_list *list)
 {
     struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "firing_closed");
@@ -172,6 +187,9 @@ void job_add_notes(const struct job_status *job, struct problem_list *list)
     }
     if (job->notes.slow_run.duration_ms != 0) {
         note_slow_run(job, list);
+    }
+    if (job->notes.outlived_lock.duration_ms != 0) {
+        note_outlived_lock(job, list);
     }
     if (job->notes.skipping != NULL) {
         note_skipping_hosts(job, list);

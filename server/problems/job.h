@@ -48,6 +48,13 @@ static inline bool job_result_is_unknown(const struct job_status *job)
     return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.is_result_unknown;
 }
 
+/* Whether the job's problem is a run whose script has lost its lock, and may still be running. */
+static inline bool job_script_may_still_run(const struct job_status *job)
+{
+    return (job->cause.kind == CAUSE_LAST_PROBLEM || job->cause.kind == CAUSE_HALT) &&
+           job->history.problem.may_still_run;
+}
+
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)
 {
     return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.reason == reason;

@@ -13,6 +13,8 @@
 
 #define PURPOSE_OF_GOING_ON "To go on without that host, so that the other hosts run the job"
 #define PURPOSE_OF_WAIVER   "To go on without a success there, so that the other hosts run the job"
+#define PURPOSE_OF_SCRIPT_REVOKE                                                                                       \
+    "To give up on the run, once you have ended it on that host (revoking does not stop a script)"
 
 /* ---- actions ---- */
 
@@ -415,7 +417,9 @@ static bool holder_is_down(const struct job_status *job)
 static void advise_for_down_holder(struct advice *advice, const struct job_status *job)
 {
     add_look(advice, action_on_host(ADVISE_HOSTS, job->cause.holder));
-    advice_set_alternative(advice, "To give up on the run, which kills it if that host is still alive",
+    advice_set_alternative(advice,
+                           job->cause.is_scripted ? PURPOSE_OF_SCRIPT_REVOKE
+                                                  : "To give up on the run, which kills it if that host is still alive",
                            revocation_of(job));
 }
 
@@ -427,7 +431,10 @@ static bool run_overruns(const struct job_status *job)
 static void advise_for_overrun(struct advice *advice, const struct job_status *job)
 {
     add_look(advice, action_on_culprit(ADVISE_SHOW, job));
-    advice_set_alternative(advice, "To kill the run, which may leave its work half done", revocation_of(job));
+    advice_set_alternative(advice,
+                           job->cause.is_scripted ? PURPOSE_OF_SCRIPT_REVOKE
+                                                  : "To kill the run, which may leave its work half done",
+                           revocation_of(job));
 }
 
 /* ---- halts ---- */
@@ -605,6 +612,50 @@ static void advise_for_missed_child(struct advice *advice, const struct job_stat
 {
     advise_for_ancestors(advice, job);
     advice_add(advice, trigger_of_child(job));
+}
+
+/* ---- scripts that may still be running ---- */
+
+static bool script_may_still_run(const struct job_status *job)
+{
+    return job_script_may_still_run(job) && !job_is_being_retried(job) &&
+           !(job->has_agent && run_is_pending(&job->cause.retry));
+}
+
+/* Advises the history, which names the script's host. A script takes an open firing without a trigger, as in
+ * advise_for_script. */
+static void advise_for_running_script(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, action_on_culprit(ADVISE_HISTORY, job));
+    if (job->has_timetable && (job->has_agent || !job->cause.retry.has_open_firing)) {
+        advice_set_alternative(advice, "Once the script has ended, if its work is not done",
+                               action_on_culprit(ADVISE_TRIGGER, job));
+    }
+}
+
+/* The first ancestor that needs a trigger although its script may still be running, or NULL. */
+static const struct ancestor *running_ancestor(const struct job_status *job)
+{
+    const struct ancestors *ancestors = &job->cause.ancestors;
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        if (ancestor->may_still_run && ancestor_needs_trigger(ancestor)) {
+            return ancestor;
+        }
+    }
+    return NULL;
+}
+
+static bool has_running_ancestor(const struct job_status *job)
+{
+    return running_ancestor(job) != NULL;
+}
+
+static void advise_for_running_ancestor(struct advice *advice, const struct job_status *job)
+{
+    const struct ancestor *ancestor = running_ancestor(job);
+    add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = ancestor->id});
+    advice_set_alternative(advice, "Once that job's script has ended, if its work is not done",
+                           trigger_of_ancestor(ancestor));
 }
 
 /* ---- results that a restore has lost ---- */
@@ -848,6 +899,10 @@ static const struct rule {
 
     {"no host can start", ANY_STATE, no_host_can_start, advise_look_at_hosts},
     {"drained host is missing", ANY_STATE, drained_host_is_missing, advise_start_of_drained_host},
+
+    /* A script that has lost its lock. The advice never starts a second run beside it. */
+    {"script may still run", FAILING, script_may_still_run, advise_for_running_script},
+    {"script of a parent may still run", FAILING, has_running_ancestor, advise_for_running_ancestor},
 
     /* Problems that a trigger alone would not end. */
     {"retry was skipped", FAILING, retry_was_skipped, advise_for_skipped_retry},

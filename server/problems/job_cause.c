@@ -195,6 +195,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
         buffer_printf(text, " (%.*s)", SLICE_PRINT(problem->view.message));
     }
     buffer_printf(text, ".");
+    if (problem->may_still_run) {
+        buffer_printf(text, " The job may still be running there, because baton cannot stop a script. Make sure that "
+                            "it has ended before you run it again.");
+    }
     if (problem->view.is_result_unknown) {
         buffer_printf(text, " The run may have succeeded before the cluster was restored. Check on that host, and if "
                             "it did, end the halt with baton resume --halt.");
@@ -453,6 +457,9 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
     }
     if (job->cause.is_revoked) {
         buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
+        if (job->cause.is_scripted) {
+            buffer_printf(text, " That does not stop a script, so end the job on that host.");
+        }
     }
     if (cause_is_down_agent(job)) {
         append_cause_of_silence(text, job->cause.certificate_expired_s);

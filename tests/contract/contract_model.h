@@ -192,8 +192,10 @@ struct contract_run {
     bool is_unconfirmed;
     bool may_overlap;
     bool has_expired_as_planned;
-    bool is_named;    /* the service chose the occurrence in `body` */
-    bool is_enforced; /* the service chose it because the timetable is enforced */
+    bool is_scripted;
+    uint64_t outlived_ms; /* from the grant to the first result that a script reported without its lock; 0: none */
+    bool is_named;        /* the service chose the occurrence in `body` */
+    bool is_enforced;     /* the service chose it because the timetable is enforced */
     struct contract_report report;
     const char *phase; /* NULL: none */
     int64_t phase_wall_ms;
@@ -204,6 +206,11 @@ struct contract_run {
 static inline bool contract_run_is_unreported(const struct contract_run *run)
 {
     return run->has_expired_as_planned && run->late_outcome == CONTRACT_NOTHING;
+}
+
+static inline uint64_t contract_run_duration_ms(const struct contract_run *run)
+{
+    return run->outlived_ms != 0 ? run->outlived_ms : run->ended_ms - run->granted_ms;
 }
 
 struct contract_group {

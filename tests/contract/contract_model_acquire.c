@@ -729,6 +729,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
     run->may_overlap = command->may_overlap;
     run->is_enforced = terms->is_named && !command->body.wants_firing;
     run->is_unconfirmed = command->is_provisional;
+    run->is_scripted = model->rules >= 11 && !command->is_provisional;
     if (run->is_unconfirmed && terms->ttl_ms > PROVISIONAL_MS) {
         run->deadline_ms = model->now_ms + PROVISIONAL_MS;
     }

@@ -185,6 +185,12 @@ static void record_late(struct contract_model *model, struct contract_schedule *
     bool counted = model_run_counts(run);
     bool was_unreported = contract_run_is_unreported(run);
     run->late_outcome = outcome;
+    if (run->is_scripted && !run->has_expired_as_planned && !run->has_slot && outcome != CONTRACT_ABANDONED &&
+        run->outlived_ms == 0) {
+        int64_t by_wall_ms = model->wall_ms - run->acquired_wall_ms;
+        uint64_t by_state_ms = model->now_ms - run->granted_ms;
+        run->outlived_ms = by_wall_ms > (int64_t)by_state_ms ? (uint64_t)by_wall_ms : by_state_ms;
+    }
     if (was_unreported && !model_closes(outcome)) {
         refute_success(model, schedule, run);
     }

@@ -263,7 +263,7 @@ static struct contract_declarer *make_place(struct contract_model *model, struct
     if (!is_author && !comer->is_outdated && !was_unseen_for_a_day(model, oldest)) {
         return NULL;
     }
-    if (!is_stale(timetable, oldest->seen_wall_ms)) {
+    if (!oldest->is_former && !is_stale(timetable, oldest->seen_wall_ms)) {
         (void)unlist(model, timetable, oldest);
     }
     return oldest;
@@ -294,7 +294,7 @@ static enum model_news write_declarer(struct contract_model *model, struct contr
     struct contract_declarer *entry = find_declarer(timetable, comer->name);
     bool is_known =
         entry != NULL && model_say_the_same(&entry->definition, &comer->definition) && !entry->is_superseded;
-    if (is_known && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent &&
+    if (is_known && !entry->is_former && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent &&
         entry->is_outdated == comer->is_outdated && entry->has_deferred == comer->has_deferred &&
         !(is_author && model->rules >= 11)) {
         return NEWS_NONE;
@@ -312,6 +312,24 @@ static enum model_news write_declarer(struct contract_model *model, struct contr
         drop_unlisted(timetable, comer->name);
     }
     return is_known ? NEWS_SEEN : NEWS_DEFINITION;
+}
+
+/* The first agent has come. If scripts have declared the timetable, and no agent has, all declarers become former. */
+static void meet_first_agent(struct contract_timetable *timetable)
+{
+    size_t n_named = timetable->n_unlisted;
+    size_t n_agents = 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        n_named += timetable->declarers[i].name[0] != '\0';
+        n_agents += timetable->declarers[i].is_agent;
+    }
+    timetable->has_had_agent = true;
+    if (n_named > 0 && n_agents == 0) {
+        timetable->n_unlisted = 0;
+        for (size_t i = 0; i < timetable->n_declarers; i++) {
+            timetable->declarers[i].is_former = true;
+        }
+    }
 }
 
 enum model_news model_record_declarer(struct contract_model *model, struct contract_schedule *schedule,
@@ -336,14 +354,20 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
     if (is_author && (entry == NULL || !model_say_the_same(&entry->definition, &comer.definition))) {
         supersede_others(model, timetable);
     }
+    size_t most_bytes = bytes_of_declarers(timetable) + declared.freed_bytes;
+    enum model_news least_news = NEWS_NONE;
+    if (model->rules >= 11 && comer.is_agent && !timetable->has_had_agent) {
+        meet_first_agent(timetable);
+        least_news = NEWS_SEEN;
+    }
     const struct contract_timetable before = *timetable;
     enum model_news news = write_declarer(model, timetable, &comer, is_author);
-    if (model->no_growth && bytes_of_declarers(timetable) > bytes_of_declarers(&before) + declared.freed_bytes) {
+    if (model->no_growth && bytes_of_declarers(timetable) > most_bytes) {
         *timetable = before;
-        return NEWS_NONE;
+        return least_news;
     }
     timetable->hostless_wall_ms = news == NEWS_NONE || comer.is_agent ? timetable->hostless_wall_ms : 0;
-    return news;
+    return news == NEWS_NONE ? least_news : news;
 }
 
 bool model_record_statement(struct contract_model *model, const struct contract_command *command)
@@ -386,7 +410,7 @@ static bool is_abandoned(const struct contract_model *model, const struct contra
     up.host = holder;
     n_left -= model_count_agents(model, up);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
-        n_left += is_active(model, schedule, &timetable->declarers[i]);
+        n_left += !timetable->declarers[i].is_former && is_active(model, schedule, &timetable->declarers[i]);
     }
     for (size_t i = 0; i < timetable->n_unlisted; i++) {
         n_left += !is_unlisted_stale(timetable, &timetable->unlisted[i]);

@@ -34,6 +34,7 @@ struct contract_declarer {
     bool is_superseded;
     bool is_outdated;  /* it has asked for a stray firing while it was outdated */
     bool has_deferred; /* its definition has only ever come with keeps_existing */
+    bool is_former;    /* it has not declared since the first agent did */
     struct model_statement statement;
 };
 
@@ -65,6 +66,7 @@ struct contract_timetable {
     struct contract_unlisted unlisted[MODEL_UNLISTED];
     size_t n_unlisted;
     int64_t hostless_wall_ms;
+    bool has_had_agent;
     struct contract_job_info info;
     struct contract_firing_answer note; /* the newest refusal with a message, and its record at that time */
 };

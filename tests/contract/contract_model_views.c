@@ -226,7 +226,7 @@ void contract_model_durations(const struct contract_model *model, const char *sc
         enum contract_result outcome = runs[i].outcome;
         if (outcome != CONTRACT_RUNNING && outcome != CONTRACT_ABANDONED && outcome != CONTRACT_REVOKED &&
             model_run_counts(&runs[i]) && !runs[i].has_expired_as_planned) {
-            lengths[durations->n_runs++] = runs[i].ended_ms - runs[i].granted_ms;
+            lengths[durations->n_runs++] = contract_run_duration_ms(&runs[i]);
             last = last == NULL || contract_run_ended_before(last, &runs[i]) ? &runs[i] : last;
         }
     }
@@ -235,7 +235,7 @@ void contract_model_durations(const struct contract_model *model, const char *sc
         durations->p50_ms = nearest_rank(lengths, durations->n_runs, 50);
         durations->p95_ms = nearest_rank(lengths, durations->n_runs, 95);
         durations->p99_ms = nearest_rank(lengths, durations->n_runs, 99);
-        durations->last_ms = last->ended_ms - last->granted_ms;
+        durations->last_ms = contract_run_duration_ms(last);
     }
 }
 

@@ -47,7 +47,7 @@ static void show_run_of(const struct contract_run *run, struct newly newly, cons
         .actor = piece_of(run->actor),
         .reason = piece_of(run->reason),
         .token = run->token,
-        .duration_ms = is_running ? 0 : run->ended_ms - run->granted_ms,
+        .duration_ms = is_running ? 0 : contract_run_duration_ms(run),
         .acquired_wall_ms = run->acquired_wall_ms,
         .ended_wall_ms = run->ended_wall_ms,
         .outcome = contract_result_name(run->outcome),

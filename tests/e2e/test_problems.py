@@ -47,10 +47,13 @@ def test_an_expired_lock_names_the_request_that_releases_it() -> None:
         (planned, planned, {"occurrence": "@firing"}),
         (of_line, of_line, {"occurrence": ledger.declare_daily(node, of_line)}),
         (rolling, f"{rolling}@db-1", {"constraints": {"job": rolling}}),
-        (of_agent, of_agent, {"occurrence": ledger.declare_daily(node, of_agent, source="agent.yaml:3")}),
+        (of_agent, of_agent, {"occurrence": ledger.declare_daily(node, of_agent, source="agent.yaml:3"), "provisional": True}),
     ):
         equal(node.request("PUT", f"/schedules/{job}", {"safety_margin_ms": 0}).status // 100, 2, "a policy for short TTLs")
-        ledger.granted(node.acquire(lock, holder="db-1", ttl_ms=1000, **fields))
+        granted = node.acquire(lock, holder="db-1", ttl_ms=1000, **fields)
+        ledger.granted(granted)
+        if job == of_agent:
+            equal(node.request("POST", f"/locks/{lock}/renew", {"token": granted.json["token"]}).status, 200, "the confirmation")
 
     def cause(job: str) -> str:
         return wait_for(lambda: node.request("GET", f"/status/{job}").json["cause"], f"{job} fails", nodes=[node])["text"]

@@ -116,12 +116,24 @@ const char *show_state(const json_t *firing, const char *state)
     return text_is_same(state, "succeeded") && show_lacks_result(firing) ? "ended" : state;
 }
 
+/* If a script reported its result after it had lost its lock, the service knows only an upper bound of its duration.
+ * Writes the words that say so into `text`, and returns their length. */
+static size_t bound_prefix(const struct show_field *field, const json_t *object, char *text, size_t size)
+{
+    if (!json_is_true(json_object_get(object, "outlived_lock")) || strcmp(field->key, "duration_ms") != 0) {
+        return 0;
+    }
+    (void)snprintf(text, size, "up to ");
+    return strlen(text);
+}
+
 enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
                              char *text, size_t size)
 {
     const json_t *value = json_object_get(object, field->key);
     const char *string = json_is_string(value) ? json_string_value(value) : "";
     text[0] = 0;
+    size_t prefix_len = bound_prefix(field, object, text, size);
     switch (field->kind) {
     case SHOW_OUTCOME:
         (void)snprintf(text, size, "%s", show_state(object, string));
@@ -146,10 +158,10 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
         break;
     case SHOW_DURATION:
     case SHOW_TIME:
-        duration_value(value, field->kind == SHOW_DURATION, text, size);
+        duration_value(value, field->kind == SHOW_DURATION, text + prefix_len, size - prefix_len);
         break;
     case SHOW_RUNTIME:
-        runtime_value(output, value, text, size);
+        runtime_value(output, value, text + prefix_len, size - prefix_len);
         break;
     case SHOW_INSTANT:
     case SHOW_ZONED:

@@ -221,7 +221,8 @@ int command_revoke(int argc, char **argv)
         .arguments = "JOB [TOKEN]",
         .about = "Revokes the lock with TOKEN, or all locks of the job if TOKEN is omitted.\n"
                  "A revoked lock can't be renewed, and becomes free when it is released or expires.\n"
-                 "Another host then retries the firing if it has attempts left; baton stop prevents that.",
+                 "An agent or baton run ends its command. A script keeps running until you end it on its host.\n"
+                 "Another host retries the firing if it has attempts left; baton stop prevents that.",
         .example = "baton revoke nightly --reason \"the database is being moved\"",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {

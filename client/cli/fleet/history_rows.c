@@ -66,6 +66,7 @@ static void row_describe_end(json_t *row, char *note, const struct output *outpu
         (void)json_object_del(row, "duration_ms");
     }
     note_add(note, output, &(struct show_field){"", "unreported", SHOW_UNREPORTED, false}, row);
+    note_add(note, output, &(struct show_field){"", "outlived_lock", SHOW_KEY, false}, row);
     if (field_number(row, "exit_code") != 0) {
         note_add(note, output, &exit_code, row);
     }
@@ -87,7 +88,9 @@ static void firing_add(json_t *rows, json_t *row, const struct output *output)
     (void)json_object_set_new(row, "kind", json_string("firing"));
     (void)json_object_set(row, "at", json_object_get(row, has_started ? "started_at" : "planned_at"));
     row_set_span(row, "lateness_ms", "planned_at", "started_at");
-    row_set_span(row, "duration_ms", "started_at", "ended_at");
+    if (!field_flag(row, "outlived_lock")) { /* otherwise the service has sent the duration */
+        row_set_span(row, "duration_ms", "started_at", "ended_at");
+    }
     if (result_has_string(row, "reason", "frozen")) {
         (void)snprintf(note, sizeof note, "during a pause");
     } else if (!show_is_skipped(row) &&

@@ -103,6 +103,7 @@ static void round_add(struct table *table, const struct output *output, const js
                                        {"so far ", "pending_reason", SHOW_CAUSE, ""},
                                        {"", "progress", SHOW_TEXT, ""},
                                        {"", "rebooted", SHOW_KEY, ""},
+                                       {"outlived its lock and took ", "duration_ms", SHOW_TIME, ""},
                                        {"in stage ", "stage", SHOW_NUMBER, ""},
                                        {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                        {"started ", "started_at", SHOW_INSTANT, ""},

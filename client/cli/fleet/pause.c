@@ -362,6 +362,10 @@ static void job_stop(struct request *request, const char *id, const json_t *body
     long long firings = field_number(response, "stopped");
     listing_print_response(request, response, "runs", &(struct list_layout){.fields = fields});
     json_t *job = was_running ? lookup_peek_job(request, id) : NULL;
+    if (job != NULL && result_string(job, "source")[0] == 0) { /* no agent's file defines the job */
+        command_complain(
+            "the lock is revoked: baton run ends its command, but a script keeps running until you end it");
+    }
     if (rolling_is_job(job) && result_has_string(json_object_get(job, "constraints"), "on_error", "stop")) {
         command_complain("a stopped host halts the others, also in later rounds: once it has exited, baton resume %s "
                          "--halt ends that",
@@ -391,8 +395,10 @@ int fleet_stop(int argc, char **argv)
     const struct usage usage = {
         .name = "stop",
         .arguments = "JOB",
-        .about = "Stops the running job, and no other host starts this firing. If the job is not running, its open\n"
-                 "firings are cancelled. JOB covers all hosts of a rolling job, and JOB@HOST one.",
+        .about = "Revokes the lock of the running job, and no other host starts this firing. An agent or baton run\n"
+                 "then ends the command. A script keeps running until you end it on its host.\n"
+                 "If the job is not running, its open firings are cancelled. JOB covers all hosts of a rolling job,\n"
+                 "and JOB@HOST one.",
         .example = "baton stop backup --reason \"the disk is filling\"",
         .options = options};
     if (request_open(&request, &usage, argc, argv) && ids_check(&request)) {

@@ -158,9 +158,11 @@ static void describe_result(const json_t *row, char *text, size_t size)
 
 static json_t *row_summary(const struct output *output, json_t *row)
 {
-    static const struct part parts[] = {{"", "why", SHOW_TEXT, ""},         {"", "halts", SHOW_KEY, " the job"},
-                                        {"agent ", "agent", SHOW_TEXT, ""}, {"", "drained", SHOW_KEY, ""},
-                                        {"", "paused", SHOW_KEY, ""},       {NULL, NULL, SHOW_TEXT, NULL}};
+    static const struct part parts[] = {
+        {"", "why", SHOW_TEXT, ""},          {"outlived its lock and took ", "took", SHOW_TEXT, ""},
+        {"", "halts", SHOW_KEY, " the job"}, {"agent ", "agent", SHOW_TEXT, ""},
+        {"", "drained", SHOW_KEY, ""},       {"", "paused", SHOW_KEY, ""},
+        {NULL, NULL, SHOW_TEXT, NULL}};
     char note[NOTE_BYTES];
     json_t *summary = json_copy(row);
     if (result_has_string(row, "agent", "up") || field_flag(row, "rebooting")) {
@@ -168,6 +170,10 @@ static json_t *row_summary(const struct output *output, json_t *row)
     }
     describe_result(row, note, sizeof note);
     (void)json_object_set_new(summary, "why", json_string(note));
+    /* A result has a duration only if its script outlived the lock. */
+    (void)show_value(output, &(struct show_field){"", "duration_ms", SHOW_TIME, false},
+                     json_object_get(row, "last_result"), note, sizeof note);
+    (void)json_object_set_new(summary, "took", json_string(note));
     phrase(output, parts, summary, note, sizeof note);
     (void)json_object_set_new(summary, "note", json_string(note));
     const json_t *result = json_object_get(row, "last_result");

@@ -125,6 +125,7 @@ json_t *firing_summary(const struct output *output, json_t *firing)
                                        {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part note[] = {{"", "marks", SHOW_TEXT, ""},
                                        {"", "unreported", SHOW_UNREPORTED, ""},
+                                       {"outlived its lock and took ", "duration_ms", SHOW_TIME, ""},
                                        {"", "count", SHOW_PLURAL, " firings"},
                                        {"from ", "first_planned_at", SHOW_INSTANT, ""},
                                        {"", "link", SHOW_TEXT, ""},

@@ -208,6 +208,7 @@ static void put_run_as_firing(struct json_writer *json, const struct job_firing 
     json_put_instant_or_null(json, "ended_at", record->state != FIRING_RUNNING, record->ended_wall_ms);
     put_exit_code(json, record);
     json_put_text_or_null(json, "message", run->view.message);
+    render_outlived_lock(json, record);
     json_put_number(json, "count", 1);
     render_unreported(json, record->is_unreported, record->lacks_result);
 }

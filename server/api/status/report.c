@@ -36,6 +36,7 @@ static void put_last_result(struct json_writer *json, const struct report_row *r
     }
     json_put_flag_if_set(json, "rebooted", row->turn.has_rebooted);
     render_unreported(json, row->turn.is_unreported, row->turn.lacks_result);
+    render_outlived_lock(json, &row->turn);
     render_turn_progress(json, note);
     json_end(json, '}');
 }

@@ -255,6 +255,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
         .lets_expire = command->lets_expire,
         .is_named = is_named_by_service && !command->wants_firing,
         .takes_triggers = is_named_by_service && table->numbers.rules_version >= RULES_VERSION_SCRIPT_ADVICE,
+        .is_scripted = !command->is_provisional && table->numbers.rules_version >= RULES_VERSION_OUTLIVED_LOCKS,
     };
     struct grant_image grant = {
         .token = token,

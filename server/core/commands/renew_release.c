@@ -4,6 +4,7 @@
  * exceptions are old feature versions (renewal_moves_deadline) and a holder that reboots (phase.c).
  *
  * A run's record is kept for some time after its grant has ended. */
+#include "base/min_max.h"
 #include "core/commands/apply.h"
 #include "core/commands/phase.h"
 #include "core/ledger/halt.h"
@@ -235,6 +236,13 @@ static bool abandon_unconfirmed(struct lock_table *table, struct slice occurrenc
     return true;
 }
 
+/* Returns the time since the run's grant. Cluster time leaves out outages, during which a job goes on, and the wall
+ * clock may have been set back. So only the larger of the two is an upper bound. */
+static uint64_t time_since_grant_ms(const struct table_image *numbers, const struct run_image *run)
+{
+    return (uint64_t)MAX((int64_t)(numbers->now_ms - run->granted_ms), numbers->wall_ms - run->acquired_wall_ms);
+}
+
 /* Stores the outcome that a holder reports after its lock has ended. The release is still refused as LOCK_LOST, so that
  * the client learns that its job ran without a lock. */
 static void record_late_outcome(struct lock_table *table, struct run_image *run, const struct release_command *command)
@@ -244,6 +252,9 @@ static void record_late_outcome(struct lock_table *table, struct run_image *run,
     bool counted = run_counts(run);
     bool refutes_success = run_is_unreported(run) && !outcome_closes(reported);
     run->late_outcome = (int)reported;
+    if (run->is_scripted && run_has_lost_lock(run) && reported != RUN_ABANDONED && run->outlived_ms == 0) {
+        run->outlived_ms = time_since_grant_ms(&table->numbers, run);
+    }
     if (refutes_success) {
         draft_withdraw_success(draft, run);
     }

@@ -4,6 +4,7 @@
 #include "core/ledger/cursor.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/local_time.h"
+#include "core/ledger/migration.h"
 #include "core/ledger/outdated.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
@@ -171,7 +172,8 @@ bool timetable_would_change(struct lock_table *table, const struct put_timetable
     }
     const struct declared judged = timetable_judge(table, command->holder, &command->declaration, wall_ms);
     const struct declarer_image declarer = declarer_of_command(table, command, judged, wall_ms);
-    return judged.status == DECLARATION_DECLARED || declarers_would_record(table, &declarer);
+    return judged.status == DECLARATION_DECLARED || declarers_would_record(table, &declarer) ||
+           migration_is_due(table, &declarer);
 }
 
 /* Drops the open planned firings that no host has requested and that came due less than FIRING_CHANGE_MS ago. The
@@ -308,8 +310,12 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
         (void)table_open_draft(table, command->schedule_id);
         return (struct declared){.status = DECLARATION_CAPACITY};
     }
+    bool is_first_agent = migration_is_due(table, &declarer);
+    if (is_first_agent) {
+        migration_begin(&table->draft);
+    }
     enum recorded recorded = declarers_record(table, handle, no_growth, &declarer, status == DECLARATION_DECLARED);
-    if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING) {
+    if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING && !is_first_agent) {
         return judged;
     }
     if (recorded == RECORDED_DEFINITION || (status == DECLARATION_DECLARED && declarer.hash != hash_before)) {

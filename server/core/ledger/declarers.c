@@ -210,7 +210,8 @@ static size_t place_of(const struct lock_table *table, const struct declarer_ima
     const struct declarer_image *own = declarers_find(timetable, declarer->name);
     if (own != NULL) {
         bool differs = own->hash != declarer->hash || own->is_agent != declarer->is_agent || own->is_superseded ||
-                       own->has_deferred != declarer->has_deferred || own->is_outdated != declarer->is_outdated;
+                       own->is_former || own->has_deferred != declarer->has_deferred ||
+                       own->is_outdated != declarer->is_outdated;
         bool dates_change = is_author && table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS;
         return differs || dates_change || was_seen_long_ago(own, declarer->seen_wall_ms)
                    ? (size_t)(own - timetable->declarers)
@@ -256,7 +257,7 @@ static enum recorded write_declarer(struct lock_table *table, size_t place, cons
     timetable->n_declarers += is_added;
     if (follows_presence(table) && !is_own) {
         (void)unlisted_remove(draft, declarer->name);
-        if (!is_added && !declarer_is_stale(timetable, &before)) {
+        if (!is_added && !before.is_former && !declarer_is_stale(timetable, &before)) {
             (void)unlisted_add(draft, &before);
         }
     }
@@ -365,7 +366,8 @@ bool timetable_is_abandoned(const struct lock_table *table, struct slice holder)
 {
     const struct schedule_image *image = &table->draft.image;
     for (size_t i = 0; i < image->timetable.n_declarers; i++) {
-        if (is_active(table, image, &image->timetable.declarers[i])) {
+        const struct declarer_image *declarer = &image->timetable.declarers[i];
+        if (!declarer->is_former && is_active(table, image, declarer)) {
             return false;
         }
     }

@@ -7,6 +7,7 @@
  * - *superseded* if it is not an agent, and another host has changed the definition since it last declared.
  * - a *conflict* if it is active, is not superseded, and has declared another definition or other constraints than the
  *   stored ones.
+ * - *former* if it is not an agent, and has not declared since the first agent did (migration.h).
  * - *unlisted* if the list of declarers was full, so that only a hash of its name is stored.
  *
  * Before feature version 5, no declarer is an agent, superseded or unlisted.
@@ -35,9 +36,9 @@ enum recorded declarers_record(struct lock_table *table, const struct table_hand
 bool declarers_would_record(const struct lock_table *table, const struct declarer_image *declarer);
 
 bool declarers_withdraw(struct lock_table *table, struct slice holder); /* false: `holder` was not a declarer */
-/* Whether the timetable is to be deleted now that `holder` has withdrawn it. It stays if it has an active declarer or
- * an unlisted declarer that is not stale, or if an agent of another host is up and lists the schedule. An enforced
- * timetable also stays, unless it is only one host's copy of a rolling job's timetable. */
+/* Whether the timetable is to be deleted now that `holder` has withdrawn it. It stays if it has an active declarer
+ * other than a former one, or an unlisted declarer that is not stale, or if an agent of another host is up and lists
+ * the schedule. An enforced timetable also stays, unless it is only one host's copy of a rolling job's timetable. */
 bool timetable_is_abandoned(const struct lock_table *table, struct slice holder);
 /* Whether the timetable is *orphaned*: it is not enforced, and none of its declarers, stale or not, has declared the
  * stored definition. */

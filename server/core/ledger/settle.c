@@ -88,6 +88,7 @@ static void show_run(struct firing_image *record, const struct run_image *run)
     record->holder = run->holder;
     record->started_wall_ms = run->acquired_wall_ms;
     record->ended_wall_ms = run->ended_wall_ms;
+    record->outlived_ms = run->outlived_ms;
     record->has_exit_code = run->report.has_exit_code;
     record->exit_code = run->report.exit_code;
     record->has_rebooted &= run->token != 0;

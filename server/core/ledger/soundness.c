@@ -1,5 +1,6 @@
 #include "core/ledger/soundness.h"
 
+#include "core/ledger/migration.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/table.h"
@@ -68,6 +69,9 @@ static bool outdated_hosts_are_sound(const struct timetable_image *timetable, co
 static bool presence_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
     const struct job_info *info = &timetable->info;
+    if (!migration_is_sound(timetable, numbers)) {
+        return false;
+    }
     bool is_used = slice_is_present(timetable->unlisted) || timetable->hostless_wall_ms != 0 ||
                    info->estimate_ms != 0 || slice_is_present(info->description) || slice_is_present(info->source);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
@@ -172,11 +176,12 @@ static bool shown_run_is_sound(const struct firing_image *record, const struct t
 {
     if (record->token == 0) {
         return !slice_is_present(record->holder) && record->started_wall_ms == 0 && record->ended_wall_ms == 0 &&
-               !record->has_exit_code && record->exit_code == 0;
+               !record->has_exit_code && record->exit_code == 0 && record->outlived_ms == 0;
     }
     return record->token < numbers->next_token && is_within(record->holder, LIMIT_NAME_BYTES) &&
            table_wall_is_sound(record->started_wall_ms) && table_wall_is_sound(record->ended_wall_ms) &&
-           (record->has_exit_code || record->exit_code == 0);
+           (record->has_exit_code || record->exit_code == 0) &&
+           (record->outlived_ms == 0 || numbers->rules_version >= RULES_VERSION_OUTLIVED_LOCKS);
 }
 
 static bool subject_is_sound(const struct firing_image *record, const struct table_image *numbers)

@@ -177,6 +177,10 @@
 /* A host that only repeats an older timetable does not replace the one in force, and is refused the firings that only
  * its own timetable has (ledger/outdated.h). */
 #define RULES_VERSION_OUTDATED_HOSTS     11u
+/* A run records whether a script holds it, and how long after the grant that script reported, if the lock was gone. */
+#define RULES_VERSION_OUTLIVED_LOCKS     11u
+/* A script that has not declared a timetable since the job's first agent did no longer keeps the timetable. */
+#define RULES_VERSION_FORMER_DECLARERS   11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -170,6 +170,7 @@ struct firing_image {
     struct slice holder;
     int64_t started_wall_ms;
     int64_t ended_wall_ms; /* 0 while the run lasts */
+    uint64_t outlived_ms;  /* as in `struct run_image`; since feature version 11 */
 };
 
 /* Returns a number that identifies the record's round, and is the same for all participants of a rolling job. Triggers

@@ -33,6 +33,7 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
     put_slice(out, &timetable->unplanned_holder);
     put_slice(out, &timetable->unlisted);
     put_signed(out, timetable->hostless_wall_ms);
+    put_number(out, timetable->has_had_agent);
     put_number(out, timetable->info.estimate_ms);
     put_slice(out, &timetable->info.description);
     put_slice(out, &timetable->info.source);
@@ -55,7 +56,7 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
         put_signed(out, declarer->seen_wall_ms);
         put_number(out, (declarer->is_agent ? 1u : 0u) | (declarer->is_superseded ? 2u : 0u) |
                             (declarer->is_outdated ? 4u : 0u) | (declarer->has_deferred ? 8u : 0u) |
-                            (uint64_t)declarer->constraints_hash << 4);
+                            (declarer->is_former ? 16u : 0u) | (uint64_t)declarer->constraints_hash << 5);
     }
 }
 
@@ -89,6 +90,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     timetable->unplanned_holder = take_slice(in);
     timetable->unlisted = take_slice(in);
     timetable->hostless_wall_ms = take_signed(in);
+    timetable->has_had_agent = take_number(in) != 0;
     timetable->info.estimate_ms = take_number(in);
     timetable->info.description = take_slice(in);
     timetable->info.source = take_slice(in);
@@ -112,7 +114,8 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
         draft->declarers[i].is_superseded = (flags & 2) != 0;
         draft->declarers[i].is_outdated = (flags & 4) != 0;
         draft->declarers[i].has_deferred = (flags & 8) != 0;
-        draft->declarers[i].constraints_hash = (uint32_t)(flags >> 4);
+        draft->declarers[i].is_former = (flags & 16) != 0;
+        draft->declarers[i].constraints_hash = (uint32_t)(flags >> 5);
     }
 }
 
@@ -199,6 +202,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_HAS_REBOOTED  4096u
 #define RECORD_IS_UNREPORTED 8192u
 #define RECORD_LACKS_RESULT  16384u
+#define RECORD_HAS_OUTLIVED  32768u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -211,7 +215,7 @@ static unsigned record_flags(const struct firing_image *record)
            (record->local_s != 0 ? RECORD_HAS_LOCAL : 0) | (record->is_given_up ? RECORD_IS_GIVEN_UP : 0) |
            (record->skip_s != 0 ? RECORD_HAS_SKIP : 0) | (record->is_excused ? RECORD_IS_EXCUSED : 0) |
            (record->has_rebooted ? RECORD_HAS_REBOOTED : 0) | (record->is_unreported ? RECORD_IS_UNREPORTED : 0) |
-           (record->lacks_result ? RECORD_LACKS_RESULT : 0);
+           (record->lacks_result ? RECORD_LACKS_RESULT : 0) | (record->outlived_ms != 0 ? RECORD_HAS_OUTLIVED : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -247,6 +251,9 @@ static void pack_record(struct packing *out, struct firing_image *record)
         put_signed(out, record->started_wall_ms - record->planned_s * 1000);
         put_signed(out, record->ended_wall_ms - record->started_wall_ms);
         put_signed(out, record->exit_code);
+    }
+    if ((flags & RECORD_HAS_OUTLIVED) != 0) {
+        put_number(out, record->outlived_ms);
     }
     size_t len = (size_t)(out->at - begin);
     *out->at++ = (uint8_t)len;
@@ -298,6 +305,9 @@ static void unpack_record(struct packed *in, struct firing_image *record)
         record->started_wall_ms = record->planned_s * 1000 + take_signed(in);
         record->ended_wall_ms = record->started_wall_ms + take_signed(in);
         record->exit_code = (int32_t)take_signed(in);
+    }
+    if ((flags & RECORD_HAS_OUTLIVED) != 0) {
+        record->outlived_ms = take_number(in);
     }
     (void)take_bytes(in, RECORD_LENGTH_BYTES);
 }

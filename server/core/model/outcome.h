@@ -119,7 +119,7 @@ struct run_view {
     struct slice actor;  /* who revoked it; absent if nobody did, or the table had no room for the text */
     struct slice reason; /* why it was revoked; absent if `actor` is */
     uint64_t token;
-    uint64_t duration_ms; /* cluster time from grant to end */
+    uint64_t duration_ms; /* see run_duration_ms */
     int64_t acquired_wall_ms;
     int64_t ended_wall_ms;
     enum run_outcome outcome;
@@ -132,6 +132,7 @@ struct run_view {
     bool is_newly_freed;      /* this command freed the run's slot */
     bool has_lapsed;          /* set only in the event for a provisional grant that was not confirmed in time */
     bool is_unreported;       /* see run_is_unreported; since feature version 8 */
+    bool has_outlived_lock;   /* `duration_ms` is an upper bound; since feature version 11 */
     struct run_report report; /* the details that its release reported, even if that came late */
 };
 

@@ -54,4 +54,17 @@ static inline bool run_is_timed_success(const struct run_image *run)
     return run_closes_occurrence(run) && !run_expired_as_planned(run);
 }
 
+/* How long the job of an ended run took: the cluster time for which it held the lock, or an upper bound if its script
+ * outlived the lock. */
+static inline uint64_t run_duration_ms(const struct run_image *run)
+{
+    return run->outlived_ms != 0 ? run->outlived_ms : run->ended_ms - run->granted_ms;
+}
+
+/* Whether the lock was taken from the holder, by an unplanned expiry or by an admin. */
+static inline bool run_has_lost_lock(const struct run_image *run)
+{
+    return run->outcome == RUN_EXPIRED || run->outcome == RUN_REVOKED;
+}
+
 #endif

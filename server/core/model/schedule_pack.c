@@ -125,6 +125,8 @@ static inline bool key_to_bytes(const struct schedule_draft *draft, struct slice
 #define RUN_MAY_OVERLAP    1024u
 #define RUN_LETS_EXPIRE    2048u
 #define RUN_TAKES_TRIGGERS 4096u
+#define RUN_IS_SCRIPTED    8192u
+#define RUN_HAS_OUTLIVED   16384u
 
 static unsigned run_flags(const struct run_image *run)
 {
@@ -132,7 +134,8 @@ static unsigned run_flags(const struct run_image *run)
            (slice_is_present(run->actor) ? RUN_HAS_REVOKER : 0) | (run->is_unconfirmed ? RUN_IS_UNCONFIRMED : 0) |
            (run->is_named ? RUN_IS_NAMED : 0) | (run_report_is_empty(&run->report) ? 0 : RUN_HAS_REPORT) |
            (run->may_overlap ? RUN_MAY_OVERLAP : 0) | (run->lets_expire ? RUN_LETS_EXPIRE : 0) |
-           (run->takes_triggers ? RUN_TAKES_TRIGGERS : 0);
+           (run->takes_triggers ? RUN_TAKES_TRIGGERS : 0) | (run->is_scripted ? RUN_IS_SCRIPTED : 0) |
+           (run->outlived_ms != 0 ? RUN_HAS_OUTLIVED : 0);
 }
 
 /* To keep them small, a run's token and times are stored as differences from these values, which come from the previous
@@ -192,6 +195,9 @@ static void pack_run(struct packing *out, struct schedule_draft *draft, size_t p
     }
     if ((flags & RUN_HAS_REPORT) != 0) {
         pack_report(out, &run->report);
+    }
+    if ((flags & RUN_HAS_OUTLIVED) != 0) {
+        put_number(out, run->outlived_ms);
     }
 }
 
@@ -380,6 +386,7 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     run->may_overlap = (head & RUN_MAY_OVERLAP) != 0;
     run->lets_expire = (head & RUN_LETS_EXPIRE) != 0;
     run->takes_triggers = (head & RUN_TAKES_TRIGGERS) != 0;
+    run->is_scripted = (head & RUN_IS_SCRIPTED) != 0;
     run->is_released = (head & RUN_IS_RELEASED) != 0;
     const struct near near = near_of(draft, position);
     run->token = take_difference(in, near.token);
@@ -404,6 +411,7 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     run->actor = has_revoker ? take_slice(in) : (struct slice){0};
     run->reason = has_revoker ? take_slice(in) : (struct slice){0};
     run->report = (head & RUN_HAS_REPORT) != 0 ? unpack_report(in) : (struct run_report){0};
+    run->outlived_ms = (head & RUN_HAS_OUTLIVED) != 0 ? take_number(in) : 0;
 }
 
 static void unpack_occurrence(struct packed *in, struct occurrence_image *occurrence)

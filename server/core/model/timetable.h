@@ -181,6 +181,7 @@ struct declarer_image {
     /* Since feature version 5. */
     bool is_agent;             /* when the host last declared, one of its agents was up and listed the schedule */
     bool is_superseded;        /* another host has changed the definition since this host last declared */
+    bool is_former;            /* see ledger/migration.h; since feature version 11 */
     uint32_t constraints_hash; /* constraints_hash of the constraints that this host last sent */
     /* Since feature version 11 (ledger/outdated.h). */
     bool is_outdated; /* while outdated, the host has requested a firing that the times in force don't have */
@@ -233,6 +234,7 @@ struct timetable_image {
      * normally hold this time (`job_list_image.lost_wall_ms`). It is saved here when a list is deleted because its last
      * agent is forgotten, and reset to 0 when a declarer that is not an agent is recorded. */
     int64_t hostless_wall_ms;
+    bool has_had_agent; /* an agent has declared the timetable; since feature version 11 */
     struct job_info info;
     struct refusal_note note;
     int64_t expected_wall_ms; /* since when `info.expected_every_ms` has been set, or 0; since feature version 6 */

@@ -221,6 +221,7 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     job->is_result_unknown = table->numbers.lost_periods.count > 0 && ancestor_result_is_unknown(table, job);
+    job->may_still_run = table_open_draft(table, job->id) != NULL && job_may_still_run(table);
     struct derivation derivation = {.table = table, .now = query->now};
     const struct pending_run pending = job_find_pending_run(&derivation, job);
     /* Hosts that wait in a halted round won't run until the failed host is triggered, so they don't make the job

@@ -252,4 +252,14 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
 struct slice round_add_host(struct round *round, struct lock_table *table, const struct permit *permit,
                             struct firing_view *view);
 
+/* ---- script_overrun.c: each `run` belongs to the schedule in the draft ---- */
+
+bool run_is_of_script(const struct lock_table *table, const struct run_image *run);
+/* Whether the run's script has lost its lock and has not reported since. False if `run` is NULL. */
+bool run_may_go_on(const struct lock_table *table, const struct run_image *run);
+/* Whether run_may_go_on holds for the newest ended run of the schedule in the draft. */
+bool job_may_still_run(const struct lock_table *table);
+/* Stores the schedule's last run in `outlived`, if it outlived its lock and took longer than the run stored there. */
+void job_find_outlived_lock(const struct schedule_image *image, struct outlived_lock *outlived);
+
 #endif

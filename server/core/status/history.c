@@ -45,7 +45,8 @@ static struct job_firing firing_of_run(const struct run_image *run)
                                   .token = run->token,
                                   .holder = run->holder,
                                   .started_wall_ms = run->acquired_wall_ms,
-                                  .ended_wall_ms = run->ended_wall_ms};
+                                  .ended_wall_ms = run->ended_wall_ms,
+                                  .outlived_ms = run->outlived_ms};
     if (run->outcome != RUN_RUNNING && !run_closes_occurrence(run)) {
         record.state = run_counts(run) ? FIRING_FAILED : FIRING_MISSED;
         record.reason = run_counts(run) ? firing_reason_of_failure(run) : FIRING_REASON_COULD_NOT_START;
@@ -258,6 +259,7 @@ static struct firing_image record_with_failure(const struct firing_image *record
     shown.holder = failure->holder;
     shown.started_wall_ms = failure->acquired_wall_ms;
     shown.ended_wall_ms = failure->ended_wall_ms;
+    shown.outlived_ms = failure->outlived_ms;
     shown.has_exit_code = failure->report.has_exit_code;
     shown.exit_code = failure->report.exit_code;
     return shown;
@@ -411,7 +413,7 @@ static void history_set_problem(struct job_history *history, const struct deriva
 static void history_add_success(struct job_history *history, const struct firing_image *record)
 {
     if (!history->has_finished && !record->is_unreported && record->ended_wall_ms > record->started_wall_ms) {
-        history->success_ms = (uint64_t)(record->ended_wall_ms - record->started_wall_ms);
+        history->success_ms = MAX(record->outlived_ms, (uint64_t)(record->ended_wall_ms - record->started_wall_ms));
     }
     bool stands_in = record->trigger != 0 && record->rerun_of_s == 0;
     const struct firing_image *problem = &history->problem.view.record;
@@ -537,6 +539,7 @@ struct job_history job_derive_history(struct derivation *derivation)
     const struct firing_image *record = &history.problem.view.record;
     const struct run_image *run = schedule_image_find_run(image, record->token);
     history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run);
+    history.problem.may_still_run = run_may_go_on(derivation->table, run);
     history.problem.blocking_lock = firing_blocking_lock(&derivation->table->draft, record);
     lost_periods_annotate(&derivation->table->numbers, &history.problem.view);
     return history;

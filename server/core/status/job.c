@@ -12,9 +12,17 @@
 #include "core/store/planned_pauses.h"
 #include "core/store/slab.h"
 
+/* Whether the agents have dropped the job, and a script has taken it back. */
+static bool job_has_left_agents(const struct lock_table *table, const struct schedule_image *image)
+{
+    return image->has_timetable && image->timetable.has_had_agent && !job_is_listed(table, image->id) &&
+           !timetable_depends_on_agents(table, image);
+}
+
 static bool job_has_agent(const struct lock_table *table, const struct schedule_image *image)
 {
-    return job_is_listed(table, image->id) || (image->has_timetable && image->timetable.info.source.len > 0);
+    return job_is_listed(table, image->id) ||
+           (image->has_timetable && image->timetable.info.source.len > 0 && !job_has_left_agents(table, image));
 }
 
 static enum run_naming job_naming(const struct lock_table *table, const struct schedule_image *image)
@@ -53,6 +61,9 @@ static void describe_definition(const struct lock_table *table, struct job_statu
     status->definition = image->has_timetable ? timetable->definition : (struct timetable_definition){0};
     status->next_s = image->has_timetable && timetable->next_s < FIRING_NEVER_S ? timetable->next_s : 0;
     status->info = image->has_timetable ? timetable->info : (struct job_info){0};
+    if (job_has_left_agents(table, image)) {
+        status->info.source = (struct slice){0};
+    }
     status->info.estimate_ms = job_estimate_ms(table, image->n_grants > 0 ? &image->grants[0] : NULL);
 }
 

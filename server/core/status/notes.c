@@ -21,7 +21,7 @@ static void note_slow_run(const struct schedule_image *image, const struct job_h
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
         last = run_is_timed_success(run) ? run : last;
     }
-    uint64_t duration_ms = last == NULL ? 0 : last->ended_ms - last->granted_ms;
+    uint64_t duration_ms = last == NULL || last->outlived_ms != 0 ? 0 : run_duration_ms(last);
     if (duration_ms <= STATUS_OVERRUN_MS || duration_ms <= slow->duration_ms) {
         return;
     }
@@ -55,6 +55,7 @@ static void note_closed_firing(struct derivation *derivation, int64_t *closed_s)
 void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes)
 {
     note_slow_run(&derivation->table->draft.image, history, &notes->slow_run);
+    job_find_outlived_lock(&derivation->table->draft.image, &notes->outlived_lock);
     note_closed_firing(derivation, &notes->closed_s);
     job_find_script_mistakes(derivation->table, notes);
 }
@@ -66,7 +67,7 @@ bool job_may_have_notes(struct derivation *derivation, const struct job_history 
     struct job_notes notes = {0};
     job_find_notes(derivation, history, &notes);
     job_find_differing(derivation->table, image->id, &notes);
-    return notes.n_differing > 0 || notes.slow_run.duration_ms != 0 || notes.closed_s != 0 ||
-           notes.long_lock.newest.length_ms != 0 || notes.early_lead_ms != 0 ||
+    return notes.n_differing > 0 || notes.slow_run.duration_ms != 0 || notes.outlived_lock.duration_ms != 0 ||
+           notes.closed_s != 0 || notes.long_lock.newest.length_ms != 0 || notes.early_lead_ms != 0 ||
            (image->has_timetable && timetable_conflicts(derivation->table, image, names) > 0);
 }

@@ -127,7 +127,7 @@ static size_t sort_successes(const struct schedule_image *image, const struct jo
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
         keeps_success |= run_closes_occurrence(run);
         if (run_is_timed_success(run)) {
-            durations[n++] = run->ended_ms - run->granted_ms;
+            durations[n++] = run_duration_ms(run);
         }
     }
     if (!keeps_success && history->success_ms != 0) {
@@ -188,6 +188,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
                                      .holder = run->holder,
                                      .token = run->token,
                                      .is_revoked = grant->is_revoking,
+                                     .is_scripted = run_is_of_script(table, run),
                                      .absent_wall_ms = down_wall_ms});
         }
         if (grant->phase != PHASE_NONE) { /* `verify_timeout` limits a run that reboots or verifies */
@@ -197,6 +198,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
                                     .holder = run->holder,
                                     .token = run->token,
                                     .is_revoked = grant->is_revoking,
+                                    .is_scripted = run_is_of_script(table, run),
                                     .basis = OVERRUN_BY_ESTIMATE,
                                     .expected_ms = job_estimate_ms(table, grant)};
         if (overrun.expected_ms == 0 && n_successes > 0) {

@@ -50,13 +50,14 @@ struct run_view run_view_of(const struct schedule_draft *draft, const struct run
         .actor = run->actor,
         .reason = run->reason,
         .token = run->token,
-        .duration_ms = run->outcome == RUN_RUNNING ? 0 : run->ended_ms - run->granted_ms,
+        .duration_ms = run->outcome == RUN_RUNNING ? 0 : run_duration_ms(run),
         .acquired_wall_ms = run->acquired_wall_ms,
         .ended_wall_ms = run->ended_wall_ms,
         .outcome = (enum run_outcome)run->outcome,
         .late_outcome = run->late_outcome,
         .report = run->report,
         .is_unreported = run_is_unreported(run),
+        .has_outlived_lock = run->outlived_ms != 0,
         .attempt = run->attempt,
     };
     return view;
@@ -268,7 +269,7 @@ void lock_table_statistics(struct lock_table *table, struct slice schedule_id, s
     for (size_t i = 0; i < image->n_runs; i++) {
         const struct run_image *run = &image->runs[i];
         if (run_says_how_long(run)) {
-            durations[n++] = run->ended_ms - run->granted_ms;
+            durations[n++] = run_duration_ms(run);
             last = last == NULL || run->ended_ms >= last->ended_ms ? run : last;
         }
     }
@@ -281,7 +282,7 @@ void lock_table_statistics(struct lock_table *table, struct slice schedule_id, s
     statistics->p50_ms = nearest_rank(durations, n, 50);
     statistics->p95_ms = nearest_rank(durations, n, 95);
     statistics->p99_ms = nearest_rank(durations, n, 99);
-    statistics->last_ms = last->ended_ms - last->granted_ms;
+    statistics->last_ms = run_duration_ms(last);
 }
 
 bool schedule_estimate_is_risky(const struct policy *policy, const struct schedule_statistics *statistics)

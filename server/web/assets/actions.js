@@ -38,8 +38,8 @@ export function askRevoke(lock, remaining, done) {
         "First check that its process has exited or the host is off.");
     const { button } = question(`Revoke ${lock.schedule_id}`, {
         content: [
-            !isEndless && el("p", {}, `${lock.holder} can no longer renew, and baton run stops the job. The lock stays held until `,
-                `it is released or expires (in ${countdown(remaining)}), so no second job can overlap.`),
+            !isEndless && el("p", {}, `${lock.holder} can no longer renew. An agent or baton run then stops the job, but a script keeps running. `,
+                `The lock stays held until it is released or expires (in ${countdown(remaining)}).`),
             ...whoAndWhy(),
             !isEndless && el("div", { class: "choice" }, force,
                 el("label", { for: "force" }, `Force: free it now. I know that the job on ${lock.holder} is dead.`)),
@@ -128,8 +128,8 @@ export function askStop({ id, job }, done) {
     const name = encodeURIComponent(id);
     question(`Stop ${id}`, {
         content: [
-            el("p", {}, "Revokes the lock wherever the job runs, and the run counts as failed. The agent and baton run then end the job; ",
-                "any other client has to end it itself when its next renewal fails."),
+            el("p", {}, "Revokes the lock wherever the job runs, and the run counts as failed. The agent and baton run then end the job. ",
+                "A script keeps running until you end it on its host."),
             el("p", {}, "No other host starts this firing. If it is still waiting, it is cancelled."),
             job.constraints?.on_error === "stop" && el("p", { class: "warning" },
                 "A stopped run halts the job until that host succeeds or you end the halt."),

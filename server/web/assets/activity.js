@@ -1,7 +1,7 @@
 // The last things that happened, newest first.
-import { duration, moment } from "./clock.js";
+import { moment } from "./clock.js";
 import { el, put, Rows } from "./dom.js";
-import { explained, isExcused, plannedText, problemText, UNREPORTED } from "./firings.js";
+import { explained, isExcused, plannedText, problemText, tookText, UNREPORTED } from "./firings.js";
 import { holderName } from "./holders.js";
 import { reasonSuffix } from "./reasons.js";
 import { jobLink } from "./status.js";
@@ -30,7 +30,7 @@ const TOLD = {
     granted: (data) => ["", data.schedule_id, ["was granted to ", holderName(data.holder)]],
     released: (data) => [BAD.includes(data.outcome) || data.late_outcome === "failed" ? "bad" : "", data.schedule_id,
         data.unreported ? ["was left to expire by ", holderName(data.holder), `, ${UNREPORTED}`]
-            : [`${data.outcome} after ${duration(data.duration_ms ?? 0)} on `, holderName(data.holder),
+            : [`${data.outcome} after ${tookText(data.duration_ms ?? 0, data.outlived_lock)} on `, holderName(data.holder),
                 data.late_outcome !== null && `, which reported ${data.late_outcome} too late`, because(data)]],
     expired: (data) => (data.outcome === "revoked"
         ? ["warn", data.schedule_id, ["is free: the revoked lock expired, held by ", holderName(data.holder)]]

@@ -1,5 +1,5 @@
 // Firings and runs, as text and as tables.
-import { moment } from "./clock.js";
+import { duration, moment } from "./clock.js";
 import { el, table } from "./dom.js";
 
 /**
@@ -26,6 +26,8 @@ import { el, table } from "./dom.js";
  * @property {boolean} [rebooted]
  * @property {boolean} [unreported] its holder reported no result
  * @property {boolean} [released] with `unreported`: its lock was released, and not left to expire
+ * @property {boolean} [outlived_lock] its script reported after it had lost the lock
+ * @property {number} [duration_ms] only with `outlived_lock`
  * @property {boolean} [forced]
  * @property {boolean} [ahead]
  * @property {boolean} [unplanned]
@@ -43,6 +45,7 @@ import { el, table } from "./dom.js";
  * @property {string} outcome
  * @property {string | null} late_outcome
  * @property {boolean} [unreported]
+ * @property {boolean} [outlived_lock]
  * @property {string | null} actor
  * @property {string | null} reason
  * @property {number | null} [exit_code]
@@ -173,6 +176,21 @@ export function detailsCell(notes, message) {
         lines.length > 1 && el("details", {}, el("summary", {}, lines.at(-1)), el("pre", { class: "output" }, message)));
 }
 
+export const OUTLIVED = "outlived its lock";
+
+/**
+ * How long the run of a firing took, in milliseconds; NaN if it has not ended.
+ * @param {Pick<Firing, "started_at" | "ended_at" | "duration_ms">} firing
+ */
+export const tookMsOf = (firing) => firing.duration_ms ?? Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? "");
+
+/**
+ * A run's duration as text. For a script that outlived its lock, the service knows only an upper bound.
+ * @param {number} ms
+ * @param {boolean} [hasOutlivedLock]
+ */
+export const tookText = (ms, hasOutlivedLock) => `${hasOutlivedLock ? "up to " : ""}${duration(ms)}`;
+
 /** @param {Firing} firing */
 export function notesOf(firing) {
     const pending = firing.awaits_reboot ? "rebooting" : firing.pending_reason;
@@ -182,6 +200,7 @@ export function notesOf(firing) {
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
         firing.unreported && UNREPORTED,
+        firing.outlived_lock && OUTLIVED,
         firing.rebooted && "↻ rebooted",
         firing.progress,
         isProblem(firing) && !isInMessage && reasonText(firing),

@@ -1,7 +1,7 @@
 // A job's history, as `baton history` has it: firings, runs and admin actions in one table, and the durations as a chart.
 import { duration, moment, zonedMoment } from "./clock.js";
 import { el } from "./dom.js";
-import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, runResult, scrolling, stateText, triggerName, UNREPORTED, wasLeftToExpire } from "./firings.js";
+import { detailsCell, isExcused, notesOf, OUTLIVED, plannedText, rerunButton, rerunLinks, runResult, scrolling, stateText, tookMsOf, tookText, triggerName, UNREPORTED, wasLeftToExpire } from "./firings.js";
 import { holderName } from "./holders.js";
 import { reasonSuffix } from "./reasons.js";
 import { readLocal, stateChip } from "./status.js";
@@ -27,6 +27,7 @@ import { readLocal, stateChip } from "./status.js";
  * @property {string | null} host
  * @property {number} lateMs NaN if unknown
  * @property {number} tookMs NaN if unknown
+ * @property {boolean} [hasOutlivedLock]
  * @property {string} result
  * @property {unknown[]} notes
  * @property {string | null} [message]
@@ -70,7 +71,8 @@ const firingRow = (firing, run) => ({
     at: firing.started_at ?? firing.planned_at,
     host: firing.host ?? firing.holder,
     lateMs: Date.parse(firing.started_at ?? "") - Date.parse(firing.planned_at),
-    tookMs: (firing.unreported && !firing.released) || (run && wasLeftToExpire(run)) ? NaN : Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
+    tookMs: (firing.unreported && !firing.released) || (run && wasLeftToExpire(run)) ? NaN : tookMsOf(firing),
+    hasOutlivedLock: firing.outlived_lock,
     result: stateText(firing),
     notes: [firing.count > 1 && plannedText(firing), ...notesOf(firing), triggerName(firing), ...(run ? runNotes(run) : [])],
     message: firing.message ?? run?.message,
@@ -83,8 +85,9 @@ const firingRow = (firing, run) => ({
  */
 const runRow = (run) => ({
     at: run.acquired_at, host: run.holder, lateMs: NaN, tookMs: wasLeftToExpire(run) ? NaN : run.duration_ms ?? NaN,
-    result: runResult(run), message: run.message,
-    notes: [(run.unreported || runResult(run) === "ended") && UNREPORTED, run.exit_code && `exit code ${run.exit_code}`, ...runNotes(run), run.occurrence && `occurrence ${run.occurrence}`],
+    hasOutlivedLock: run.outlived_lock, result: runResult(run), message: run.message,
+    notes: [(run.unreported || runResult(run) === "ended") && UNREPORTED, run.outlived_lock && OUTLIVED, run.exit_code && `exit code ${run.exit_code}`,
+        ...runNotes(run), run.occurrence && `occurrence ${run.occurrence}`],
 });
 
 /**
@@ -127,7 +130,7 @@ function chart(rows) {
     const timed = rows.filter((row) => row.tookMs >= 0 && row.result !== "abandoned").slice(0, BARS).reverse();
     const longestMs = Math.max(1, ...timed.map((row) => row.tookMs));
     const bars = timed.map((row) => {
-        const bar = el("span", { class: row.result, title: `${moment(row.at)} on ${row.host}: ${duration(row.tookMs)}, ${row.result}` });
+        const bar = el("span", { class: row.result, title: `${moment(row.at)} on ${row.host}: ${tookText(row.tookMs, row.hasOutlivedLock)}, ${row.result}` });
         bar.style.height = `${(100 * row.tookMs) / longestMs}%`;
         return bar;
     });
@@ -145,13 +148,13 @@ function chart(rows) {
  * @param {Firing[]} linkable the firings among which reruns and their originals are linked
  * @param {Rerun | null} rerun
  */
-function tableRow({ at, host, result, tookMs, lateMs, notes, message, firing }, linkable, rerun) {
+function tableRow({ at, host, result, tookMs, hasOutlivedLock, lateMs, notes, message, firing }, linkable, rerun) {
     const links = firing ? rerunLinks(firing, linkable, (occurrence) => document.getElementById(`firing-${occurrence}`)?.focus()) : [];
     return el("tr", firing && linkable.includes(firing) && links.length > 0 ? { id: `firing-${firing.occurrence}`, tabindex: "-1" } : {},
         el("td", { title: firing && `Planned for ${plannedText(firing)}` }, moment(at)),
         el("td", {}, host && holderName(host)),
         el("td", {}, stateChip(result, firing && isExcused(firing) ? {} : RESULTS)),
-        el("td", {}, tookMs >= 0 && duration(tookMs)),
+        el("td", {}, tookMs >= 0 && tookText(tookMs, hasOutlivedLock)),
         el("td", { class: "delay quiet" }, lateMs >= LATE_MS && duration(lateMs)),
         detailsCell([...notes, ...links], message),
         rerun && el("td", { class: "do" }, firing && !firing.ahead && rerunButton(firing, (instant) => rerun(instant, firing.host))));

@@ -1,7 +1,7 @@
 // One job on a line of time: a bar for each run in the colour of its result, a mark for each missed firing, an outline for each planned one.
-import { duration, moment } from "./clock.js";
+import { moment } from "./clock.js";
 import { el } from "./dom.js";
-import { isExcused, plannedText, problemText, UNREPORTED } from "./firings.js";
+import { isExcused, plannedText, problemText, tookMsOf, tookText, UNREPORTED } from "./firings.js";
 
 const KEPT = 16; // runs of a schedule that the cluster remembers
 const LISTED = 20; // past and planned firings that a job's status has at most
@@ -15,7 +15,7 @@ function recordText(record) {
     if (record.unreported || record.state === "ended") {
         return `${moment(record.started_at)} started on ${record.holder}, ${UNREPORTED}`;
     }
-    const took = record.ended_at ? ` after ${duration(Date.parse(record.ended_at) - Date.parse(record.started_at))}` : "";
+    const took = record.ended_at ? ` after ${tookText(tookMsOf(record), record.outlived_lock)}` : "";
     return `${moment(record.started_at)} ${record.reason && record.planned_at ? problemText(record) : `${record.state} on ${record.holder}`}${took}`;
 }
 

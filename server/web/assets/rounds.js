@@ -1,7 +1,7 @@
 // The rounds of a rolling job: one of them host by host, a page at a time, and the list from which it is selected.
-import { duration, moment } from "./clock.js";
+import { moment } from "./clock.js";
 import { el, patch, table } from "./dom.js";
-import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling, triggerName } from "./firings.js";
+import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling, tookMsOf, tookText, triggerName } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { readLocal, stateChip } from "./status.js";
@@ -146,7 +146,7 @@ export class Rounds {
             el("th", { scope: "row" }, holderName(turn.host)),
             el("td", {}, stateChip(turn.released ? "ended" : result, RESULTS)),
             el("td", {}, turn.started_at && moment(turn.started_at)),
-            el("td", {}, turn.started_at && turn.ended_at && duration(Date.parse(turn.ended_at) - Date.parse(turn.started_at))),
+            el("td", {}, turn.started_at && turn.ended_at && tookText(tookMsOf(turn), turn.outlived_lock)),
             detailsCell([...notesOf(turn), turn.stage !== undefined && `in stage ${turn.stage}`], turn.message),
             el("td", { class: "do" }, rerunButton(turn, (instant) => this.rerun(instant, turn.host)))));
         patch(this.hosts, rows.length > 0 ? table(["Host", "Result", "Started", "Duration", "Details", "Actions"], rows)

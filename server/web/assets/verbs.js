@@ -100,9 +100,9 @@ function revoke({ id, options }) {
         label: force ? `Free the lock of ${id} now` : `Revoke the lock of ${id}`,
         verb: "Revoke",
         text: [force ? "The lock is freed immediately."
-            : "Its host can no longer renew, and baton run stops the job. The lock stays held until it is released or expires; one without an expiry is freed at once."],
+            : "Its host can no longer renew. The lock stays held until it is released or expires; one without an expiry is freed at once."],
         warning: force ? "If the job still runs, a second one can run concurrently. First check that its process has exited or the host is off."
-            : "A job that still runs is killed, and may leave its work half done.",
+            : "An agent or baton run kills the job, which may leave its work half done. A script keeps running until you end it on its host.",
         needsActor: true,
         send: (who) => postRevoke(id, { ...who, token: Number(options.token), force }),
     });

@@ -119,6 +119,8 @@ static void assert_run_image_equal(const struct run_image *a, const struct run_i
     assert_int_equal(a->may_overlap, b->may_overlap);
     assert_int_equal(a->lets_expire, b->lets_expire);
     assert_int_equal(a->takes_triggers, b->takes_triggers);
+    assert_int_equal(a->is_scripted, b->is_scripted);
+    assert_int_equal(a->outlived_ms, b->outlived_ms);
     assert_report_equal(&a->report, &b->report);
 }
 

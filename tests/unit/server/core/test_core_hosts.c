@@ -110,6 +110,10 @@ static void an_unlisted_host_follows_presence_once_it_has_an_agent(void **state)
     struct fixture f;
     char name[16];
     firings_open(&f);
+    /* The job has had an agent before, so the agent below makes no host a former declarer. */
+    (void)beat(&f, name_of(name, 0), "job\n", false);
+    expect_code(firings_put(&f, name, every_s(60, false)), OUTCOME_DONE);
+    (void)beat(&f, name, "job\n", true);
     for (unsigned i = 0; i <= LIMIT_DECLARERS; i++) {
         expect_code(firings_put(&f, name_of(name, i), every_s(60, false)), OUTCOME_DONE);
     }

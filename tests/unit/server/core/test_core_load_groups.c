@@ -242,6 +242,9 @@ static void a_group_and_expected_every_need_feature_version_2(void **state)
     specimen.numbers.rules_version = RULES_VERSION_FIRST;
     specimen.grants[0].group = NOTHING;
     specimen.grants[1].group = NOTHING;
+    for (size_t i = 0; i < specimen.image.n_runs; i++) {
+        specimen.runs[i].is_scripted = false;
+    }
     specimen.image.policy.policy.expected_every_ms = 0;
     assert_int_equal(load_member(&specimen, false), NOT_TAKEN);
     specimen.image.policy.policy.group = NOTHING;

@@ -73,6 +73,20 @@ SINCE_VERSION_7(CHANGE_DEFINE)
     X(unreported, (record.is_unreported = true, record.state = FIRING_SUCCEEDED, record.reason = FIRING_REASON_NONE))
 SINCE_VERSION_8(CHANGE_DEFINE)
 
+static void outlive(struct specimen *specimen)
+{
+    struct run_image *run = &specimen->runs[0];
+    run->is_scripted = true;
+    run->late_outcome = RUN_FAILED;
+    run->outlived_ms = 1;
+}
+
+#define SINCE_VERSION_11(X)                                                                                            \
+    X(outlived_run, outlive(specimen))                                                                                 \
+    X(outlived_turn, (record.outlived_ms = 1, record.token = 1, record.holder = TEXT("h1")))                           \
+    X(had_agent, image->timetable.has_had_agent = true)
+SINCE_VERSION_11(CHANGE_DEFINE)
+
 #define UNSOUND(X)                                                                                                     \
     X(all_percent, (OWN.parallel = PARALLEL_ALL, OWN.parallel_is_percent = true))                                      \
     X(unknown_staging, OWN.staging = STAGING_REPORTED + 1)                                                             \
@@ -117,13 +131,21 @@ SINCE_VERSION_8(CHANGE_DEFINE)
     X(planned_expiry_that_failed, runs[0].lets_expire = true)                                                          \
     X(unreported_but_open, record.is_unreported = true)                                                                \
     X(no_result_but_open, record.lacks_result = true)                                                                  \
+    X(outlived_without_report, (runs[0].is_scripted = true, runs[0].outlived_ms = 1))                                  \
+    X(outlived_without_run, record.outlived_ms = 1)                                                                    \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 
-static void open_under_version_5(struct specimen *specimen)
+static void open_under(struct specimen *specimen, uint32_t rules_version)
 {
     open_member(specimen);
-    specimen->numbers.rules_version = 5;
+    specimen->numbers.rules_version = rules_version;
+    specimen->runs[0].is_scripted = specimen->runs[1].is_scripted = false;
+}
+
+static void open_under_version_5(struct specimen *specimen)
+{
+    open_under(specimen, 5);
     specimen->image.rolling.joined_wall_ms = 0;
 }
 
@@ -137,8 +159,7 @@ static void new_state_needs_version_6_and_is_in_the_digest(void **state)
 
 static void open_under_version_6(struct specimen *specimen)
 {
-    open_member(specimen);
-    specimen->numbers.rules_version = 6;
+    open_under(specimen, 6);
     specimen->image.rolling.joined_wall_ms = 0;
 }
 
@@ -152,8 +173,7 @@ static void newer_state_needs_version_7_and_is_in_the_digest(void **state)
 
 static void open_under_version_7(struct specimen *specimen)
 {
-    open_member(specimen);
-    specimen->numbers.rules_version = 7;
+    open_under(specimen, 7);
 }
 
 static void the_state_of_scripts_needs_version_8_and_is_in_the_digest(void **state)
@@ -162,6 +182,19 @@ static void the_state_of_scripts_needs_version_8_and_is_in_the_digest(void **sta
     static const struct change changes[] = {SINCE_VERSION_8(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
     expect_hostile(open_under_version_7, changes, sizeof changes / sizeof changes[0]);
+}
+
+static void open_under_version_10(struct specimen *specimen)
+{
+    open_under(specimen, 10);
+}
+
+static void the_state_of_lost_locks_needs_version_11_and_is_in_the_digest(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {SINCE_VERSION_11(CHANGE_ROW)};
+    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(open_under_version_10, changes, sizeof changes / sizeof changes[0]);
 }
 
 static void unsound_state_is_refused(void **state)
@@ -193,6 +226,7 @@ int main(void)
         cmocka_unit_test(new_state_needs_version_6_and_is_in_the_digest),
         cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
         cmocka_unit_test(the_state_of_scripts_needs_version_8_and_is_in_the_digest),
+        cmocka_unit_test(the_state_of_lost_locks_needs_version_11_and_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
         cmocka_unit_test(a_provisional_run_cannot_be_left_to_expire),
     };
