@@ -608,7 +608,7 @@ def test_status_and_refusals_name_the_limit_of_timetables():
         limit = f"maximum of {most} timetables"
         refusal = node.request("PUT", "/schedules/past/timetable", yearly)
         check(refusal.status == 507 and limit in refusal.json["detail"], refusal.json)
-        grant = node.acquire("past", timetable={"cron": yearly["cron"]})
+        grant = node.acquire("past", occurrence="one", timetable={"cron": yearly["cron"]})
         check(limit in grant.json["timetable"]["detail"], grant.json)
 
         equal(node.request("DELETE", "/schedules/000000?purge=true").status, 200, "room for one")

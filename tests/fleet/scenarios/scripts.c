@@ -178,14 +178,16 @@ SCENARIO(a_baton_run_line_that_missed_a_firing_is_told_the_open_one)
     follow_advice_for_line();
 }
 
-SCENARIO(json_without_an_occurrence_is_told_to_name_the_firing)
+SCENARIO(a_request_for_a_plain_lock_is_told_to_name_the_firing)
 {
     advance_to("03:00:01");
     release("backup", acquire("backup", TIMETABLE), "outcome=succeeded", 200);
-    release("named", acquire("named", FIRING), "outcome=succeeded", 200);
+    release("backup", json_integer_value(json_object_get(http("POST /locks/backup {'ttl_ms': 60000}"), "token")),
+            "outcome=succeeded", 200);
+    release("named", acquire("named", TIMETABLE), "outcome=succeeded", 200);
     advance_to("03:10+2d");
     expect_json(http("GET /status/backup"), "{'cause': {'code': 'nobody_asked'}, 'notes': []}");
-    expect_contains(cause_of("backup"), "\"occurrence\": \"@firing\"");
+    expect_contains(cause_of("backup"), "needs a timetable or the occurrence @firing");
     expect_lacks(cause_of("named"), "@firing");
     release("backup", acquire("backup", FIRING), "outcome=succeeded", 200);
     expect_json(http("GET /status/backup"), "{'state': 'ok'}");
