@@ -182,8 +182,7 @@ SCENARIO(a_request_for_a_plain_lock_is_told_to_name_the_firing)
 {
     advance_to("03:00:01");
     release("backup", acquire("backup", TIMETABLE), "outcome=succeeded", 200);
-    release("backup", json_integer_value(json_object_get(http("POST /locks/backup {'ttl_ms': 60000}"), "token")),
-            "outcome=succeeded", 200);
+    release("backup", acquire("backup", "'occurrence': null"), "outcome=succeeded", 200);
     release("named", acquire("named", TIMETABLE), "outcome=succeeded", 200);
     advance_to("03:10+2d");
     expect_json(http("GET /status/backup"), "{'cause': {'code': 'nobody_asked'}, 'notes': []}");
