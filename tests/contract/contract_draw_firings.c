@@ -131,10 +131,12 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
     bool has_timetable = contract_model_timetable(model, acquire->name, &timetable);
     acquire->has_declaration = percent(draw, 30);
     draw_declaration(draw, model, acquire, 3);
-    if (draw->rules >= 11 && !draw->time.no_growth && percent(draw, 15)) { /* a host that keeps an old line */
+    if (draw->rules >= 11 && !draw->time.no_growth && percent(draw, 8)) { /* a host that keeps an old line */
         struct contract_definition *old = &acquire->declaration.definition;
         *old = (struct contract_definition){.every_ms = 7000, .timezone = "UTC", .max_attempts = 1};
         old->rule = contract_core_rule(old);
+        acquire->has_declaration = true;
+        acquire->declaration.keeps_existing = percent(draw, 85);
     }
     uint64_t dice = below(draw, 100);
     if (dice < 25) {

@@ -128,7 +128,7 @@
     X(FORBIDDEN, "forbidden", 50, 4)                                                                                   \
     X(NO_TIMETABLE, "no_timetable", 4, 4)                                                                              \
     X(OUTSIDE_WINDOW, "outside_window", 60, 4)                                                                         \
-    X(TIMETABLE_OUTDATED, "timetable_outdated", 1, 11)                                                                 \
+    X(TIMETABLE_OUTDATED, "timetable_outdated", 3, 11)                                                                 \
     X(NOT_READY, "not_ready", 60, 4)                                                                                   \
     X(UNKNOWN_REVISION, "unknown_revision", 80, 5)                                                                     \
     X(HOST_IS_UP, "host_is_up", 60, 5)                                                                                 \

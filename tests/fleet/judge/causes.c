@@ -33,6 +33,7 @@ enum cause cause_parse(const char *code)
         [CAUSE_HOST_DOWN] = "host_down",
         [CAUSE_OVERRUN] = "overrun",
         [CAUSE_OVERDUE] = "overdue",
+        [CAUSE_OUTDATED] = "timetable_outdated",
         [CAUSE_STAGE] = "stage",
         [CAUSE_REBOOTING] = "rebooting",
         [CAUSE_UNVERIFIED] = "unverified",

@@ -9,7 +9,8 @@
 
 /* The causes that describe a job's present state, not a firing. */
 #define CAUSES_PRESENT                                                                                                 \
-    (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN) | CAUSE_BIT(CAUSE_OVERDUE))
+    (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN) | CAUSE_BIT(CAUSE_OVERDUE) |     \
+     CAUSE_BIT(CAUSE_OUTDATED))
 
 enum cause {
     CAUSE_EXIT_CODE,
@@ -35,6 +36,7 @@ enum cause {
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
     CAUSE_OVERDUE,
+    CAUSE_OUTDATED,
     CAUSE_STAGE,
     CAUSE_REBOOTING,
     CAUSE_UNVERIFIED,

@@ -58,8 +58,8 @@ SCENARIO(baton_run_names_both_timetables_and_a_way_out_that_works)
     const struct process *refused = process_wait(baton_start("b", "%s", line), MINUTE_MS);
     expect_int(refused->exit_code, 64);
     expect_contains(errors_of(refused), "* * *' in UTC) is outdated: the job now has '0 5 * * *' in UTC");
-    baton_ok("%s", format("%.*s", (int)strcspn(strstr(errors_of(refused), "schedule set"), "\n"),
-                          strstr(errors_of(refused), "schedule set")));
+    const char *command = strstr(errors_of(refused), "schedule set");
+    baton_ok("%.*s", (int)strcspn(command, "\n"), command);
     expect_int(process_wait(baton_start("b", "%s", line), 2 * MINUTE_MS)->exit_code, 0);
     expect_int(execution_count("work"), 1);
     advance_by(2 * HOUR_MS);
@@ -142,9 +142,8 @@ SCENARIO(an_agent_with_the_old_time_logs_one_error_and_a_restart_does_not_help_i
     agent_launch(b);
     agent_reload(b, JOB_AT("3"));
     expect_json(timetable_of("job"), "{" AT_5 "}");
-    proxy_clear_log();
     advance_to("04:00");
-    expect_int(count_of(proxy_log(), "POST /locks/job"), 1);
+    expect_int(count_of(log_of(b), "acquiring the lock"), 1);
     expect_int(count_of(log_of(b), "level=error"), 1);
     expect_contains(log_of(b), "is outdated");
     advance_to("05:05");
