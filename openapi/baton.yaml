@@ -6837,7 +6837,7 @@ components:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
              halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting]
-        unreported:
+        unreported: &firing_unreported
           description: >-
             Only if the state is `succeeded` although the holder reported no result. Without `released`, the lock was left to expire
             with `"release": false`: the run counts as a success, and its length is that of the lock, not of the job.
@@ -7323,7 +7323,7 @@ components:
         count: {$ref: "#/components/schemas/Firing/properties/count"}
         first_planned_at: {$ref: "#/components/schemas/Firing/properties/first_planned_at"}
         pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
-        unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
+        unreported: *firing_unreported
         released: {$ref: "#/components/schemas/Firing/properties/released"}
         outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
         duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
@@ -7378,7 +7378,7 @@ components:
           description: Only if there are any. Hosts whose turn included a reboot.
           type: integer
           minimum: 1
-        unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
+        unreported: *firing_unreported
         released: {$ref: "#/components/schemas/Firing/properties/released"}
         retried:
           description: Only if there are any. Hosts that are counted by a retry instead of their turn.
@@ -7481,7 +7481,7 @@ components:
             outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
             duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
             rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
-            unreported: {$ref: "#/components/schemas/Firing/properties/unreported"}
+            unreported: *firing_unreported
             released: {$ref: "#/components/schemas/Firing/properties/released"}
             progress: {$ref: "#/components/schemas/RecentFiring/properties/progress"}
         last_reboot_at:

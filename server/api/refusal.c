@@ -9,7 +9,6 @@
 #include "base/limits.h"
 #include "base/shell.h"
 #include "core/model/released_outcome.h"
-#include "problems/text.h"
 #include "shared/time/duration.h"
 
 /* The default texts for one refusal code. `reason` is a short phrase for the log, and `detail` tells the client what to
@@ -457,9 +456,9 @@ static void write_outdated(const struct acquire_command *acquire, const struct t
 {
     const struct timetable_definition *own = &acquire->declaration->definition;
     buffer_printf(detail, "This host's timetable (");
-    append_times(detail, own);
+    timetable_append_times(detail, own);
     buffer_printf(detail, ") is outdated: the job now has ");
-    append_times(detail, &in_force->definition);
+    timetable_append_times(detail, &in_force->definition);
     buffer_printf(detail, ". Correct the job on this host. If this host is right, run: baton schedule set ");
     shell_append_word(detail, acquire->schedule_id);
     if (own->every_ms != 0) {

@@ -2,6 +2,7 @@ baton_room(base
     SOURCES
         check.c
         checksum.c
+        duration_text.c
         edit_cost.c
         error.c
         file.c

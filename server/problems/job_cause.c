@@ -271,7 +271,7 @@ static void describe_outdated(const struct job_status *job, struct buffer *text)
         buffer_printf(text, " and %zu more", job->cause.n_others);
     }
     buffer_printf(text, " asks for firings that are refused, because the job now has ");
-    append_times(text, &job->definition);
+    timetable_append_times(text, &job->definition);
     buffer_printf(text, ". Correct the job there or, if the old time is right, declare it with baton schedule set.");
 }
 

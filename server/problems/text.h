@@ -2,13 +2,9 @@
 #ifndef BATON_PROBLEMS_TEXT_H
 #define BATON_PROBLEMS_TEXT_H
 
-#include "base/slice.h"
+#include "base/duration_text.h"
 #include "core/model/outcome.h"
 
-/* Appends a duration in at most two units, as in "1h30m". */
-void append_duration(struct buffer *text, uint64_t ms);
-/* Appends when a timetable fires, as in "'0 3 * * *' in UTC" or "a firing every 15m". */
-void append_times(struct buffer *text, const struct timetable_definition *definition);
 /* Appends a sentence that says that an expired certificate kept hosts from connecting, unless `expired_s` is 0. */
 void append_certificate_lapse(struct buffer *text, int64_t expired_s);
 

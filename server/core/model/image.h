@@ -126,8 +126,8 @@ struct run_image {
     /* The acquire let the service choose the firing, which shows that this client would also run a trigger. Since
      * feature version 8. */
     bool takes_triggers;
-    /* The acquire was not provisional, as those of agents, `baton run` and the libraries are. So the holder is taken for
-     * a script, whose job goes on when the lock ends. Since feature version 11. */
+    /* The acquire was not provisional, as those of agents, `baton run` and the libraries are. So the holder is taken
+     * for a script, whose job goes on when the lock ends. Since feature version 11. */
     bool is_scripted;
     /* If a script reported its result after it had lost the lock: the time from the grant to that report, which is the
      * longest that the job can have taken. Otherwise 0. Since feature version 11. */

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
+#include "base/duration_text.h"
 #include "core/model/feature_version.h"
 
 #define MARKER_BYTES (sizeof TIMETABLE_DST_MARKER - 1)
@@ -155,4 +156,14 @@ bool timetable_repeats(const struct timetable_definition *definition)
 {
     const struct slice cron = timetable_without_marker(definition).cron;
     return !slice_begins(cron, slice_of("@manual")) && !timetable_fires_once(definition);
+}
+
+void timetable_append_times(struct buffer *text, const struct timetable_definition *definition)
+{
+    if (definition->every_ms != 0) {
+        buffer_printf(text, "a firing every ");
+        append_duration(text, definition->every_ms);
+    } else {
+        buffer_printf(text, "'%.*s' in %.*s", SLICE_PRINT(definition->cron), SLICE_PRINT(definition->timezone));
+    }
 }

@@ -45,6 +45,8 @@ bool timetable_hashes_agree(uint64_t a, uint64_t b);
 bool timetable_has_other_times(const struct timetable_definition *a, const struct timetable_definition *b);
 
 int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s);
+/* Appends when a timetable fires, as in "'0 3 * * *' in UTC" or "a firing every 15m". */
+void timetable_append_times(struct buffer *text, const struct timetable_definition *definition);
 bool timetable_repeats(const struct timetable_definition *definition);    /* false for @manual and @at */
 bool timetable_fires_once(const struct timetable_definition *definition); /* true for @at */
 /* Whether the expression needs RULES_VERSION_CALENDAR, because it has a weekday with an offset ("tue#2+2") or a period

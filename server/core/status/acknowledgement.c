@@ -14,7 +14,7 @@
 
 #include "base/checksum.h"
 #include "core/ledger/declarers.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"

@@ -7,7 +7,7 @@
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/job.h"
 
 enum verdict { VERDICT_NONE, VERDICT_SUCCESS, VERDICT_PROBLEM };

@@ -5,7 +5,7 @@
  *
  * The report is part of the stored state so that standby notifiers can read it from a cluster of any version. */
 #include "core/model/feature_version.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 

@@ -6,7 +6,7 @@
 #include "core/ledger/reboots.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 
 static bool run_outlasts_firing(const struct schedule_image *image, const struct firing_image *record)
 {

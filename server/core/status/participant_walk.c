@@ -1,5 +1,5 @@
 /* Finds the rolling jobs, and walks through the schedules of one job in steps of bounded size. */
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 

@@ -1,7 +1,7 @@
 /* Reads the rows of the report on the hosts of rolling jobs (core/report.h). */
 #include "core/report.h"
 
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/draft.h"
 #include "core/store/freezes.h"
 #include "core/store/job.h"

@@ -3,7 +3,7 @@
  * A host *holds the others back* if it has a halt or is down. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/pools.h"

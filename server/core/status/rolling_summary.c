@@ -5,7 +5,7 @@
  * *Blame* (`reason_blame`) ranks how far a problem is the host's own fault. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/actions.h"
 #include "core/store/fleet.h"
 #include "core/store/job.h"

@@ -6,7 +6,7 @@
 #include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"

@@ -12,7 +12,7 @@
  * A *tally* combines the states of a rolling job's participants and of plain JOB. */
 #include <stdlib.h>
 
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"
 #include "core/store/pools.h"

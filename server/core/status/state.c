@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "core/ledger/declarers.h"
-#include "core/status/derive.h"
+#include "core/status/parts.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 #include "core/store/job.h"

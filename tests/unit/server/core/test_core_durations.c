@@ -91,7 +91,7 @@ static void failures_count_since_the_newest_success(void **state)
 {
     (void)state;
     struct fixture f;
-    fixture_open(&f);
+    fixture_open_newest(&f);
     run_for(&f, 10, RUN_FAILED);
     run_for(&f, 10, RUN_FAILED);
     assert_int_equal(statistics_of(&f).n_failures, 2);

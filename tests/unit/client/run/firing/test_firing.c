@@ -258,11 +258,11 @@ static void test_the_last_attempt_is_awaited_once_for_each_holder(void **state)
     (void)state;
     struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
     (void)on(&firing, 0, FIRING_NOTHING);
-    assert_int_equal(refuse(&firing, 0, SAME, "{\"token\": 7}").ms, 10000);
-    assert_int_equal(refuse(&firing, 10000, SAME, "{\"token\": 8}").state, FIRING_WAITING);
+    assert_int_equal(refuse(&firing, 0, SAME, "{\"holders\": [{\"token\": 7}]}").ms, 10000);
+    assert_int_equal(refuse(&firing, 10000, SAME, "{\"holders\": [{\"token\": 8}]}").state, FIRING_WAITING);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE};
     assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, .result = &outage}).is_silent);
-    assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").state, FIRING_DONE);
+    assert_int_equal(refuse(&firing, 20000, SAME, "{\"holders\": [{\"token\": 8}]}").state, FIRING_DONE);
 }
 
 static void test_a_standby_honours_retry_after(void **state)
