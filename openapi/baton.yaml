@@ -6848,7 +6848,7 @@ components:
           type: boolean
           const: true
         outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
-        duration_ms:
+        duration_ms: &firing_duration_ms
           description: Only with `outlived_lock`. The time from the grant to the script's report, in milliseconds.
           type: integer
           minimum: 1
@@ -7326,7 +7326,7 @@ components:
         unreported: *firing_unreported
         released: {$ref: "#/components/schemas/Firing/properties/released"}
         outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
-        duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
+        duration_ms: *firing_duration_ms
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         awaits_reboot: {$ref: "#/components/schemas/Firing/properties/awaits_reboot"}
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
@@ -7479,7 +7479,7 @@ components:
             reason: {$ref: "#/components/schemas/Firing/properties/reason"}
             exit_code: {$ref: "#/components/schemas/Firing/properties/exit_code"}
             outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
-            duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
+            duration_ms: *firing_duration_ms
             rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
             unreported: *firing_unreported
             released: {$ref: "#/components/schemas/Firing/properties/released"}
@@ -8273,7 +8273,7 @@ components:
         ahead: *firing_ahead
         unplanned: *firing_unplanned
         outlived_lock: {$ref: "#/components/schemas/Run/properties/outlived_lock"}
-        duration_ms: {$ref: "#/components/schemas/Firing/properties/duration_ms"}
+        duration_ms: *firing_duration_ms
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
