@@ -27,7 +27,7 @@ def read_answer(op, answer):
     """(result, the grant that it names)"""
     body = answer.json
     if answer.status >= 300:
-        return RESULTS.get(body["code"]), body if body["code"] == "lock_held" else body.get("run")
+        return RESULTS.get(body["code"]), body["holders"][0] if body["code"] == "lock_held" else body.get("run")
     if op == "get":
         check(len(body["holders"]) < 2, f"a lock with one slot has two holders: {body}")
         return ("held", body["holders"][0]) if body["holders"] else ("free", None)

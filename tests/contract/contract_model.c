@@ -45,6 +45,13 @@ void contract_model_set_rules(struct contract_model *model, uint32_t version)
     }
 }
 
+void contract_model_raise_rules(struct contract_model *model, uint32_t version)
+{
+    if (version > model->rules) {
+        contract_model_set_rules(model, version);
+    }
+}
+
 /* ---- finding ---- */
 
 void model_text(char to[CONTRACT_TEXT], const char *from)

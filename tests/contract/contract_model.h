@@ -332,6 +332,8 @@ void contract_model_close(struct contract_model *model);
 
 /* Sets the feature version, from 1 on. A new model has the newest. */
 void contract_model_set_rules(struct contract_model *model, uint32_t version);
+/* Likewise, but never lowers the version. A leader that has not yet replayed its log may propose an older one. */
+void contract_model_raise_rules(struct contract_model *model, uint32_t version);
 
 /* advance begins an entry, and apply executes one of its commands. Each discards the events of the previous call. */
 void contract_model_advance(struct contract_model *model, const struct contract_entry *entry);

@@ -32,7 +32,7 @@ def test_a_wiped_directory_does_not_make_a_new_voter():
         cluster.wait_ready([n1, n3])
         answer = n3.acquire("precious", holder="second")
         equal((answer.status, answer.code), (409, "lock_held"), "the lock is still held")
-        equal(answer.json["token"], token, "by its grant")
+        equal(answer.json["holders"][0]["token"], token, "by its grant")
 
 
 def test_a_wiped_directory_is_noticed_while_the_others_run():

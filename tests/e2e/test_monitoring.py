@@ -103,7 +103,7 @@ def test_alerts_come_and_go_with_their_causes():
         away.kill()
         done(beat(node, "silent", jobs=["idle"]))
         put(node, "late", expected_every_ms=1)
-        equal(node.release("late", node.acquire("late").json["token"]).status, 200, "it ran once")
+        release(node, granted(node.acquire("late")), outcome="succeeded")
         equal(node.acquire("late").status, 201, "and runs")
         put(node, "short", safety_margin_ms=0)
         equal(node.acquire("short", ttl_ms=200).status, 201, "a lock that nobody renews")

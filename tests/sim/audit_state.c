@@ -168,7 +168,7 @@ static void came_out_of_cluster(struct audit *audit, const struct command *comma
         contract_model_apply(audit->model, &(struct contract_command){.kind = CONTRACT_LEADER}, &answer);
     }
     if (command->kind == COMMAND_RULES) {
-        contract_model_set_rules(audit->model, command->rules.version);
+        contract_model_raise_rules(audit->model, command->rules.version);
     } else if (command->kind == COMMAND_LEADER && command->leader.member_id_floor > audit->next_member_id) {
         audit->next_member_id = command->leader.member_id_floor;
     }

@@ -172,7 +172,8 @@ static void version_9_excuses_a_firing_that_an_earlier_run_blocks(void **state)
 /* Triggers the job, and returns an acquire for that trigger. The occurrence is stored in `name`. */
 static struct command trigger(const char *id, const char *key, char name[FIRING_NAME_BYTES])
 {
-    expect_code(fixture_apply(&f, &(struct command){COMMAND_TRIGGER, .trigger = {slice_of(id), slice_of(key)}}),
+    expect_code(fixture_apply(&f, &(struct command){COMMAND_TRIGGER, .trigger = {.schedule_id = slice_of(id),
+                                                                                 .idempotency_key = slice_of(key)}}),
                 OUTCOME_DONE);
     (void)firing_name(&f.outcome.firing->record, name);
     struct command command = firings_acquire_command(&f, (struct firing_ask){.key = key, .occurrence = name});
