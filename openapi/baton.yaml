@@ -8545,7 +8545,7 @@ components:
           description: The node's Raft address, used by the other members.
           $ref: "#/components/schemas/Address"
         reachable:
-          description: Whether this node is connected to the member in both directions.
+          description: Whether this node is connected to the member in both directions, and has heard from it in the last seconds.
           type: boolean
         rolled_back:
           description: >-

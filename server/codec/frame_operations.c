@@ -17,9 +17,9 @@ _Static_assert(PERMIT_READ == (int)WIRE__PERMIT_ROLE__PERMIT_READ, "number on th
 _Static_assert(PERMIT_LOCK == (int)WIRE__PERMIT_ROLE__PERMIT_LOCK, "number on the wire");
 _Static_assert(PERMIT_ADMIN == (int)WIRE__PERMIT_ROLE__PERMIT_ADMIN, "number on the wire");
 
-/* An upper bound for the fields that a frame has besides its items: the run id, and the sequence number or index. It is
- * added to the size of every item, so that a frame is never longer than the sum of those sizes. */
-#define FRAME_OVERHEAD_BYTES 32u
+/* An upper bound for the fields that a frame has besides its items: the run id, the sequence number or index, and the
+ * term. It is added to the size of every item, so that a frame is never longer than the sum of those sizes. */
+#define FRAME_OVERHEAD_BYTES 36u
 
 static bool status_is_valid(int status)
 {
@@ -154,6 +154,8 @@ void frame_encode_operations(const struct frame *frame, struct buffer *body)
     head.run_id = wire_fixed(operations->run_id, sizeof operations->run_id);
     head.has_sequence = true;
     head.sequence = operations->sequence;
+    head.has_term = operations->term != 0;
+    head.term = operations->term;
     wire_append(&head.base, body);
     for (size_t i = 0; i < operations->n_operations; i++) {
         (void)operation_pack(&operations->operations[i], body);
@@ -170,6 +172,7 @@ bool frame_decode_operations(struct slice body, struct arena *arena, struct fram
         return false;
     }
     operations->sequence = wire->sequence;
+    operations->term = wire->term;
     struct frame_operation *items = arena_alloc(arena, wire->n_operations * sizeof *items);
     if (items == NULL) {
         return false;

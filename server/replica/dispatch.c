@@ -67,7 +67,11 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
 {
     struct replica *replica = arg;
     struct member *member = peer_data(peer);
-    if (replica->dead || on_report(replica, member, frame)) {
+    if (replica->dead) {
+        return;
+    }
+    member->alive_ns = replica_now_ns(replica);
+    if (on_report(replica, member, frame)) {
         return;
     }
     note_contact(replica, member);
@@ -147,6 +151,7 @@ static void on_inbound_up(void *arg, struct peer *peer, const struct frame_hello
     take_hello(replica, member, hello);
     member_follow(member, hello->raft_address);
     memcpy(member->run_id, hello->run_id, sizeof member->run_id);
+    member->alive_ns = replica_now_ns(replica);
     wait_cancel_member_begins(replica, member);
     log_stream(replica, member, "peer stream accepted");
     failover_stream_up(replica, member);

@@ -77,12 +77,13 @@ static void fill_contact(const struct replica *replica, const struct member *mem
     status->rules_newest = status->is_self ? rules_version_newest() : member->rules_newest;
 }
 
-/* True if the member's streams are up. A leader also requires that the member hasn't gone silent. Other nodes can't
- * check that, because only the leader gets a response from each member to its heartbeats. */
+/* True if the member's streams are up, and the member hasn't gone silent. Every node expects the member's reports. The
+ * leader also expects a response to its heartbeats. */
 static bool seems_reachable(const struct replica *replica, const struct member *member)
 {
     bool leads = replica->stage == STAGE_RUNNING && replica->raft.state == RAFT_LEADER;
-    return member_reachable(member) && !(leads && member_is_silent(replica, member));
+    return member_reachable(member) && !member_has_stopped_reporting(replica, member) &&
+           !(leads && member_is_silent(replica, member));
 }
 
 /* While libraft runs, the status lists only the members in its configuration. That hides a node that has joined, if the

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import signal
 
 import marks
 from harness import Cluster, Node, equal, wait_for
@@ -63,3 +64,24 @@ def test_one_node_lists_the_health_of_all() -> None:
         wait_page(n1, [], ["n3"])
         authority.give("renewed", "n3")
         wait_page(n1, [], [])
+
+
+def unreachable(node: Node) -> list[str]:
+    return sorted(member["name"] for member in node.request("GET", "/cluster").json["nodes"] if not member["reachable"])
+
+
+@marks.takes(20)
+def test_a_follower_notices_members_that_hang() -> None:
+    """A stopped process keeps its connections open, so only its silence shows."""
+    with Cluster(3, default_timing=True).start() as cluster:
+        leader = cluster.leader()
+        witness, hung = cluster.followers()
+        hung.signal(signal.SIGSTOP)
+        wait_for(lambda: unreachable(witness) == [hung.name], "the other follower misses it")
+        code, output, _ = Client(witness).run("status")
+        equal((code, f"{hung.name} can't be reached" in output), (REFUSED, True), f"baton status, which said {output!r}")
+        leader.signal(signal.SIGSTOP)
+        wait_for(lambda: unreachable(witness) == sorted([hung.name, leader.name]), "it misses both")
+        for node in (hung, leader):
+            node.signal(signal.SIGCONT)
+        wait_for(lambda: [unreachable(node) for node in cluster.nodes] == [[], [], []], "all are back")

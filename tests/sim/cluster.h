@@ -342,7 +342,8 @@ enum error comer_start(struct member *member, struct error_text *text);
 void comers_forget(struct member *via); /* `via` has died: drops the joins and transfers that it was handling */
 /* Whether there is a ready leader and no upgrade or membership change in progress. */
 bool members_are_settled(struct cluster *cluster);
-void transfer_leadership(struct cluster *cluster, struct member *via);
+/* `to` NULL: any voter. */
+void transfer_leadership(struct cluster *cluster, struct member *via, const struct member *to);
 
 /* ---- client.c ---- */
 void client_open(struct client *client, struct cluster *cluster, unsigned index);

@@ -193,17 +193,16 @@ static void transfer_done(struct operation *operation, enum operation_status sta
     cluster->counts.transfers += status == OPERATION_APPLIED && outcome->code == OUTCOME_DONE;
 }
 
-void transfer_leadership(struct cluster *cluster, struct member *via)
+void transfer_leadership(struct cluster *cluster, struct member *via, const struct member *to)
 {
     struct order *transfer = &cluster->transfer;
     if (transfer->via != NULL || !member_takes_orders(via)) {
         return;
     }
-    const char *to = cluster->members[rng_below(&cluster->rng, MEMBERS)].node->name;
     transfer->via = via;
     transfer->operation = (struct operation){
         .command = {.kind = COMMAND_TRANSFER,
-                    .transfer = {.to = rng_chance(&cluster->rng, 500) ? (struct slice){0} : slice_of(to)}},
+                    .transfer = {.to = to == NULL ? (struct slice){0} : slice_of(to->node->name)}},
         .done = transfer_done,
         .data = cluster,
     };

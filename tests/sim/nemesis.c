@@ -332,6 +332,29 @@ static void depose(struct cluster *cluster, struct member *leader)
     cluster->counts.pauses++;
 }
 
+static void reelect(void *arg)
+{
+    struct member *member = arg;
+    struct member *leader = cluster_leader(member->cluster);
+    if (leader != NULL && !member->cluster->calm) {
+        transfer_leadership(member->cluster, leader, member);
+    }
+}
+
+/* Delays what `follower` forwards until the leader has lost its leadership and won it again, as a buffering proxy can.
+ * The scripts ask twice, so that the next leader refuses a second acquire for the lock of the first. */
+static void outlast_term(struct cluster *cluster, const struct member *follower, struct member *leader)
+{
+    uint64_t delay_ns = rng_between(&cluster->rng, 1500, 2800) * SIM_MS;
+    sim_network_slow(&cluster->world, follower->node->index, leader->node->index, delay_ns, 0);
+    scripts_ask(cluster);
+    scripts_ask(cluster);
+    transfer_leadership(cluster, leader, NULL);
+    (void)sim_schedule(&cluster->world, NULL, delay_ns * 2 / 3, SIM_SCENARIO, reelect, leader);
+    mend_in(cluster, delay_ns);
+    say(cluster, "delays beyond the leader's term what comes from", follower);
+}
+
 /* Replaces the member's disk with an empty one, if the cluster can afford that. */
 static void wipe(struct cluster *cluster, struct member *member)
 {
@@ -386,6 +409,8 @@ static void strike_once(struct cluster *cluster)
         slow_disk(cluster, member);
     } else if (die < 720) {
         cut(cluster);
+    } else if (die < 735 && leader != NULL && member != leader && !cluster->options->is_rolling) {
+        outlast_term(cluster, member, leader);
     } else if (die < 770) {
         slow_line(cluster);
     } else if (die < 870) {
@@ -401,7 +426,8 @@ static void strike_once(struct cluster *cluster)
         member_stop(member);
     } else if (die < 985) {
         say(cluster, "asks for another leader at", member);
-        transfer_leadership(cluster, member);
+        const struct member *to = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
+        transfer_leadership(cluster, member, rng_chance(&cluster->rng, 500) ? NULL : to);
     } else {
         wipe(cluster, member);
     }

@@ -181,6 +181,8 @@
 #define RULES_VERSION_OUTLIVED_LOCKS     11u
 /* A script that has not declared a timetable since the job's first agent did no longer keeps the timetable. */
 #define RULES_VERSION_FORMER_DECLARERS   11u
+/* A leader that supports this version reads the term of a forwarded frame. An older one closes the connection. */
+#define RULES_VERSION_FORWARDED_TERM     11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

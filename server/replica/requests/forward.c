@@ -11,6 +11,10 @@
  * happens soon after a new leader is known, because a hung leader neither responds nor closes its stream. Such an
  * operation is resent only if it has `repeats_if_unknown`; otherwise the client retries with its idempotency key.
  *
+ * The network can hold a frame back until its receiver has lost the leadership and won it again. Meanwhile the follower
+ * may have resent an acquire to another leader, and told its client that it was refused. So a frame names the term for
+ * which it is meant, and a leader accepts only its own term.
+ *
  * In identifiers, "passed" and "foreign" both mean forwarded. The follower's `passed` list holds the operations that it
  * has sent. The leader's `foreign` list holds a `struct passed` for each received frame that it has yet to pack. */
 #include "replica/requests/forward.h"
@@ -19,6 +23,7 @@
 #include <string.h>
 
 #include "codec/copy.h"
+#include "core/model/feature_version.h"
 #include "core/model/released_outcome.h"
 #include "replica/cluster/outbox.h"
 #include "replica/requests/operations.h"
@@ -70,6 +75,9 @@ static bool send_frame(struct replica *replica, struct member *leader)
         .operations = {.sequence = operations->next_sequence + 1, .operations = list, .n_operations = n},
     };
     memcpy(frame.operations.run_id, replica->run_id, sizeof frame.operations.run_id);
+    if (leader->rules_newest >= RULES_VERSION_FORWARDED_TERM) {
+        frame.operations.term = replica->raft.current_term;
+    }
     bool sent = n > 0 && peer_send(leader->peer, &frame);
     if (sent) {
         operations->next_sequence++;
@@ -330,7 +338,8 @@ void forward_take_operations(struct replica *replica, struct member *member, con
     if (!takes_frame(member, frame)) {
         return;
     }
-    if (!replica_leads(replica) || replica->closing != CLOSING_NOT) {
+    bool is_of_other_term = frame->term != 0 && frame->term != replica->raft.current_term;
+    if (!replica_leads(replica) || is_of_other_term || replica->closing != CLOSING_NOT) {
         refuse_frame(replica, member, frame, OPERATION_NO_LEADER);
         return;
     }

@@ -1,5 +1,7 @@
 #include "replica/state/health.h"
 
+#include "base/min_max.h"
+
 #define REPORT_LIFE_NS (NS_PER_MS * 5 * REPLICA_HEALTH_EVERY_MS)
 
 void replica_send_health(struct replica *replica, const struct frame_health *report)
@@ -47,4 +49,10 @@ void member_health_forget(struct member *member)
 const struct frame_health *member_health_get(const struct replica *replica, const struct member *member)
 {
     return replica_now_ns(replica) < member->health.expires_ns ? &member->health.report : NULL;
+}
+
+bool member_has_stopped_reporting(const struct replica *replica, const struct member *member)
+{
+    uint64_t patience_ns = MAX(REPORT_LIFE_NS, member_silence_ns(replica));
+    return !member->is_self && replica_now_ns(replica) - member->alive_ns >= patience_ns;
 }

@@ -14,4 +14,8 @@ void member_health_forget(struct member *member);
 /* Returns the member's newest report, or NULL if there is none or it has expired. */
 const struct frame_health *member_health_get(const struct replica *replica, const struct member *member);
 
+/* True if nothing has arrived from the member for several reporting intervals. A hung or cut-off member may keep its
+ * streams open, and a follower gets nothing but reports from another follower. */
+bool member_has_stopped_reporting(const struct replica *replica, const struct member *member);
+
 #endif

@@ -23,9 +23,14 @@ bool member_reachable(const struct member *member)
     return member->is_self || (member->peer != NULL && peer_is_up(member->peer) && peer_is_inbound_up(member->peer));
 }
 
+uint64_t member_silence_ns(const struct replica *replica)
+{
+    return (uint64_t)SILENT_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
+}
+
 bool member_is_silent(const struct replica *replica, const struct member *member)
 {
-    uint64_t patience_ns = (uint64_t)SILENT_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
+    uint64_t patience_ns = member_silence_ns(replica);
     return member->peer != NULL && member->heard && replica_now_ns(replica) - member->heard_ns >= patience_ns;
 }
 

@@ -69,6 +69,7 @@ struct member {
     uint32_t rules_newest;                  /* the newest feature version that it supports; 0: no hello yet */
     bool heard;                             /* the member has been heard from */
     uint64_t heard_ns;                      /* when it was last heard */
+    uint64_t alive_ns;                      /* when its last frame of any kind arrived, or its inbound stream opened */
     uint64_t connected_ns;                  /* when both streams were last seen up, or the member was added */
     bool is_loopback_checked;               /* since `connected_ns`; see members_tick */
     enum member_fitness fitness;            /* from its newest AppendEntries result */
@@ -100,8 +101,9 @@ struct members {
 };
 
 struct member *member_by_id(struct replica *replica, uint64_t id);
-bool member_reachable(const struct member *member); /* true for this node, or if both streams are up */
-/* For the leader: true if the member has been silent for ten election timeouts, even if its streams are up. False for a
+bool member_reachable(const struct member *member);        /* true for this node, or if both streams are up */
+uint64_t member_silence_ns(const struct replica *replica); /* ten election timeouts */
+/* For the leader: true if the member has been silent for `member_silence_ns`, even if its streams are up. False for a
  * member that has never been heard, or has no `peer`. */
 bool member_is_silent(const struct replica *replica, const struct member *member);
 /* For the leader: true if the member is connected and was heard within two election timeouts, or this node hasn't led

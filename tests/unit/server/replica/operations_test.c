@@ -12,6 +12,7 @@
 
 #include "cluster.h"
 #include "codec/copy.h"
+#include "core/model/feature_version.h"
 #include "replica/cluster/outbox.h"
 #include "replica/requests/forward.h"
 #include "replica/requests/operations.h"
@@ -441,6 +442,54 @@ static void repeated_acquire_is_granted_once_across_a_change_of_leader(void **st
     assert_true(n_repeated >= 2);
 }
 
+static bool leads(void *arg)
+{
+    struct replica_status status = node_status(arg);
+    return status.role == REPLICA_LEADER && status.ready;
+}
+
+/* The first copy of an acquire is held up on its way, and the next leader refuses the second copy. The first copy
+ * arrives when the lock is free, and its receiver leads again. */
+static void refused_acquire_is_not_granted_by_a_reelected_leader(void **state)
+{
+    (void)state;
+    enum { DELAY_MS = 2800 };
+    struct cluster cluster;
+    cluster_open(&cluster, 3, 285);
+    for (unsigned i = 0; i < cluster.n; i++) {
+        node_set_rules(&cluster.nodes[i], RULES_VERSION_FORWARDED_TERM);
+    }
+    cluster_start_all(&cluster);
+    struct node *first = cluster_wait_leader(&cluster);
+    cluster_run(&cluster, 1000); /* all streams are up */
+    struct node *follower = cluster_other(&cluster, first);
+    struct node *second = &cluster.nodes[0 + 1 + 2 - first->sim->index - follower->sim->index];
+    struct ask held;
+    ask_acquire(first, &held, "job", "by-hand", 600000);
+    ask_wait(&cluster, &held);
+
+    sim_network_slow(&cluster.world, follower->sim->index, first->sim->index, DELAY_MS * SIM_MS, 0);
+    struct ask refused;
+    ask_repeating(follower, &refused);
+    cluster_wait(&cluster, 1000, is_passed, follower, "the operation to be passed on");
+    struct ask ask;
+    ask_transfer(first, &ask, second->sim->name);
+    ask_wait(&cluster, &ask);
+    ask_wait(&cluster, &refused);
+    assert_int_equal(refused.code, OUTCOME_LOCK_HELD);
+
+    ask_release(second, &ask, "job", held.token);
+    ask_wait(&cluster, &ask);
+    ask_transfer(second, &ask, first->sim->name);
+    ask_wait(&cluster, &ask);
+    cluster_wait(&cluster, 1000, leads, first, "the first leader to lead again");
+    cluster_run(&cluster, DELAY_MS);
+    ask_acquire(first, &ask, "job", "another", 600000);
+    ask_wait(&cluster, &ask);
+    assert_int_equal(ask.code, OUTCOME_DONE);
+    cluster_close(&cluster);
+}
+
 /* The retry finds no leader. A first attempt would fail early with "nothing changed", which is wrong for a retry. */
 static void repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout(void **state)
 {
@@ -557,6 +606,7 @@ int main(void)
         cmocka_unit_test(passed_operation_is_unknown_when_the_leader_dies),
         cmocka_unit_test(commands_and_outcomes_are_copied_deeply),
         cmocka_unit_test(repeated_acquire_is_granted_once_across_a_change_of_leader),
+        cmocka_unit_test(refused_acquire_is_not_granted_by_a_reelected_leader),
         cmocka_unit_test(repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout),
         cmocka_unit_test(waiting_operation_goes_to_the_next_leader),
     };
