@@ -341,6 +341,12 @@ static void reelect(void *arg)
     }
 }
 
+/* The rolling runs have no scripts, and a leader of 1.0.0 is told no term. */
+static bool can_outlast_term(const struct cluster *cluster)
+{
+    return !cluster->options->is_rolling && builds_are_newest(cluster);
+}
+
 /* Delays what `follower` forwards until the leader has lost its leadership and won it again, as a buffering proxy can.
  * The scripts ask twice, so that the next leader refuses a second acquire for the lock of the first. */
 static void outlast_term(struct cluster *cluster, const struct member *follower, struct member *leader)
@@ -409,7 +415,7 @@ static void strike_once(struct cluster *cluster)
         slow_disk(cluster, member);
     } else if (die < 720) {
         cut(cluster);
-    } else if (die < 735 && leader != NULL && member != leader && !cluster->options->is_rolling) {
+    } else if (die < 735 && leader != NULL && member != leader && can_outlast_term(cluster)) {
         outlast_term(cluster, member, leader);
     } else if (die < 770) {
         slow_line(cluster);
