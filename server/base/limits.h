@@ -44,8 +44,7 @@
  * the connection is closed. */
 #define LIMIT_BODY_DISCARD_BYTES   (1024u * 1024u)
 /* Bytes of memory for one connection's request line, headers and query parameters. Each of them takes a little more
- * memory than its text. Past it: 414 or 431, or no response if there are too many query parameters, and the connection
- * closes. */
+ * memory than its text. Past it: 414 or 431, and the connection closes. */
 #define LIMIT_HTTP_HEADER_BYTES    (32u * 1024u)
 /* Bytes of a response's status line and headers, which share LIMIT_HTTP_HEADER_BYTES with those of the request. Past
  * it: a request that leaves less room than this gets 431 before it is executed, and the connection closes. */
@@ -385,6 +384,8 @@
 /* Bytes of the Raft configuration as libraft encodes it. Past it: a snapshot with a larger one is rejected as damaged,
  * and a message with a larger one closes its connection. */
 #define LIMIT_CONFIGURATION_BYTES (64u * 1024u)
+/* Bytes of a file with certificates or their key. Past it: the file is rejected, at startup with exit 64. */
+#define LIMIT_PEM_FILE_BYTES      (8u * 1024u * 1024u)
 /* Bytes of a cluster key file. Past it: exit 64 at the start. */
 #define LIMIT_CLUSTER_KEY_BYTES   4096u
 

@@ -4,6 +4,7 @@ add_library(batond_program OBJECT
     daemon.c
     join_curl.c
     main.c
+    pem_files.c
     reload.c
     startup.c)
 # --join verifies servers as the client does.

@@ -12,6 +12,7 @@
 
 #include "api/api.h"
 #include "base/check.h"
+#include "base/file.h"
 #include "base/text.h"
 #include "batond/daemon.h"
 #include "lib/trust.h"
@@ -69,6 +70,16 @@ static enum error credentials_read(const char *path, struct credentials *credent
                    SLICE_PRINT(trimmed));
     explicit_bzero(secret, sizeof secret);
     return ERROR_NONE;
+}
+
+/* libcurl reads the CA file itself, without a limit, so the file is checked first. */
+static enum error authority_check(const char *path, struct error_text *error)
+{
+    struct buffer pem;
+    buffer_init(&pem);
+    enum error failed = file_read(path, (size_t)LIMIT_PEM_FILE_BYTES, &pem, NULL, error);
+    buffer_close(&pem);
+    return failed;
 }
 
 static size_t take_answer(char *bytes, size_t size, size_t n, void *arg)
@@ -189,8 +200,11 @@ int node_join(struct node *node)
     const char *secret = node->options->join_token_file;
     struct credentials credentials = {.authority = node->options->join_ca != NULL ? node->options->join_ca
                                                                                   : node->options->tls_ca};
-    /* The token file is read first, so that an unusable one leaves no identity in the data directory. */
+    /* The files are read first, so that an unusable one leaves no identity in the data directory. */
     enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, &error);
+    if (failed == ERROR_NONE && credentials.authority != NULL) {
+        failed = authority_check(credentials.authority, &error);
+    }
     if (failed == ERROR_NONE) {
         failed = replica_join_begin(node->storage, &node->loop, self, &error);
     }

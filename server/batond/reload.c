@@ -7,9 +7,9 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
-#include "base/file.h"
 #include "batond/certificate_check.h"
 #include "batond/daemon.h"
+#include "batond/pem_files.h"
 #include "problems/node.h"
 
 enum {
@@ -17,12 +17,10 @@ enum {
     /* Rejected TLS files are checked again after this many polls, because a certificate that is not yet valid becomes
      * valid without any change to its file. */
     RETRY_POLLS = 3,
-    PEM_BYTES_MAX = 8 << 20,
-    GROUP_FILES = 3,
+    GROUP_FILES = TLS_FILES,
 };
 
 enum group { GROUP_TOKENS, GROUP_TLS, GROUPS };
-enum { TLS_CERTIFICATE, TLS_KEY, TLS_AUTHORITY };
 
 enum trigger {
     TRIGGER_SIGNAL,
@@ -68,10 +66,9 @@ static bool group_exists(const struct options *options, enum group group)
 static enum error read_tls(const struct options *options, struct contents *contents)
 {
     const char *const paths[GROUP_FILES] = {options->tls_cert, options->tls_key, options->tls_ca};
-    enum error failed = ERROR_NONE;
+    enum error failed = pem_files_read(options, contents->files, &contents->error);
     for (size_t i = 0; i < GROUP_FILES && paths[i] != NULL && failed == ERROR_NONE; i++) {
-        failed = file_read(paths[i], PEM_BYTES_MAX, &contents->files[i], NULL, &contents->error);
-        if (failed == ERROR_NONE && !pem_is_complete(buffer_slice(&contents->files[i]))) {
+        if (!pem_is_complete(buffer_slice(&contents->files[i]))) {
             failed = error_set(&contents->error, ERROR_INVALID, "%.200s is empty or truncated", paths[i]);
         }
     }
@@ -98,12 +95,7 @@ static void contents_read(const struct options *options, enum group group, struc
 
 static void contents_close(struct contents *contents)
 {
-    for (size_t i = 0; i < GROUP_FILES; i++) {
-        if (contents->files[i].len > 0) {
-            explicit_bzero(contents->files[i].base, contents->files[i].len);
-        }
-        buffer_close(&contents->files[i]);
-    }
+    pem_files_close(contents->files);
 }
 
 /* ---- applying ---- */

@@ -14,6 +14,7 @@
 #include "base/loopback.h"
 #include "base/text.h"
 #include "batond/daemon.h"
+#include "batond/pem_files.h"
 #include "peer/network_uv.h"
 #include "replica/cluster/bootstrap.h"
 #include "storage/disk_uv.h"
@@ -253,7 +254,14 @@ static int start_http(struct node *node)
     if (node->tokens != NULL) {
         service_use_tokens(node->service, node->tokens);
     }
-    const struct http_tls_files tls = {.certificate = node->options->tls_cert, .key = node->options->tls_key};
+    struct buffer pem[TLS_FILES];
+    enum error failed = pem_files_read(node->options, pem, &error);
+    const struct http_tls_files tls = {
+        .certificate = node->options->tls_cert,
+        .key = node->options->tls_key,
+        .certificate_pem = buffer_slice(&pem[TLS_CERTIFICATE]),
+        .key_pem = buffer_slice(&pem[TLS_KEY]),
+    };
     struct http_options http = {
         .loop = loop_uv_handle(node->uv),
         .log = &node->log,
@@ -269,12 +277,34 @@ static int start_http(struct node *node)
         .body_too_large = service_refuse_body,
         .arg = node->service,
     };
-    enum error failed = http_open(&http, &node->http, &error);
+    if (failed == ERROR_NONE) {
+        failed = http_open(&http, &node->http, &error);
+    }
+    pem_files_close(pem);
     if (failed != ERROR_NONE) { /* ERROR_INVALID: the TLS files are unusable */
         return start_fail(node, failed == ERROR_INVALID ? EXIT_USAGE : EXIT_RUNTIME, &error);
     }
     service_attach_http(node->service, node->http);
     return EXIT_ASKED;
+}
+
+static enum error open_peer_tls(struct node *node, struct error_text *error)
+{
+    struct buffer pem[TLS_FILES];
+    enum error failed = pem_files_read(node->options, pem, error);
+    if (failed == ERROR_NONE) {
+        const struct network_tls_files files = {
+            .certificate = node->options->tls_cert,
+            .key = node->options->tls_key,
+            .authority = node->options->tls_ca,
+            .certificate_pem = buffer_slice(&pem[TLS_CERTIFICATE]),
+            .key_pem = buffer_slice(&pem[TLS_KEY]),
+            .authority_pem = buffer_slice(&pem[TLS_AUTHORITY]),
+        };
+        failed = network_tls_open(&node->network, &files, &node->guarded, &node->network_tls, error);
+    }
+    pem_files_close(pem);
+    return failed;
 }
 
 static int start_network(struct node *node)
@@ -284,9 +314,7 @@ static int start_network(struct node *node)
     network_uv_open(&node->network, loop_uv_handle(node->uv));
     node->has_network = true;
     if (options->tls_ca != NULL) {
-        const struct network_tls_files files = {
-            .certificate = options->tls_cert, .key = options->tls_key, .authority = options->tls_ca};
-        if (network_tls_open(&node->network, &files, &node->guarded, &node->network_tls, &error) != ERROR_NONE) {
+        if (open_peer_tls(node, &error) != ERROR_NONE) {
             return start_fail(node, EXIT_USAGE, &error);
         }
         /* The node starts even with an invalid certificate, because the machine's clock may be set only after its

@@ -6,7 +6,6 @@
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/limits.h"
 #include "http/server.h"
@@ -41,25 +40,9 @@ int64_t certificate_expiry_s(const struct certificate *certificate)
     return certificate->expiry_s;
 }
 
-/* Copies `given` into `text`, or reads the file at `path` if `given` is absent. Returns 0 or a GnuTLS error. The caller
- * frees `text` with text_close. */
-static int text_load(const char *path, struct slice given, gnutls_datum_t *text)
+static gnutls_datum_t datum_of(struct slice text)
 {
-    if (!slice_is_present(given)) {
-        return gnutls_load_file(path, text);
-    }
-    *text = (gnutls_datum_t){gnutls_calloc(given.len + 1, 1), (unsigned)given.len};
-    CHECK(text->data != NULL);
-    memcpy(text->data, given.base, given.len);
-    return 0;
-}
-
-static void text_close(gnutls_datum_t *text)
-{
-    if (text->data != NULL) {
-        gnutls_memset(text->data, 0, text->size);
-        gnutls_free(text->data);
-    }
+    return (gnutls_datum_t){(unsigned char *)text.base, (unsigned)text.len};
 }
 
 static int chain_parse(struct certificate *certificate, const gnutls_datum_t *text)
@@ -101,18 +84,14 @@ enum error certificate_read(const struct http_tls_files *files, struct certifica
     CHECK(certificate != NULL && gnutls_privkey_init(&certificate->key) == 0);
     certificate->n_references = 1;
     const char *path = files->certificate;
-    gnutls_datum_t chain = {NULL, 0};
-    gnutls_datum_t key = {NULL, 0};
-    int error = text_load(path, files->certificate_pem, &chain);
-    error = error != 0 ? error : chain_parse(certificate, &chain);
+    const gnutls_datum_t chain = datum_of(files->certificate_pem);
+    const gnutls_datum_t key = datum_of(files->key_pem);
+    int error = chain_parse(certificate, &chain);
     if (error == 0) {
         path = files->key;
-        error = text_load(path, files->key_pem, &key);
+        error = gnutls_privkey_import_x509_raw(certificate->key, &key, GNUTLS_X509_FMT_PEM, NULL, 0);
     }
-    error = error != 0 ? error : gnutls_privkey_import_x509_raw(certificate->key, &key, GNUTLS_X509_FMT_PEM, NULL, 0);
     error = error != 0 ? error : pair_check(&chain, &key);
-    text_close(&chain);
-    text_close(&key);
     if (error != 0) {
         certificate_release(certificate);
         *read = NULL;

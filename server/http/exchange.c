@@ -16,7 +16,7 @@
  *   at its end, because MHD can't respond in the middle of one. Beyond LIMIT_BODY_DISCARD_BYTES, the connection is
  *   closed without a response.
  * - A request whose length is ambiguous is closed without a response.
- * - A request whose headers leave too little memory for the response's headers gets 431. */
+ * - A request whose query or headers leave too little memory for the response's headers gets 431. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -57,11 +57,19 @@ static bool exchange_move_is_legal(enum exchange_state from, enum exchange_state
     return false;
 }
 
+static void exchange_set_reading_chunks(struct exchange *exchange, bool is_reading)
+{
+    exchange->server->n_reading_chunks += is_reading;
+    exchange->server->n_reading_chunks -= exchange->is_reading_chunks;
+    exchange->is_reading_chunks = is_reading;
+}
+
 void exchange_move(struct exchange *exchange, enum exchange_state to)
 {
     CHECK(exchange_move_is_legal(exchange->state, to));
     struct http_server *server = exchange->server;
     if (to == EXCHANGE_ASKED) {
+        exchange_set_reading_chunks(exchange, false);
         server->n_pending++;
         server->n_unanswered++;
     }
@@ -87,6 +95,16 @@ static struct slice target_path(const char *target)
     return slice.len == 0 ? slice_of("/") : slice;
 }
 
+/* MHD before 1.0 never responds if it runs out of memory while it parses a query. It parses `target`, which is in its
+ * read buffer, just after exchange_open. With the query removed, the request reaches exchange_begin, and gets 431. */
+static void target_remove_query(const char *target)
+{
+    char *mark = (char *)strchr(target, '?');
+    if (mark != NULL) {
+        mark[1] = 0;
+    }
+}
+
 void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
 {
     (void)cls;
@@ -99,6 +117,9 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
     *exchange = (struct exchange){.server = connection->server, .connection = connection, .mhd = mhd};
     memcpy(exchange->target, target, target_bytes);
     exchange->path = target_path(exchange->target);
+    if (connection->server->is_before_1_0 && !target_leaves_room(target)) {
+        target_remove_query(target);
+    }
     buffer_init(&exchange->body);
     connection->exchange = exchange;
     /* A request has begun. A connection that is already `reading` isn't moved, so that it keeps its deadline. */
@@ -113,6 +134,7 @@ void exchange_free(struct exchange *exchange)
 {
     CHECK(!exchange->is_watched && exchange->call == EXCHANGE_CALL_NONE);
     exchange->server->n_long -= exchange->is_long;
+    exchange_set_reading_chunks(exchange, false);
     buffer_close(&exchange->body);
     exchange_stream_free(exchange->stream);
     free(exchange->query);
@@ -339,7 +361,7 @@ static enum MHD_Result exchange_begin(struct exchange *exchange, const char *url
     }
     exchange->method = slice_of(method);
     exchange->knows_chunks = strcmp(version, MHD_HTTP_VERSION_1_0) != 0;
-    if (!exchange_leaves_room(exchange)) {
+    if (!target_leaves_room(exchange->target) || !exchange_leaves_room(exchange)) {
         return exchange_refuse_headers(exchange);
     }
     exchange_read_query(exchange);
@@ -349,6 +371,7 @@ static enum MHD_Result exchange_begin(struct exchange *exchange, const char *url
     if (length > exchange->body_limit) {
         return exchange_refuse(exchange);
     }
+    exchange_set_reading_chunks(exchange, exchange_is_chunked(exchange));
     exchange_move(exchange, EXCHANGE_BODY);
     return MHD_YES;
 }

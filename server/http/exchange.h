@@ -53,6 +53,7 @@ struct exchange {
     size_t n_query;
     uint64_t absent_lengths;    /* bit n is set if no header has a name whose length modulo 64 is n */
     bool knows_chunks;          /* the client's HTTP is newer than 1.0 */
+    bool is_reading_chunks;     /* counted in the server's `n_reading_chunks` */
     enum answer_end answer_end; /* set when the connection is detached */
     size_t sent;                /* the bytes of a detached response that are already sent */
     unsigned status;
@@ -123,5 +124,7 @@ bool exchange_read_length(const struct exchange *exchange, uint64_t *length);
 enum answer_end exchange_answer_end(const struct exchange *exchange);
 /* Returns false if the largest possible response headers might not fit into the connection's memory in MHD. */
 bool exchange_leaves_room(const struct exchange *exchange);
+/* The same test for a request target alone, before MHD has parsed its query. */
+bool target_leaves_room(const char *target);
 
 #endif

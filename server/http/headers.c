@@ -189,7 +189,7 @@ bool exchange_line_is_whole(const struct exchange *exchange, const char *url, co
 {
     uintptr_t from = (uintptr_t)url;
     uintptr_t to = (uintptr_t)version;
-    return !exchange->server->cuts_target_at_zero || to <= from || to - from == strlen(exchange->target) + 1;
+    return !exchange->server->is_before_1_0 || to <= from || to - from == strlen(exchange->target) + 1;
 }
 
 /* Any Transfer-Encoding header means chunked, because exchange_read_length has rejected all other encodings. */
@@ -241,6 +241,22 @@ static enum MHD_Result add_value(void *cls, enum MHD_ValueKind kind, const char 
     return MHD_YES;
 }
 
+static bool memory_leaves_room(struct memory_use use)
+{
+    /* A client that pipelines its next request may have filled the read buffer. */
+    size_t read = use.read + READ_AHEAD_BYTES > FIRST_READ_BYTES ? use.read + READ_AHEAD_BYTES : FIRST_READ_BYTES;
+    return read + use.beside + LIMIT_HTTP_ANSWER_BYTES <= LIMIT_HTTP_HEADER_BYTES;
+}
+
+bool target_leaves_room(const char *target)
+{
+    struct memory_use use = {.read = strlen(target)};
+    for (const char *at = strchr(target, '?'); at != NULL && at[1] != 0; at = strchr(at + 1, '&')) {
+        use.beside += VALUE_BYTES;
+    }
+    return memory_leaves_room(use);
+}
+
 bool exchange_leaves_room(const struct exchange *exchange)
 {
     const enum MHD_ValueKind kinds = MHD_HEADER_KIND | MHD_COOKIE_KIND | MHD_GET_ARGUMENT_KIND | MHD_FOOTER_KIND;
@@ -248,7 +264,5 @@ bool exchange_leaves_room(const struct exchange *exchange)
         MHD_get_connection_info(exchange->mhd, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
     struct memory_use use = {.read = head == NULL ? LIMIT_HTTP_HEADER_BYTES : head->header_size};
     (void)MHD_get_connection_values_n(exchange->mhd, kinds, add_value, &use);
-    /* A client that pipelines its next request may have filled the read buffer. */
-    size_t read = use.read + READ_AHEAD_BYTES > FIRST_READ_BYTES ? use.read + READ_AHEAD_BYTES : FIRST_READ_BYTES;
-    return read + use.beside + LIMIT_HTTP_ANSWER_BYTES <= LIMIT_HTTP_HEADER_BYTES;
+    return memory_leaves_room(use);
 }

@@ -37,10 +37,10 @@ struct http_header {
  * owner's headers, including ": " and the line ending of each, must fit into the rest. */
 #define HTTP_OWN_HEADER_BYTES 256u
 
-struct http_tls_files {      /* paths of PEM files */
+struct http_tls_files {      /* PEM files that the caller has read; the paths are only for messages */
     const char *certificate; /* the server's certificate, followed by any intermediate certificates */
     const char *key;
-    struct slice certificate_pem; /* the files' contents, if the caller has already read them; otherwise absent */
+    struct slice certificate_pem;
     struct slice key_pem;
 };
 

@@ -168,12 +168,12 @@ struct MHD_Daemon *library_start(struct http_server *server)
     struct MHD_OptionItem tls[CERTIFICATE_OPTIONS] = {{.option = MHD_OPTION_END}};
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET | MHD_USE_ERROR_LOG;
     server->is_compat = library_needs_compat(server);
-    server->cuts_target_at_zero = version_compare("1.0.0") < 0;
+    server->is_before_1_0 = version_compare("1.0.0") < 0;
     /* Compatibility mode adds a quarter to each connection's memory pool, so that the response's headers fit even if
      * this MHD version lays out the pool differently than exchange_leaves_room assumes. */
     size_t pool_bytes = LIMIT_HTTP_HEADER_BYTES + (server->is_compat ? LIMIT_HTTP_HEADER_BYTES / 4 : 0);
     /* Turning off thread safety saves MHD's mutexes, and a wake-up for each connection. */
-    if (!server->is_compat && version_compare("1.0.0") >= 0) {
+    if (!server->is_compat && !server->is_before_1_0) {
         flags |= USE_NO_THREAD_SAFETY;
     }
     if (server->certificate != NULL) {

@@ -32,7 +32,7 @@ struct http_server {
     struct connection_queue given;      /* connections passed to MHD that it hasn't reported as started yet */
     struct connection_queue handshakes; /* the TLS handshakes that MHD retries in each run */
     bool is_compat;                     /* use only MHD's documented behaviour */
-    bool cuts_target_at_zero;           /* MHD before 1.0 ends the request target at a zero byte */
+    bool is_before_1_0;                 /* MHD is older than 1.0, and has faults that need workarounds */
     uint16_t port;
     bool wanted;           /* an event has occurred since MHD's last run, so MHD must run again */
     bool running;          /* MHD is running */
@@ -53,6 +53,7 @@ struct http_server {
     size_t n_open;                      /* streams that can still be written to */
     size_t n_quiet;                     /* streams that have nothing to send */
     size_t n_long;                      /* exchanges admitted to wait or stream */
+    size_t n_reading_chunks;            /* exchanges whose chunked body is arriving */
     size_t n_new_requests;              /* requests that became complete in this loop iteration */
     uint64_t n_evictions;
     TAILQ_HEAD(, exchange) calls;

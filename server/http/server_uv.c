@@ -14,6 +14,8 @@
 #include "base/limits.h"
 #include "http/server.h"
 
+#define CHUNKS_RETRY_MAX_MS 10u
+
 uint64_t server_now_ms(const struct http_server *server)
 {
     return uv_now(server->options.loop);
@@ -37,6 +39,15 @@ void server_wake(struct http_server *server)
 }
 
 /* ---- MHD's runs ---- */
+
+/* If a chunk's size line fills the connection's buffer, MHD before 1.0 reports a timeout of 0 until the request's
+ * deadline, and doesn't say why. So while any chunked body is arriving, such a timeout is replaced by a short delay,
+ * which grows with the time since the last event. */
+static uint64_t chunks_retry_ms(const struct http_server *server)
+{
+    uint64_t delay_ms = 1 + (server_now_ms(server) - server->event_ms) / 16;
+    return delay_ms < CHUNKS_RETRY_MAX_MS ? delay_ms : CHUNKS_RETRY_MAX_MS;
+}
 
 /* Milliseconds until the server must run even without an event; UINT64_MAX: never. */
 static uint64_t server_time_left_ms(const struct http_server *server)
@@ -62,7 +73,8 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     if (server->n_queued[CONNECTION_HELD] > 0) {
         mhd_ms = 1;
     } else if (mhd_ms == 0 && !server->has_completed) {
-        mhd_ms = handshakes_retry_ms(server);
+        bool may_be_stuck = server->is_before_1_0 && server->n_reading_chunks > 0;
+        mhd_ms = may_be_stuck ? chunks_retry_ms(server) : handshakes_retry_ms(server);
     }
     return mhd_ms < left_ms ? mhd_ms : left_ms;
 }

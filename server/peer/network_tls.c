@@ -82,37 +82,22 @@ static gnutls_datum_t datum_of(struct slice text)
     return (gnutls_datum_t){(unsigned char *)text.base, (unsigned)text.len};
 }
 
-/* Loads the trusted CAs. Returns their number, or a negative GnuTLS error. */
-static int authority_load(gnutls_certificate_credentials_t credentials, const struct network_tls_files *files)
-{
-    const gnutls_datum_t pem = datum_of(files->authority_pem);
-    return pem.data != NULL
-               ? gnutls_certificate_set_x509_trust_mem(credentials, &pem, GNUTLS_X509_FMT_PEM)
-               : gnutls_certificate_set_x509_trust_file(credentials, files->authority, GNUTLS_X509_FMT_PEM);
-}
-
-static int pair_load(gnutls_certificate_credentials_t credentials, const struct network_tls_files *files)
-{
-    const gnutls_datum_t chain = datum_of(files->certificate_pem);
-    const gnutls_datum_t key = datum_of(files->key_pem);
-    return chain.data != NULL
-               ? gnutls_certificate_set_x509_key_mem(credentials, &chain, &key, GNUTLS_X509_FMT_PEM)
-               : gnutls_certificate_set_x509_key_file(credentials, files->certificate, files->key, GNUTLS_X509_FMT_PEM);
-}
-
 static enum error identity_read(const struct network_tls_files *files, struct identity **read, struct error_text *text)
 {
     struct identity *identity = calloc(1, sizeof *identity);
     CHECK(identity != NULL && gnutls_certificate_allocate_credentials(&identity->credentials) == 0);
     identity->uses = 1;
     enum error failed = ERROR_NONE;
-    int got = authority_load(identity->credentials, files);
+    const gnutls_datum_t authority = datum_of(files->authority_pem);
+    const gnutls_datum_t chain = datum_of(files->certificate_pem);
+    const gnutls_datum_t key = datum_of(files->key_pem);
+    int got = gnutls_certificate_set_x509_trust_mem(identity->credentials, &authority, GNUTLS_X509_FMT_PEM);
     if (got <= 0) {
         failed = error_set(text, ERROR_INVALID, "%.200s contains no CA certificate: %s", files->authority,
                            got == 0 ? "it is empty" : gnutls_strerror(got));
     }
     if (failed == ERROR_NONE) {
-        got = pair_load(identity->credentials, files);
+        got = gnutls_certificate_set_x509_key_mem(identity->credentials, &chain, &key, GNUTLS_X509_FMT_PEM);
         if (got < 0) {
             failed = error_set(text, ERROR_INVALID, "%.150s and %.150s aren't a matching certificate and key: %s",
                                files->certificate, files->key, gnutls_strerror(got));

@@ -12,11 +12,10 @@
 
 struct network_tls;
 
-struct network_tls_files {   /* paths of PEM files */
+struct network_tls_files {   /* PEM files that the caller has read; the paths are only for messages */
     const char *certificate; /* this node's certificate, followed by any intermediates */
     const char *key;
     const char *authority;
-    /* The contents of the three files, if the caller has already read them all; otherwise absent. */
     struct slice certificate_pem;
     struct slice key_pem;
     struct slice authority_pem;

@@ -204,6 +204,21 @@ def test_headers():
         return str(flat)
 
 
+def test_a_chunk_line_that_fills_the_buffer_does_not_spin():
+    """libmicrohttpd before 1.0 keeps such a request until its deadline. Later versions reject it at once."""
+    head = b"POST /locks/job HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
+    with Cluster(size=1) as cluster:
+        node = cluster.start().nodes[0]
+        works(node)
+        with socket.create_connection(("127.0.0.1", node.http_port)) as client:
+            before = cpu.used_seconds(node)
+            client.sendall(head + b"10;" + b"a" * (LIMIT["HTTP_HEADER_BYTES"] + 1000))
+            time.sleep(1)
+            used = cpu.used_seconds(node) - before
+            check(used < 0.2, f"{used:.2f} s of CPU time in a second")
+            works(node)
+
+
 @marks.takes(10)
 def test_request_time():
     """Half requests, and ones that come a byte at a time, are closed after --request-timeout."""

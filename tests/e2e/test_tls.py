@@ -133,9 +133,18 @@ def test_files_that_are_wrong_end_the_start():
     authority = Authority()
     authority.make("n1", "n2")
     shutil.copy(authority.file("n2.key"), authority.file("n1.key"))
-    for node, wanted in ((single(authority), "n1.key"), (single(authority, name="none"), "none.pem")):
-        equal(node.start().wait_exit(), 64, f"exit code with {wanted}")
-        check(f"{wanted} can't be used for TLS" in node.log, f"the file is named: {node.log}")
+    with open(authority.file("huge.pem"), "wb") as huge:
+        huge.truncate(8 * 1024 * 1024 + 1)
+    os.mkfifo(authority.file("pipe.pem"))
+    for name, wanted in (
+        ("n1", "n1.key can't be used for TLS"),
+        ("none", "none.pem: No such file"),
+        ("huge", "huge.pem: it is longer than"),
+        ("pipe", "pipe.pem: it is not a file"),
+    ):
+        node = single(authority, name=name)
+        equal(node.start().wait_exit(), 64, f"exit code with {name}.pem")
+        check(wanted in node.log, f"the file is named: {node.log}")
     half = Node("n1", os.path.join(ROOT, unique("tls")), ["--tls-cert", authority.file("n2.pem")], 1, 2)
     equal(half.start().wait_exit(), 64, "exit code without a key")
 

@@ -102,6 +102,29 @@ static void lines_that_are_too_long(void **state)
     assert_too_long("GET / HTTP/1.1\r\nHost: h\r\nX: ", "HTTP/1.1 431");
 }
 
+static void too_many_query_parameters_get_431(void **state)
+{
+    (void)state;
+    for (size_t n = 250; n <= 4000; n *= 2) {
+        struct client client;
+        struct buffer request;
+        buffer_init(&request);
+        buffer_printf(&request, "GET /locks?");
+        for (size_t i = 0; i < n; i++) {
+            buffer_printf(&request, "a=1&");
+        }
+        buffer_printf(&request, " HTTP/1.1\r\nHost: h\r\n\r\n");
+        client_open(&client, &harness);
+        (void)client_try_send(&client, (const char *)request.base, request.len);
+        WAIT_FOR(&harness, client_ended(&client));
+        assert_true(client.received.len > strlen("HTTP/1.1 431"));
+        assert_memory_equal(client.received.base, "HTTP/1.1 431", strlen("HTTP/1.1 431"));
+        client_close(&client);
+        buffer_close(&request);
+    }
+    assert_int_equal(harness.requests, 0);
+}
+
 static uint64_t next_random(uint64_t *seed)
 {
     *seed ^= *seed << 13;
@@ -148,6 +171,7 @@ int main(void)
         TEST(request_lines_that_are_wrong),
         TEST(a_zero_byte_in_the_request_line_is_refused),
         cmocka_unit_test_setup_teardown(lines_that_are_too_long, setup_patient, teardown),
+        cmocka_unit_test_setup_teardown(too_many_query_parameters_get_431, setup_patient, teardown),
         TEST(random_bytes_are_survived),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "base/file.h"
+#include "base/limits.h"
 #include "base/slice.h"
 #include "peer/network_tls.h"
 #include "uv_world.h"
@@ -97,7 +99,23 @@ static void side_accepted(void *arg, struct connection *connection, const char *
 
 struct paths {
     char certificate[128], key[128], authority[128];
+    struct buffer pem[3];
 };
+
+static struct slice pem_read(const char *path, struct buffer *pem)
+{
+    struct error_text text;
+    buffer_init(pem);
+    assert_int_equal(file_read(path, (size_t)LIMIT_PEM_FILE_BYTES, pem, NULL, &text), ERROR_NONE);
+    return buffer_slice(pem);
+}
+
+static void paths_close(struct paths *paths)
+{
+    for (size_t i = 0; i < 3; i++) {
+        buffer_close(&paths->pem[i]);
+    }
+}
 
 static struct network_tls_files files_of(struct paths *paths, const char *name)
 {
@@ -105,7 +123,13 @@ static struct network_tls_files files_of(struct paths *paths, const char *name)
     (void)snprintf(paths->key, sizeof paths->key, "%s/%s.key", directory, name);
     (void)snprintf(paths->authority, sizeof paths->authority, "%s/ca.pem", directory);
     return (struct network_tls_files){
-        .certificate = paths->certificate, .key = paths->key, .authority = paths->authority};
+        .certificate = paths->certificate,
+        .key = paths->key,
+        .authority = paths->authority,
+        .certificate_pem = pem_read(paths->certificate, &paths->pem[0]),
+        .key_pem = pem_read(paths->key, &paths->pem[1]),
+        .authority_pem = pem_read(paths->authority, &paths->pem[2]),
+    };
 }
 
 static void side_open(struct pair *pair, struct side *side, const char *name)
@@ -115,9 +139,10 @@ static void side_open(struct pair *pair, struct side *side, const char *name)
     const struct network_tls_files files = files_of(&paths, name);
     assert_int_equal(network_tls_open(&pair->world.network, &files, &side->network, &side->tls, &text), ERROR_NONE);
     assert_int_equal(network_tls_reload(side->tls, &files, &text), ERROR_NONE);
-    const struct network_tls_files wrong = {
-        .certificate = paths.certificate, .key = paths.authority, .authority = paths.authority};
+    struct network_tls_files wrong = files;
+    wrong.key_pem = files.authority_pem;
     assert_int_equal(network_tls_reload(side->tls, &wrong, &text), ERROR_INVALID);
+    paths_close(&paths);
 }
 
 static void an_expired_certificate_fails_the_check_and_the_reload(void **state)
@@ -135,6 +160,7 @@ static void an_expired_certificate_fails_the_check_and_the_reload(void **state)
     assert_non_null(strstr(text.text, "expired"));
     assert_int_equal(network_tls_reload(tls, &files, &text), ERROR_INVALID);
     network_tls_close(tls);
+    paths_close(&paths);
     uv_world_close(&world);
 }
 
