@@ -141,10 +141,11 @@ now_ms() {
 ask() {
     method=$1 url=${endpoints%% *}$2
     shift 2
+    is_loopback=$(printf '%s\n' "$url" | grep -iE '^(https?://)?(localhost|127\.[0-9.]+|\[::1\])[:/]') # no proxy can reach it
     sent_ms=$(now_ms)
     response=$(
         { [ -z "$token_file" ] || sed -n '1s/^/Authorization: Bearer /p' "$token_file"; } |
-            curl -q -gsS -m 3 --noproxy '*' ${ca_file:+--cacert "$ca_file" --capath /dev/null} -H @- -H 'Accept: application/json' \
+            curl -q -gsS -m 3 ${is_loopback:+--noproxy '*'} ${ca_file:+--cacert "$ca_file" --capath /dev/null} -H @- -H 'Accept: application/json' \
                 -X "$method" -w ' %{http_code}' "$@" --url "$url" 2>&1
     ) || response="${response% *} 000" # a response that is cut off has a status, but can't be used
     status=${response##* }

@@ -139,6 +139,16 @@ def test_each_sample_reports_a_failed_job_and_its_host():
         equal((job.runs(), job.status(node)["state"], firing["exit_code"], firing["holder"]), (["first"], "failing", 3, socket.gethostname()), text)
 
 
+def test_guard_uses_a_proxy_unless_the_address_is_loopback():
+    job = Job(GUARD_LINE)
+    proxy = f"http://127.0.0.1:{shared_cluster().nodes[0].http_port}"  # a node accepts requests in the form that a proxy gets
+    with socket.socket() as closed:
+        closed.bind(("0.0.0.0", 0))
+        endpoint = f"http://0.0.0.0:{closed.getsockname()[1]}"
+        equal(run(job.command("first"), BATON_ENDPOINT=endpoint, http_proxy=proxy, no_proxy="", NO_PROXY=""), (0, ""), "the host behind a proxy")
+    equal(job.runs(), ["first"], "the runs")
+
+
 def test_without_a_grant_nothing_runs_and_each_sample_says_why():
     node = shared_cluster().nodes[0]
     with socket.socket() as closed:
