@@ -10,7 +10,7 @@
  *     if (baton_acquire(client, &request, &lock, &result) == BATON_OK) {
  *         baton_keep(lock, NULL, NULL);                         // renews in the background
  *         … run the job; a long job checks baton_lock_left_ms(lock) between its steps …
- *         baton_release(lock, BATON_SUCCEEDED, &result);
+ *         baton_release(lock, has_succeeded ? BATON_SUCCEEDED : BATON_FAILED, &result);
  *     }
  *     baton_close(client);
  *
