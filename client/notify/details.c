@@ -155,6 +155,7 @@ struct subject subject_of_job(const json_t *job)
     } else if (strcmp(state, "new") == 0 || strcmp(state, "ok") == 0) {
         subject.state = STATE_CLEAR;
         subject.lacks_success = job_lacks_success(job, &subject);
+        subject.lacks_result = json_is_true(json_object_get(job, "released"));
         subject.in_a_row = last_series(job);
     }
     return subject;

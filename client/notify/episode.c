@@ -159,7 +159,7 @@ static void episode_observe(struct episode *episode, const struct rules *rules, 
         episode_cancel_removal(episode);
     }
     bool lacks_success_since_stuck = episode->problem == PROBLEM_STUCK && subject->success_ms < episode->stuck_ms;
-    episode->lacks_success = subject->lacks_success || lacks_success_since_stuck;
+    episode->lacks_success = subject->lacks_success || subject->lacks_result || lacks_success_since_stuck;
     episode->state = subject->state;
     switch (subject->state) {
     case STATE_BROKEN:

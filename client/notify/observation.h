@@ -89,6 +89,7 @@ struct subject {
     bool is_acknowledged;
     bool is_in_use;     /* a job has a timetable, or a host has a job */
     bool lacks_success; /* the subject is in STATE_CLEAR, but no success ended its problem */
+    bool lacks_result;  /* the job's last run was released without a result, so it may have failed too */
     bool is_left_out;   /* a rolling job goes on without its culprit, which is drained or forgotten */
     char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
     size_t order;       /* the order of adding; of two subjects with the same key, the later one is kept */

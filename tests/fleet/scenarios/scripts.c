@@ -217,3 +217,14 @@ SCENARIO(an_unplanned_expiry_advises_a_release)
     expect_json(http("GET /status/bare"), "{'state': 'failing', 'cause': {'code': 'expired'}}");
     expect_contains(cause_of("bare"), "release its lock with DELETE /locks/bare?token=");
 }
+
+SCENARIO(a_run_without_a_result_is_not_announced_as_a_recovery)
+{
+    baton_start("ops", "notify --webhook-file webhook --settle 0s");
+    http("DELETE /locks/sync?token=%lld&exit_code=3", peer_acquire("sync", "'occurrence': 'first'"));
+    advance_by(MINUTE_MS);
+    http("DELETE /locks/sync?token=%lld", peer_acquire("sync", "'occurrence': 'second'"));
+    advance_by(MINUTE_MS);
+    expect_contains(json_text(webhook_message("sync", "ok"), "text"),
+                    "is no longer failing, but has not succeeded since");
+}
