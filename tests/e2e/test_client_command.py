@@ -62,6 +62,16 @@ def test_acquire_in_a_shell_script():
     check("already succeeded" in said, said)
 
 
+def test_a_script_that_outlives_the_lock_of_acquire_gets_its_real_duration():
+    leader, _ = leader_and_follower()
+    client, schedule = Client(leader), unique("command")
+    token = client.done("acquire", schedule, "--ttl", "1m").strip()
+    client.done("revoke", schedule, token, "--force", "--reason", "test")
+    client.run("release", schedule, token, "--exit-code", "0")
+    run = leader.request("GET", f"/schedules/{schedule}/runs").json["runs"][0]
+    equal(run.get("outlived_lock"), True, f"the run {run}")
+
+
 def test_waiting_for_a_lock():
     leader, follower = leader_and_follower()
     client, schedule = Client(follower), unique("command")

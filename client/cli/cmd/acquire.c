@@ -35,8 +35,10 @@ static json_t *body_of(struct request *request, const struct wanted *wanted)
     if (occurrence_is_suspect(wanted->occurrence, warning)) {
         command_complain("warning: %s", warning);
     }
+    /* The service takes a holder whose grant is not provisional for a script, which may outlive its lock. The field is
+     * sent all the same, because the response then has the notes that `warn` prints. */
     json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,
-                             "provisional", true);
+                             "provisional", false);
     if (body == NULL) {
         command_complain("--holder and --occurrence are printable ASCII without blanks");
         return NULL;
@@ -70,9 +72,8 @@ static void give_back(struct request *request, const char *schedule, const char 
     free(path);
 }
 
-/* Renews the new lock, for two reasons. This command requests a provisional grant, which lapses unless a renewal
- * confirms it within 5 s. And after --wait, the lock may have been granted a while ago, so the renewal makes its TTL
- * count from now. */
+/* Renews the new lock, so that its TTL counts from now. After --wait, a retry or a repeat with --key, the lock may have
+ * been granted a while ago. */
 static json_t *renew(struct request *request, const char *schedule, json_t *lock)
 {
     json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));
@@ -142,11 +143,9 @@ static void acquire(struct request *request, const char *schedule, const struct 
     }
     char token[24];
     (void)snprintf(token, sizeof token, "%" JSON_INTEGER_FORMAT, json_integer_value(number));
-    if (waits || json_is_true(json_object_get(lock, "provisional"))) {
-        json_t *renewed = renew(request, schedule, lock);
-        json_decref(lock);
-        lock = renewed;
-    }
+    json_t *renewed = renew(request, schedule, lock);
+    json_decref(lock);
+    lock = renewed;
     if (lock != NULL && request->common.json) {
         output_json(&request->output, lock);
     } else if (lock != NULL) {
