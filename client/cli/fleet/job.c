@@ -182,8 +182,9 @@ static void job_print(const struct output *output, const json_t *job)
     table_cell(table, TABLE_FAINT, "state");
     table_cell(table, status_item_is_problem(job) ? TABLE_BAD : TABLE_PLAIN, item.state);
     lines_add(table, "since", item.since);
-    /* On a terminal, the "pause" row of a paused job already gives the cause. */
-    bool is_cause_repeated = output->is_terminal && result_has_string(job, "state", "paused");
+    /* The row "note" already shows a missing result. On a terminal, the row "pause" gives the cause of a paused job. */
+    bool is_cause_repeated = strcmp(item.cause, SHOW_UNREPORTED_TEXT) == 0 ||
+                             (output->is_terminal && result_has_string(job, "state", "paused"));
     lines_add(table, "cause", is_cause_repeated ? "" : item.cause);
     lines_add(table, "also", item.hosts);
     lines_add(table, "ack", item.ack);
