@@ -65,12 +65,13 @@ groups:
         expr: |
           max by (cluster, peer) (
             baton_raft_peer_last_contact_seconds > 60 and on (instance) baton_raft_is_leader == 1
+              or label_replace(baton_problem{code="member_unreachable"} and baton_problem offset 1m, "peer", "$1", "name", "(.*)")
           ) unless on (cluster, peer) label_replace(baton_host_rebooting, "peer", "$1", "host", "(.*)")
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "The leader of cluster {{ $labels.cluster }} has had no contact with {{ $labels.peer }} for {{ $value | humanizeDuration }}"
+          summary: "A node of cluster {{ $labels.cluster }} has lost contact with {{ $labels.peer }}"
           runbook_url: docs/operations/monitoring.md#batonmemberunreachable
 
       # An upgrade of three nodes, one after the other, is three changes at most. A round of reboots may pass through more nodes.

@@ -176,8 +176,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, peer: n3}
             exp_annotations:
-              summary: "The leader of cluster c has had no contact with n3 for 4m 0s"
+              summary: "A node of cluster c has lost contact with n3"
               runbook_url: docs/operations/monitoring.md#batonmemberunreachable
+
+  - name: a follower can't reach n3, but the leader can
+    interval: 1m
+    input_series:
+      - series: baton_problem{cluster="c", instance="n2", kind="cluster", name="n3", code="member_unreachable"}
+        values: "1x10"
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BatonMemberUnreachable", alertstate="firing", peer="n3"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="BatonMemberUnreachable", alertstate="firing", peer="n3"})
+        eval_time: 4m
+        exp_samples: [{labels: "{}", value: 1}]
 
   - name: the host of a node reboots for a job, and does not return
     interval: 1m

@@ -156,15 +156,43 @@ static bool reason_is_listed(const struct listed_reports *listed, const struct f
     return false;
 }
 
+/* Whether the member `name` reports that it can't reach `other`. */
+static bool member_misses(const struct replica_status *status, struct slice name, const char *other)
+{
+    const struct frame_health_reason missed = {.code = slice_of("member_unreachable"), .node = slice_of(other)};
+    for (size_t i = 0; i < status->n_members; i++) {
+        if (slice_equal(slice_of(status->members[i].name), name)) {
+            return status->members[i].health != NULL && report_has_reason(status->members[i].health, &missed);
+        }
+    }
+    return false;
+}
+
+/* Adds a broken link between two other members, under the name of the one that `reporter` can't reach. */
+static void list_broken_link(struct problem_list *list, struct node_hosts hosts, const char *reporter,
+                             struct slice missed)
+{
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, missed, "member_unreachable");
+    buffer_printf(&problem->text, "%.*s is running, but can't be reached from %s: check the network between them.",
+                  SLICE_PRINT(missed), reporter);
+    problem_set_defaults(problem, hosts, missed);
+}
+
 /* Adds the reasons in a member's report that are not yet listed. Each is listed under that member's name, because its
- * text calls the member "this node". */
-static void list_member_report(struct problem_list *list, struct node_hosts hosts,
+ * text calls the member "this node". An unreachable node is listed only if it can't reach the member either. Otherwise
+ * it has just returned, or this node misses it too. */
+static void list_member_report(struct problem_list *list, struct node_hosts hosts, const struct replica_status *status,
                                const struct replica_member_status *member, struct listed_reports *listed)
 {
     for (size_t i = 0; i < member->health->n_reasons; i++) {
         const struct frame_health_reason *reason = &member->health->reasons[i];
-        if (!reason_is_listed(listed, reason) && !node_is_rebooting(hosts, reason->node)) {
+        if (reason_is_listed(listed, reason) || node_is_rebooting(hosts, reason->node)) {
+            continue;
+        }
+        if (!slice_equal(reason->code, slice_of("member_unreachable"))) {
             problem_set_defaults(list_reason(list, slice_of(member->name), reason), hosts, reason->node);
+        } else if (member_misses(status, reason->node, member->name)) {
+            list_broken_link(list, hosts, member->name, reason->node);
         }
     }
     CHECK(listed->n <= LIMIT_MEMBERS);
@@ -197,7 +225,7 @@ void members_add_all_health(const struct health_facts *facts, struct node_hosts 
         bool is_listed = is_known && !node_is_rebooting(hosts, slice_of(member->name));
         buffer_printf(is_listed ? &list->listed_members : &list->missing_members, "%s\n", member->name);
         if (is_listed && !member->is_self) {
-            list_member_report(list, hosts, member, &listed);
+            list_member_report(list, hosts, facts->status, member, &listed);
         }
     }
     problem_list_close(&own.problems);

@@ -13,6 +13,9 @@
 /* A node keeps reporting a slow write or a stall for a while after it happened. Alerts wait this long, so that only
  * repeated slowness causes one. */
 #define SLOW_ALERT_AFTER_MS 300000u
+/* The time that a node needs after its start to connect to all members. Until then, it doesn't tell the others which
+ * members it can't reach. */
+#define CONNECTING_MS       5000u
 
 /* Adds a problem with a printf-style text. `node` is the node that the problem is about; NULL: the whole cluster. */
 static struct problem *reason_add(struct problem_list *list, const char *node, const char *code, const char *format,
@@ -66,9 +69,10 @@ static struct loopback_member addresses_of(const struct replica_member_status *m
     return (struct loopback_member){.name = member->name, .http = member->http_address, .raft = member->raft_address};
 }
 
-static void reason_add_unreachable(struct problem_list *list, const struct replica_status *status,
+static void reason_add_unreachable(struct problem_list *list, const struct health_facts *facts,
                                    const struct replica_member_status *member)
 {
+    const struct replica_status *status = facts->status;
     struct error_text advice = {{0}};
     for (size_t i = 0; i < status->n_members; i++) {
         if (status->members[i].is_self) {
@@ -78,7 +82,7 @@ static void reason_add_unreachable(struct problem_list *list, const struct repli
     struct problem *lost = reason_add(list, member->name, "member_unreachable",
                                       "%s can't be reached from this node: check that it is running%s%s.", member->name,
                                       advice.text[0] != 0 ? ". " : "", advice.text);
-    lost->is_local = true;
+    lost->is_local = facts->uptime_ms < CONNECTING_MS;
 }
 
 /* Adds the problems that need attention, but don't keep this node from serving requests. */
@@ -128,7 +132,7 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct p
                 "%s restarted with less data than it had stored, as from an old copy: " REPLICA_ROLLED_BACK_ADVICE ".",
                 status->members[i].name);
         } else if (status->leader != NULL && !status->members[i].reachable) {
-            reason_add_unreachable(list, status, &status->members[i]);
+            reason_add_unreachable(list, facts, &status->members[i]);
         }
     }
 }

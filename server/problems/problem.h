@@ -34,7 +34,7 @@ struct problem {
     uint32_t alert_after_ms; /* a notifier reports the problem only after it has lasted this long */
     bool is_note;
     bool is_acknowledged;
-    /* Whether the problem is this node's view of another node, such as `member_unreachable`. Such a problem is left out
+    /* Whether the problem is this node's view of another node, such as `member_timezone`. Such a problem is left out
      * of the health report that this node sends to the others. */
     bool is_local;
 

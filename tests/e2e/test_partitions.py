@@ -206,3 +206,35 @@ def test_what_is_cut_off_grants_nothing_and_the_others_go_on():
         for node in cluster.nodes:
             check_held(node, granted)
         return f"{len(granted)} grants in {len(cuts)} partitions"
+
+
+def wait_reported(node: PlacedNode, names: list[str]) -> None:
+    def matches() -> bool:
+        response = node.request("GET", "/status")
+        problems = response.json["problems"] if response.status == 200 else None
+        return problems is not None and sorted(one["name"] for one in problems if one["code"] == "member_unreachable") == names
+
+    wait_for(matches, f"{node.name} reports {names} as unreachable", 30, nodes=[node])
+
+
+@marks.root
+def test_every_node_reports_a_partition() -> None:
+    """Dropped packets close no connection, so only the silence shows."""
+    with Switched() as cluster:
+        cluster.start()
+        leader = cluster.leader()
+        cut, witness = (node for node in cluster.nodes if node is not leader)
+
+        cut.ignore([witness])  # the leader still reaches both, but the cluster would not survive its failure
+        wait_reported(witness, [cut.name])
+        wait_reported(cut, [witness.name])
+        wait_reported(leader, sorted([cut.name, witness.name]))
+
+        cut.ignore([leader])
+        wait_reported(leader, [cut.name])
+        wait_reported(witness, [cut.name])
+        wait_for(lambda: [one["name"] for one in cut.request("GET", "/cluster").json["nodes"] if one["reachable"]] == [cut.name], "it is alone")
+
+        cut.heal()
+        for node in cluster.nodes:
+            wait_reported(node, [])

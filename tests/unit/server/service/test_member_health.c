@@ -89,6 +89,19 @@ static void a_fault_of_one_member_is_listed_once(void **state)
     assert_false(status_has("Repeated."));
 }
 
+static void a_broken_link_is_listed_if_both_ends_report_it(void **state)
+{
+    (void)state;
+    const struct frame_health_reason reasons[] = {reason("member_unreachable", "n3", "Lost."),
+                                                  reason("member_unreachable", "n2", "Lost.")};
+    members[1].health = &(struct frame_health){.reasons = &reasons[0], .n_reasons = 1};
+    members[2].health = &(struct frame_health){0};
+    assert_false(status_has("member_unreachable"));
+    members[2].health = &(struct frame_health){.reasons = &reasons[1], .n_reasons = 1};
+    assert_true(status_has("n3 is running, but can't be reached from n2"));
+    assert_true(status_has("n2 is running, but can't be reached from n3"));
+}
+
 static void a_report_from_an_election_is_not_listed_after_its_end(void **state)
 {
     (void)state;
@@ -121,6 +134,8 @@ static void a_node_reports_after_a_change_and_every_second_without_its_local_rea
     rig.replica.status.space_low = true;
     fake_loop_pass(&rig.world, REPLICA_HEALTH_EVERY_MS);
     assert_int_equal(rig.replica.n_sent_reasons, 2);
+    fake_loop_pass(&rig.world, 5000); /* the node has had time to connect, so n3's absence counts */
+    assert_int_equal(rig.replica.n_sent_reasons, 3);
 }
 
 static void a_change_that_a_client_has_seen_is_reported_at_once(void **state)
@@ -143,6 +158,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_report_is_listed_whatever_its_codes),
         TEST(a_fault_of_one_member_is_listed_once),
+        TEST(a_broken_link_is_listed_if_both_ends_report_it),
         TEST(a_report_from_an_election_is_not_listed_after_its_end),
         TEST(a_node_reports_after_a_change_and_every_second_without_its_local_reasons),
         TEST(a_change_that_a_client_has_seen_is_reported_at_once),
