@@ -73,6 +73,9 @@ struct peer_handlers {
     /* This node has no cluster yet, but a member of an existing cluster has dialled it by name. The hello is not
      * authenticated, except by its certificate if TLS is on. May be NULL. */
     void (*missed)(void *arg, const struct frame_hello *hello);
+    /* A member of another cluster has dialled this node by name, and was rejected. It is authenticated by its
+     * certificate if TLS is on, or else by the cluster key if there is one. May be NULL. */
+    void (*foreign)(void *arg, const struct frame_hello *hello);
     /* Reports a message for the log, such as a rejected connection. `about` is the peer's name, or the remote address
      * if the peer is unknown. Each cause is limited to a few messages a second. */
     void (*note)(void *arg, struct slice about, const char *sentence);

@@ -15,7 +15,11 @@
  *
  * An unacceptable hello closes the connection, and the reason is logged. If the dialler can detect the same mismatch
  * (versions, key or cluster) in the acceptor's hello, the acceptor sends that hello before it closes, so that both
- * nodes log the reason. */
+ * nodes log the reason.
+ *
+ * Nodes of different clusters never get a stream, but the acceptor learns whether the dialler is authentic (`foreign`
+ * in peer.h). With a cluster key and no TLS, the dialler therefore sends its proof before it closes. That proof covers
+ * two different cluster ids, so it can't open a stream anywhere. Release 1.0.0 neither sends nor reads it. */
 #include <stdio.h>
 #include <string.h>
 
@@ -112,8 +116,8 @@ static bool hello_misses_us(const struct stream *stream)
 }
 
 /* Checks the sender's and the recipient's name in the hello. For an accepted connection, it also looks up
- * `stream->peer`, which stays NULL for an unknown name. Like the other checks, it closes the stream if it returns
- * false. */
+ * `stream->peer`, which stays NULL for an unknown name. Like the other checks, it rejects the connection if it
+ * returns false. */
 static bool hello_check_names(struct stream *stream)
 {
     struct peer_set *set = stream->set;
@@ -269,6 +273,41 @@ static bool hello_check_stranger(struct stream *stream)
     return false;
 }
 
+/* Closes the connection of an authenticated member of another cluster, and reports it. */
+static void handshake_end_foreign(struct stream *stream)
+{
+    struct peer_set *set = stream->set;
+    stream_fail(stream, PEER_END_BROKEN);
+    if (set->options.handlers->foreign != NULL) {
+        set->options.handlers->foreign(set->options.arg, &stream->hello);
+    }
+}
+
+/* Rejects a node of another cluster, so that both nodes log the reason. With TLS, the dialler's certificate has
+ * authenticated it. With only a cluster key, the acceptor leaves the connection open for the dialler's proof. */
+static void hello_refuse_foreign(struct stream *stream)
+{
+    bool needs_proof = set_is_keyed(stream->set) && stream->set->options.network->proves == NULL;
+    stream_note_refusal(stream, NOTE_REFUSED, "it belongs to another cluster");
+    if (stream->state == STREAM_DEAD) {
+        return;
+    }
+    if (stream->dialled) {
+        if (needs_proof) {
+            handshake_send_proof(stream);
+        }
+        stream_fail(stream, PEER_END_BROKEN);
+        return;
+    }
+    handshake_send_hello(stream, stream->hello.name, HELLO_PLAIN);
+    if (needs_proof) {
+        stream->foreign = true;
+        stream->state = STREAM_PROOF;
+    } else {
+        handshake_end_foreign(stream);
+    }
+}
+
 static bool hello_check_cluster(struct stream *stream)
 {
     struct peer_set *set = stream->set;
@@ -293,7 +332,7 @@ static bool hello_check_cluster(struct stream *stream)
         return false;
     }
     if (memcmp(hello->cluster_id, set->cluster_id, sizeof hello->cluster_id) != 0) {
-        hello_refuse_both(stream, "it belongs to another cluster");
+        hello_refuse_foreign(stream);
         return false;
     }
     bool is_known = peer != NULL && peer->has_incarnation &&
@@ -429,7 +468,9 @@ void handshake_take_proof(struct stream *stream, struct slice body)
     enum error error = frame_decode(FRAME_PROOF, body, &arena, &frame, &text);
     arena_close(&arena);
     bool is_right = error == ERROR_NONE && handshake_proves(stream, frame.proof.mac);
-    if (error == ERROR_NONE && !is_right && stream->dialled && stream->set->cluster_key_also.len > 0) {
+    /* During a key rotation, the side that proves first may have either key. */
+    bool is_first_proof = stream->dialled || stream->foreign;
+    if (error == ERROR_NONE && !is_right && is_first_proof && stream->set->cluster_key_also.len > 0) {
         stream->keyed_also = true;
         is_right = handshake_proves(stream, frame.proof.mac);
     }
@@ -437,6 +478,10 @@ void handshake_take_proof(struct stream *stream, struct slice body)
         stream_refuse(stream, NOTE_REFUSED,
                       "authentication failed: it has another cluster key (every byte of the key file counts, a final "
                       "newline too: compare the files with sha256sum), or its hello was altered");
+        return;
+    }
+    if (stream->foreign) {
+        handshake_end_foreign(stream);
         return;
     }
     /* A newer connection of the peer may have completed its handshake since this one's hello was checked. */

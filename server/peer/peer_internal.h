@@ -69,7 +69,8 @@ struct stream {
     bool founding;
     bool hinted;     /* dialled at the peer's last seen IP address (peer_hint.c), not at its host name */
     bool half_open;  /* accepted and still in its handshake; counted in `set->half_open` */
-    bool keyed_also; /* the dialled peer has proved `set->cluster_key_also`, so both sides use that key */
+    bool keyed_also; /* the other side has proved `set->cluster_key_also`, so both sides use that key */
+    bool foreign;    /* accepted from a member of another cluster, and open only until its proof arrives */
     char remote[80];
     uint64_t connection_number; /* if dialled: the number in its hello, which grows with each dial */
 
@@ -194,6 +195,8 @@ void stream_close(struct stream *stream);
 /* Closes the stream. If it was a peer's `inbound` or `outbound`, calls `inbound_down` or `outbound_down`, except for a
  * bootstrap stream. For an outbound stream, it also schedules the next dial. */
 void stream_fail(struct stream *stream, enum peer_end end);
+/* Logs why the connection is rejected. The `note` handler may close the stream. */
+void stream_note_refusal(struct stream *stream, enum note_cause cause, const char *why);
 /* Logs the reason, and then calls stream_fail with PEER_END_BROKEN. */
 void stream_refuse(struct stream *stream, enum note_cause cause, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Both send a handshake or bootstrap frame at once, bypassing the send queue. */

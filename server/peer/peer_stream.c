@@ -138,15 +138,10 @@ void stream_fail(struct stream *stream, enum peer_end end)
     stream_finish(stream, end, false);
 }
 
-void stream_refuse(struct stream *stream, enum note_cause cause, const char *format, ...)
+void stream_note_refusal(struct stream *stream, enum note_cause cause, const char *why)
 {
     struct peer_set *set = stream->set;
     const struct peer *peer = stream->peer;
-    char why[768];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(why, sizeof why, format, arguments);
-    va_end(arguments);
     if (stream->dialled) {
         set_note(set, cause, slice_of(peer->name), "closed the connection to %s at %s port %u: %s", peer->name,
                  stream->hinted ? "its last seen address," : peer->host, (unsigned)peer->port, why);
@@ -156,6 +151,16 @@ void stream_refuse(struct stream *stream, enum note_cause cause, const char *for
     } else {
         set_note(set, cause, slice_of(stream->remote), "rejected a connection from %s: %s", stream->remote, why);
     }
+}
+
+void stream_refuse(struct stream *stream, enum note_cause cause, const char *format, ...)
+{
+    char why[768];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(why, sizeof why, format, arguments);
+    va_end(arguments);
+    stream_note_refusal(stream, cause, why);
     stream_fail(stream, PEER_END_BROKEN);
 }
 

@@ -284,6 +284,7 @@ enum error dispatch_open(struct replica *replica, struct error_text *text)
         .welcome = unknown_peers_welcome,
         .removed = unknown_peers_tell_removed,
         .missed = unknown_peers_miss_us,
+        .foreign = unknown_peers_meet_foreign,
         .note = on_note,
     };
     const struct replica_options *options = &replica->options;

@@ -13,6 +13,7 @@
 #include "replica/cluster/bootstrap.h"
 #include "replica/cluster/failover.h"
 #include "replica/cluster/members.h"
+#include "replica/cluster/unknown_peers.h"
 #include "replica/libraft/deferred_free.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/raft_io.h"
@@ -62,6 +63,9 @@ enum error startup_settle_identity(struct replica *replica, struct error_text *t
     }
     if (identity->removed) {
         return error_set(text, ERROR_FOREIGN, "%s", REPLICA_REMOVED_SENTENCE);
+    }
+    if (identity->second_cluster) {
+        return error_set(text, ERROR_FOREIGN, SECOND_CLUSTER_SENTENCE);
     }
     if (replica_join_is_open(identity)) {
         return error_set(

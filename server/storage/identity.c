@@ -18,10 +18,11 @@
 #define IDENTITY_CHECKSUM (STORAGE_PREFIX_BYTES + 40u)
 #define IDENTITY_BODY     (STORAGE_PREFIX_BYTES + 48u)
 
-#define FLAG_INITIALISED 1u
-#define FLAG_SPEC        2u /* the identity has a member list (`spec`) */
-#define FLAG_FOUNDERS    4u
-#define FLAG_REMOVED     8u
+#define FLAG_INITIALISED    1u
+#define FLAG_SPEC           2u /* the identity has a member list (`spec`) */
+#define FLAG_FOUNDERS       4u
+#define FLAG_REMOVED        8u
+#define FLAG_SECOND_CLUSTER 16u
 
 static uint64_t identity_checksum(const uint8_t *base, size_t len)
 {
@@ -37,10 +38,10 @@ static void identity_encode(struct buffer *bytes, const struct storage_identity 
     storage_prefix_encode(p, STORAGE_FILE_IDENTITY, owner);
     bytes_put_u64(p + IDENTITY_NODE_ID, identity->node_id);
     memcpy(p + IDENTITY_SALT, owner->salt, sizeof owner->salt);
-    bytes_put_u32(p + IDENTITY_FLAGS, (identity->initialised ? FLAG_INITIALISED : 0) |
-                                          (slice_is_present(identity->spec) ? FLAG_SPEC : 0) |
-                                          (slice_is_present(identity->founders) ? FLAG_FOUNDERS : 0) |
-                                          (identity->removed ? FLAG_REMOVED : 0));
+    bytes_put_u32(p + IDENTITY_FLAGS,
+                  (identity->initialised ? FLAG_INITIALISED : 0) | (slice_is_present(identity->spec) ? FLAG_SPEC : 0) |
+                      (slice_is_present(identity->founders) ? FLAG_FOUNDERS : 0) |
+                      (identity->removed ? FLAG_REMOVED : 0) | (identity->second_cluster ? FLAG_SECOND_CLUSTER : 0));
     bytes_put_u32(p + IDENTITY_NAME, (uint32_t)name_len);
     bytes_put_u32(p + IDENTITY_SPEC, (uint32_t)identity->spec.len);
     bytes_put_u32(p + IDENTITY_FOUNDERS, (uint32_t)identity->founders.len);
@@ -75,7 +76,8 @@ static enum error identity_decode(struct storage *storage, struct buffer *bytes,
     uint32_t flags = bytes_get_u32(p + IDENTITY_FLAGS);
     *identity = (struct storage_identity){.node_id = bytes_get_u64(p + IDENTITY_NODE_ID),
                                           .initialised = (flags & FLAG_INITIALISED) != 0,
-                                          .removed = (flags & FLAG_REMOVED) != 0};
+                                          .removed = (flags & FLAG_REMOVED) != 0,
+                                          .second_cluster = (flags & FLAG_SECOND_CLUSTER) != 0};
     memcpy(identity->name, body, name_len);
     memcpy(identity->cluster_id, p + 16, sizeof identity->cluster_id);
     memcpy(identity->incarnation, p + 32, sizeof identity->incarnation);
@@ -190,6 +192,14 @@ enum error storage_identity_remove(struct storage *storage, struct error_text *t
     struct storage_identity removed = storage->identity;
     removed.removed = true;
     return identity_store(storage, &removed, text);
+}
+
+enum error storage_identity_mark_second_cluster(struct storage *storage, struct error_text *text)
+{
+    CHECK(storage->identity.initialised && !storage->dead);
+    struct storage_identity marked = storage->identity;
+    marked.second_cluster = true;
+    return identity_store(storage, &marked, text);
 }
 
 /* ---- bootstrap ---- */

@@ -47,6 +47,7 @@ struct storage_identity {
     uint64_t node_id;       /* libraft's id; 0 until initialised */
     bool initialised;
     bool removed;          /* this node was removed from the cluster, and must not take part again */
+    bool second_cluster;   /* this node founded a cluster while another had it as a member, and must not start again */
     struct slice spec;     /* the member list of the node's first start, in canonical form */
     struct slice founders; /* opaque to storage: the initial members' names and incarnations; may be empty */
 };
@@ -98,6 +99,9 @@ enum error storage_identity_begin(struct storage *storage, const struct storage_
 
 /* Marks the identity as removed; synchronous, durable on return. */
 enum error storage_identity_remove(struct storage *storage, struct error_text *text) MUST_CHECK;
+
+/* Sets `second_cluster` in the identity; synchronous, durable on return. */
+enum error storage_identity_mark_second_cluster(struct storage *storage, struct error_text *text) MUST_CHECK;
 
 /* Initializes the directory: writes the log with its `first` entry, then term 1, and last the identity, marked
  * `initialised`. A joining node passes NULL for `first`, and starts with an empty log. Durable on return. After a crash

@@ -107,6 +107,7 @@ static void tell_state(struct printer *printer, const struct lock_table *table)
 static void tell_identity(struct printer *printer, const struct storage_identity *identity)
 {
     const char *origin = identity->removed            ? "was removed from its cluster"
+                         : identity->second_cluster   ? "founded a second cluster"
                          : !identity->initialised     ? "not founded yet"
                          : identity->founders.len > 0 ? "founded the cluster"
                                                       : "joined, restored or recovered";

@@ -1,6 +1,7 @@
 """Members that come and go while the cluster runs: batond --join, /cluster, and what an operator does to a cluster that lives."""
 
 import os
+import signal
 import threading
 
 import marks
@@ -18,12 +19,12 @@ REMOVED = "was removed from the cluster"
 class Growing(Cluster):
     """A cluster that begins with `size` founders, and to which others come by --join."""
 
-    def join(self, name, via):
+    def join(self, name, via, extra=()):
         ports = free_port(), free_port()
         flags = ["--http", f"127.0.0.1:{ports[0]}", "--raft", f"127.0.0.1:{ports[1]}"]
         node = Node(name, os.path.join(self.home, name), flags, *ports)
         self.nodes.append(node)
-        return node.start(extra=["--join", urls(*via)])
+        return node.start(extra=["--join", urls(*via), *extra])
 
 
 def urls(*nodes):
@@ -130,6 +131,52 @@ def test_a_founder_that_lost_its_data_does_not_found_again():
         n1.start(extra=["--join", urls(n2, n3)])
         wait_voters(["n1", "n2", "n3"], cluster.nodes)
         equal(n1.status("kept").json["holders"][0]["token"], token, "the lock")
+
+
+def found_again(cluster: Growing, *flags: str) -> tuple[Node, Node]:
+    """n1 grows to two nodes, loses its data while n2 hangs, and founds a second cluster."""
+    n1 = cluster.start()["n1"]
+    n2 = cluster.join("n2", [n1], flags)
+    wait_voters(["n1", "n2"], cluster.nodes)
+    n2.signal(signal.SIGSTOP)
+    n1.kill()
+    n1.wipe()
+    n1.start(extra=["--rejoin", urls(n2)]).wait_ready()
+    return n1, n2
+
+
+def check_outlives_calls(node: Node, caller: Node) -> None:
+    """Wakes `caller`, a hung member of another cluster."""
+    refusal = "it belongs to another cluster"
+    before = node.log.count(refusal)
+    caller.signal(signal.SIGCONT)
+    wait_for(lambda: node.log.count(refusal) > before + 1, f"{node.name} rejects {caller.name} twice", nodes=[node])
+
+
+def test_a_founder_that_has_founded_again_stops_when_its_former_peer_returns() -> None:
+    with Growing(1, key=True) as cluster:
+        n1, n2 = found_again(cluster, "--cluster-key-file", cluster.key_path)
+        granted = {"kept": n1.acquire("kept").json["token"]}
+        n2.signal(signal.SIGCONT)
+        equal(n1.wait_exit(), 65, "its exit code")
+
+        n2.signal(signal.SIGSTOP)
+        equal(n1.start(extra=["--rejoin", urls(n2)]).wait_exit(), 65, "its exit code when nobody calls it")
+        advice = n1.log.splitlines()[-1]
+        check("--join URL" in advice and "batond recover" in advice, f"it names the ways out: {advice}")
+
+        tool("recover", "--data-dir", n1.directory)
+        n1.start().wait_ready()
+        check_outlives_calls(n1, n2)
+        check_held(n1, granted)
+
+
+def test_a_founder_that_has_founded_again_goes_on_once_it_has_new_peers() -> None:
+    with Growing(1) as cluster:
+        n1, n2 = found_again(cluster)
+        wait_voters(["n1", "n3"], [n1, cluster.join("n3", [n1])])
+        check_outlives_calls(n1, n2)
+        equal(n1.acquire("new").status, 201, "n1 serves")
 
 
 @marks.takes(30)

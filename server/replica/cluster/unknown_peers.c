@@ -130,6 +130,29 @@ void unknown_peers_miss_us(void *arg, const struct frame_hello *hello)
     }
 }
 
+/* Called when an authenticated member of another cluster dials this node by name. If this node founded its cluster
+ * alone, it has probably lost its data, and its former peers came too late for unknown_peers_miss_us. Both clusters
+ * would grant the same locks, so the node stops for good. It doesn't once it has other members, which would go on
+ * without it. A restored or recovered node has no founders, and doesn't stop: its cluster is meant to replace the
+ * caller's. */
+void unknown_peers_meet_foreign(void *arg, const struct frame_hello *hello)
+{
+    struct replica *replica = arg;
+    const struct storage_identity *identity = replica->dead ? NULL : storage_identity(replica->options.storage);
+    bool founded_alone = identity != NULL && identity->founders.len > 0 && replica->options.n_members == 1;
+    if (!founded_alone || replica->members.n > 1) {
+        return;
+    }
+    log_error(replica->options.log, "a node of another cluster has this node as a member",
+              LOG_SLICE("peer", hello->name), LOG_SLICE("http", hello->http_address));
+    struct error_text text = {{0}};
+    if (storage_identity_mark_second_cluster(replica->options.storage, &text) != ERROR_NONE) {
+        log_error(replica->options.log, "can't record the second cluster: don't restart this node with this data",
+                  LOG_TEXT("reason", text.text));
+    }
+    replica_fatal(replica, REPLICA_EXIT_DATA, SECOND_CLUSTER_SENTENCE);
+}
+
 static bool still_counts(const struct member *member, const void *arg)
 {
     return !member->is_guest || !was_removed(arg, member->id);

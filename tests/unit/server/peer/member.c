@@ -113,6 +113,12 @@ static void on_removed(void *arg, struct peer *peer)
     buffer_printf(&member->events, "%s says that this one was removed\n", peer_name(peer));
 }
 
+static void on_foreign(void *arg, const struct frame_hello *hello)
+{
+    struct member *member = arg;
+    buffer_printf(&member->events, "%.*s calls from another cluster\n", SLICE_PRINT(hello->name));
+}
+
 static const struct peer_handlers handlers = {
     .frame = on_frame,
     .inbound_up = on_inbound_up,
@@ -124,6 +130,7 @@ static const struct peer_handlers handlers = {
     .stranger = on_stranger,
     .welcome = on_welcome,
     .removed = on_removed,
+    .foreign = on_foreign,
     .note = on_note,
 };
 

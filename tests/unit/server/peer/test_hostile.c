@@ -262,7 +262,6 @@ static void test_hello_that_does_not_fit_is_refused_and_the_note_says_why(void *
 {
     (void)state;
     static const struct hello_case cases[] = {
-        {"it belongs to another cluster", spoil_cluster_id},
         {"another incarnation", spoil_incarnation},
         {"n7 is not a member of this cluster", spoil_name},
         {"another incarnation", spoil_name_to_another_member},

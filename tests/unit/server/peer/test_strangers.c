@@ -131,6 +131,48 @@ static void a_stranger_without_id_and_address_is_refused(void **state)
     members_close(pair.members, 2);
 }
 
+/* The report can shut a node down permanently, so it must be authenticated. */
+static void a_member_of_another_cluster_is_reported_only_if_authentic(void **state)
+{
+    (void)state;
+    static const char other_key[] = "another key, which is long enough";
+    static const struct {
+        const char *key_of_1, *key_of_2, *second_key_of_2;
+        const char *certified; /* NULL: no TLS */
+        bool is_reported;
+    } cases[] = {
+        {NULL, NULL, NULL, NULL, true},
+        {TEST_KEY, TEST_KEY, NULL, NULL, true},
+        {other_key, TEST_KEY, other_key, NULL, true},
+        {NULL, NULL, NULL, "n1", true},
+        {other_key, TEST_KEY, NULL, "n1", true},
+        {other_key, TEST_KEY, NULL, NULL, false},
+        {NULL, TEST_KEY, NULL, NULL, false},
+        {NULL, NULL, NULL, "n3", false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct pair pair;
+        struct member *n1 = &pair.members[0], *n2 = &pair.members[1];
+        world_open(&pair.world);
+        certified = cases[i].certified;
+        pair.world.network.proves = certified != NULL ? proves : NULL;
+        member_open(
+            n2, &(struct member_options){
+                    .world = &pair.world, .number = 2, .key = cases[i].key_of_2, .key_also = cases[i].second_key_of_2});
+        peer_set_join(n2->set, (const uint8_t[16]){1});
+        member_open_half(n1, &(struct member_options){
+                                 .world = &pair.world, .number = 1, .key = cases[i].key_of_1, .introduces = true});
+        world_run(&pair.world);
+        expect_events(n1, "n2 outbound down\n");
+        expect_events(n2, cases[i].is_reported ? "n1 calls from another cluster\n" : "");
+        if (cases[i].is_reported) {
+            expect_note(n1, "it belongs to another cluster");
+            expect_note(n2, "it belongs to another cluster");
+        }
+        members_close(pair.members, 2);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -140,6 +182,7 @@ int main(void)
         cmocka_unit_test(with_tls_a_stranger_needs_a_certificate_for_its_name_or_host),
         cmocka_unit_test(a_removal_notice_under_another_key_is_ignored),
         cmocka_unit_test(a_stranger_without_id_and_address_is_refused),
+        cmocka_unit_test(a_member_of_another_cluster_is_reported_only_if_authentic),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
