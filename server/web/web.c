@@ -44,6 +44,7 @@
     ASSET(FILE, main, js, SCRIPT)                                                                                      \
     ASSET(FILE, pace, js, SCRIPT)                                                                                      \
     ASSET(FILE, pager, js, SCRIPT)                                                                                     \
+    ASSET(FILE, pausing, js, SCRIPT)                                                                                   \
     ASSET(FILE, planned, js, SCRIPT)                                                                                   \
     ASSET(FILE, problems, js, SCRIPT)                                                                                  \
     ASSET(FILE, reasons, js, SCRIPT)                                                                                   \

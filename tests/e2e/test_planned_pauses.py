@@ -5,7 +5,7 @@ import time
 
 from harness import equal, unique
 from ledger import name
-from program import USAGE, Client, columns_of
+from program import REFUSED, USAGE, Client, columns_of
 from test_client_verbs import has, says
 from test_constraints_api import join
 from test_contract import both
@@ -85,6 +85,35 @@ def test_days_keep_the_time_of_day_but_hours_and_instants_do_not() -> None:
                                  ("2032-03-26T00:00:00Z", "4d", 96), ("2032-10-31", "365d", 365 * 24)):  # fmt: skip
         (plan,) = client.json("pause", job, "--from", start, "--for", length)["freezes"]
         equal(plan["ttl_ms"], hours * 3600000, f"{length} from {start}")
+
+
+def test_pause_refuses_to_shorten_an_active_pause() -> None:
+    job, client = job_and_client("UTC")
+    until = ("--until", name(time.time() + 86400), "--actor", "alice", "--reason", "schema change")
+    for scope, typed in ((job, job), (f"{job}*", f"'{job}*'")):
+        client.done("pause", scope, "--for", "1h")
+        for _ in range(2):  # the first extends the pause, and the second repeats it
+            client.done("pause", scope, *until)
+        has(client.refused("pause", scope, "--for", "10m"), "already paused until", "by alice: schema change", f"baton resume {typed} ends")
+
+    code, out, _ = client.run("pause", job, f"{job}@a", "--for", "10m")
+    equal((code, [row[0] for row in columns_of(out)]), (REFUSED, [f"{job}@a"]), "the other argument is paused")
+    kept = [one["scope"] for one in client.json("freezes", job)["freezes"] if one["actor"] == "alice" and one["remaining_ms"] > 3600000]
+    equal(kept, [job, f"{job}*"], "the longer pauses")
+    client.done("resume", f"{job}*")
+    client.done("resume", job)
+    client.done("pause", job, "--for", "10m")
+
+
+def test_pause_refuses_to_shorten_a_plan_with_the_same_start() -> None:
+    job, client = job_and_client("Europe/Berlin")
+    client.done("pause", job, "--from", START, "--for", "3d", "--actor", "alice")
+    error = client.refused("pause", job, "--from", START, "--for", "1d")
+    has(error, "until 2099-12-27T00:00:00.000Z, by alice", f"baton resume {job} --from {START} cancels")
+    for other in ((job, "--from", "2099-12-25"), (f"{job}*", "--from", START), (job,)):
+        client.done("pause", *other, "--for", "1h")
+    client.done("resume", job, "--from", START)
+    client.done("pause", job, "--from", START, "--for", "1d")
 
 
 def test_pause_points_out_likely_mistakes() -> None:

@@ -15,8 +15,8 @@ const frozen = (page, scope) => page.locator(".freezes li", { hasText: `freezing
 async function worksUnconfigured(port) {
     const page = await open(`http://127.0.0.1:${port}/#locks`);
     await live(page);
-    await freeze(page, "bare");
-    await frozen(page, "bare");
+    await freeze(page, "bare*");
+    await frozen(page, "bare*");
     await close(page);
 }
 
@@ -26,9 +26,9 @@ async function namesWhatToSet(port, at) {
     await live(page);
     const notice = await page.locator("#attention li", { hasText: "--allow-host" }).innerText();
     check(notice.includes("baton.test") && notice.includes(`Host: ${new URL(at).host}`), notice);
-    await freeze(page, "rebound");
+    await freeze(page, "rebound*");
     await page.locator("dialog .error", { hasText: "--allow-host" }).waitFor();
-    equal((await request("GET", `${at}/freezes/rebound`)).status, 404, "the freeze");
+    equal((await request("GET", `${at}/freezes/rebound*`)).status, 404, "the freeze");
     equal((await page.goto(`http://baton.test:${new URL(at).port}/locks`)).status(), 403, "the node itself by that name");
     await page.context().close();
 }
@@ -45,8 +45,8 @@ async function pollsWhenBuffered(port, at) {
 async function worksUnderSubPath(port) {
     const page = await open(`http://127.0.0.1:${port}/baton/#freezes`);
     await live(page);
-    await freeze(page, "below");
-    await frozen(page, "below");
+    await freeze(page, "below*");
+    await frozen(page, "below*");
     await page.getByRole("link", { name: "API" }).click();
     await page.waitForURL(/\/baton\/docs$/);
     const addresses = (await page.locator("main").textContent()).match(/http:\/\/127\.0\.0\.1:\d+\/(baton\/)?/g);

@@ -7,9 +7,10 @@ import * as grid from "./test_grid.mjs";
 import * as jobs from "./test_jobs.mjs";
 import * as live from "./test_live.mjs";
 import * as many from "./test_many.mjs";
+import * as pauses from "./test_pauses.mjs";
 import * as proxies from "./test_proxies.mjs";
 import * as rounds from "./test_rounds.mjs";
 import * as views from "./test_views.mjs";
 import { runAll } from "./world.mjs";
 
-await runAll({ ...views, ...live, ...actions, ...advice, ...jobs, ...rounds, ...grid, ...many, ...access, ...docs, ...proxies });
+await runAll({ ...views, ...live, ...actions, ...pauses, ...advice, ...jobs, ...rounds, ...grid, ...many, ...access, ...docs, ...proxies });

@@ -63,6 +63,7 @@ int command_freeze(int argc, char **argv)
         .arguments = "SCOPE",
         .about = "Pauses SCOPE: blocks its new locks for a period. Held locks are unaffected and can be renewed.\n"
                  "SCOPE is a job, a prefix followed by *, or * alone for all; quote it for the shell.\n"
+                 "Unlike baton pause, it replaces a longer pause of the same SCOPE.\n"
                  "A pause applies to all hosts: baton drain keeps jobs off one.",
         .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
         .options = options};

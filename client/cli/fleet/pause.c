@@ -111,7 +111,65 @@ static void prefixes_warn_if_unmatched(struct request *request)
     }
 }
 
-static void jobs_pause(struct request *request, const json_t *body)
+/* Returns the plan of exactly this scope and start, or NULL if there is none. The caller releases it. */
+static json_t *plan_find(struct request *request, const char *scope, int64_t start_s)
+{
+    char prefix[SUGGESTION_BYTES];
+    (void)snprintf(prefix, sizeof prefix, "%.*s", (int)strcspn(scope, "*"), scope);
+    char *path = request_path("/freezes?planned=true&limit=1000", "", "");
+    struct pages pages = {
+        .request = request, .path = request_query(path, "prefix", result_nonempty(prefix)), .key = "freezes"};
+    json_t *start = field_instant_new(start_s);
+    json_t *found = NULL;
+    for (const json_t *plan; found == NULL && (plan = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+        if (result_has_string(plan, "scope", scope) && json_equal(json_object_get(plan, "starts_at"), start)) {
+            found = json_deep_copy(plan);
+        }
+    }
+    json_decref(start);
+    pages_close(&pages);
+    return found;
+}
+
+static void longer_pause_report(const struct output *output, const json_t *pause)
+{
+    char until[64];
+    char reason[1100];
+    (void)show_value(output, &(struct show_field){.key = "expires_at", .kind = SHOW_ZONED}, pause, until, sizeof until);
+    (void)show_value(output, &(struct show_field){.key = "reason", .kind = SHOW_REMARK}, pause, reason, sizeof reason);
+    const char *scope = result_string(pause, "scope");
+    const char *start = result_string(pause, "starts_at");
+    const char *quote = is_pattern(scope) ? "'" : "";
+    bool is_planned = start[0] != 0;
+    command_complain("%s%s%s %s until %s, by %s%s%s; your pause would shorten that one, so it was not set: "
+                     "baton resume %s%s%s%s%s %s",
+                     quote, scope, quote,
+                     is_planned ? "already has a pause planned from that time" : "is already paused", until,
+                     result_string(pause, "actor"), reason[0] != 0 ? ": " : "", reason, quote, scope, quote,
+                     is_planned ? " --from " : "", start, is_planned ? "cancels the plan" : "ends the longer pause");
+}
+
+/* A new pause replaces the scope's active pause, and a new plan replaces the scope's plan with the same start. Returns
+ * true, after reporting it, if the one that would be replaced ends later. */
+static bool pause_would_shorten(struct request *request, const char *scope, const struct period *period)
+{
+    /* --until is sent as a duration, so the end that an earlier command set is off by that request's delay. This margin
+     * lets the same command run again. */
+    enum { UNTIL_MARGIN_MS = 5000 };
+    bool is_planned = period->from != NULL;
+    json_t *old = is_planned ? plan_find(request, scope, period->from_s)
+                             : request_try(request, "GET", request_path("/freezes/", scope, ""));
+    int64_t margin_ms = !is_planned && period->until != NULL ? UNTIL_MARGIN_MS : 0;
+    bool is_longer = field_number(old, is_planned ? "ttl_ms" : "remaining_ms") > (int64_t)period->ttl_ms + margin_ms;
+    if (is_longer) {
+        longer_pause_report(&request->output, old);
+    }
+    json_decref(old);
+    return is_longer;
+}
+
+/* Pauses each argument. One that has a longer pause keeps it and fails the command, but the others are still paused. */
+static void jobs_pause(struct request *request, const struct period *period, const json_t *body)
 {
     static const struct show_field fields[] = {
         {"PAUSED", "scope", SHOW_TEXT, false},
@@ -125,23 +183,31 @@ static void jobs_pause(struct request *request, const json_t *body)
         {"UNTIL", "expires_at", SHOW_ZONED, false},
         {NULL, NULL, SHOW_TEXT, false},
     };
-    bool is_planned = json_object_get(body, "starts_at") != NULL;
+    bool is_planned = period->from != NULL;
+    bool is_any_refused = false;
     json_t *freezes = json_array();
     for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
-        char *path = request_path("/freezes/", request->arguments.list[i], "");
-        (void)json_array_append_new(freezes, request_fetch(request, "PUT", path, body));
+        const char *scope = request->arguments.list[i];
+        if (pause_would_shorten(request, scope, period)) {
+            is_any_refused = true;
+        } else if (request->code == 0) {
+            char *path = request_path("/freezes/", scope, "");
+            (void)json_array_append_new(freezes, request_fetch(request, "PUT", path, body));
+        }
     }
     if (request->code == 0 || !request->common.json) {
         listing_print_response(request, json_pack("{s:O}", "freezes", freezes), "freezes",
                                &(struct list_layout){.fields = is_planned ? planned_fields : fields});
     }
-    if (is_planned && request->code == 0 && field_number(json_array_get(freezes, 0), "remaining_ms") == 0) {
+    const json_t *first = json_array_get(freezes, 0);
+    if (is_planned && request->code == 0 && first != NULL && field_number(first, "remaining_ms") == 0) {
         command_complain("this pause is already over, so nothing was changed");
     }
     for (size_t i = 0; i < json_array_size(freezes); i++) {
         plan_warn_if_resumed(request, json_array_get(freezes, i));
     }
     json_decref(freezes);
+    request_fail(request, is_any_refused ? EXIT_REFUSED : EXIT_DONE);
 }
 
 static bool period_check(const struct arguments *arguments, struct period *period)
@@ -182,9 +248,10 @@ int fleet_pause(int argc, char **argv)
         .about = "Keeps jobs from starting until the given time, or until baton resume. Running jobs finish, but don't "
                  "reboot.\n"
                  "JOB is an id, JOB@HOST for one host of a rolling job, or a quoted prefix followed by *.\n"
-                 "If one of the jobs is unknown, none is paused.",
+                 "If one of the jobs is unknown, none is paused. A job that has a longer pause keeps it.",
         .example = "baton pause backup report --until 'monday 06:00'\n"
                    "baton pause 'billing.*' --from 2027-12-24 --for 3d --reason holidays",
+        .exits = "1    a job is unknown, or already has a longer pause",
         .options = options};
     if (!request_open(&request, &usage, argc, argv) || !ids_check(&request)) {
         return request_close(&request);
@@ -201,7 +268,7 @@ int fleet_pause(int argc, char **argv)
             (void)json_object_set_new(body, "starts_at", field_instant_new(period.from_s));
         }
         actor_warn_of_holder(&request, usage.name);
-        jobs_pause(&request, body);
+        jobs_pause(&request, &period, body);
     }
     if (!allows_empty) {
         prefixes_warn_if_unmatched(&request);

@@ -1,4 +1,4 @@
-// What admins do here: pause, resume, stop, trigger or acknowledge a job; revoke a lock; freeze; drain or forget a host.
+// What admins do here: resume, stop, trigger or acknowledge a job; revoke a lock; drain or forget a host.
 import { ask, OWN_ORIGIN } from "./api.js";
 import { countdown, duration, moment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
@@ -10,14 +10,13 @@ const HOUR_MS = 3600000;
 const LISTED_HOSTS = 20; // that a job's status has at most
 const LENGTHS = [
     ["30 minutes", HOUR_MS / 2], ["1 hour", HOUR_MS], ["2 hours", 2 * HOUR_MS], ["4 hours", 4 * HOUR_MS],
-    ["12 hours", 12 * HOUR_MS], ["1 day", 24 * HOUR_MS], ["7 days", 168 * HOUR_MS],
+    ["12 hours", 12 * HOUR_MS], ["1 day", 24 * HOUR_MS], ["2 days", 48 * HOUR_MS], ["3 days", 72 * HOUR_MS], ["7 days", 168 * HOUR_MS],
 ];
 
-const lengthField = (...first) => field("Duration", "ttl_ms", el("select", {}, ...first,
+export const lengthField = (...first) => field("Duration", "ttl_ms", el("select", {}, ...first,
     ...LENGTHS.map(([name, ms]) => el("option", { value: ms, selected: first.length === 0 && ms === HOUR_MS }, name))));
 
-const putFreeze = (scope, { actor, reason, ttl_ms }) =>
-    ask("PUT", `/freezes/${encodeURIComponent(scope)}`, { actor, reason, ttl_ms: Number(ttl_ms) });
+export const putFreeze = (scope, body) => ask("PUT", `/freezes/${encodeURIComponent(scope)}`, body);
 
 export const putDrain = (host, body) => ask("PUT", `/hosts/${encodeURIComponent(host)}/drain`, body);
 
@@ -61,34 +60,6 @@ export function askRevoke(lock, remaining, done) {
     force.setAttribute("aria-describedby", "force-warning");
     force.addEventListener("change", look);
     look();
-}
-
-export function askFreeze(done) {
-    question("Pause jobs", {
-        content: [
-            el("p", {}, "No job in the scope starts until the pause ends. Running jobs continue."),
-            field("Scope", "scope", el("input", {
-                required: true, maxlength: 257, pattern: "\\*|[A-Za-z0-9][A-Za-z0-9._:@~\\-]*\\*?",
-                autocomplete: "off", spellcheck: "false", title: "*, a job, or a prefix followed by *",
-            }), "A job, a prefix such as db-*, or * for all jobs."),
-            lengthField(),
-            ...whoAndWhy(),
-        ],
-        verb: "Pause",
-        act: (values) => putFreeze(values.scope, values).then(done),
-    });
-}
-
-export function askPause(id, done) {
-    question(`Pause ${id}`, {
-        content: [
-            el("p", {}, "No host starts the job until the pause ends. A run that has started continues."),
-            lengthField(),
-            ...whoAndWhy(),
-        ],
-        verb: "Pause",
-        act: (values) => putFreeze(id, values).then(done),
-    });
 }
 
 export function askResume(id, freeze, done) {

@@ -5,10 +5,10 @@ import { el, put } from "./dom.js";
 let actor = ""; // who the reader said they are; kept with the page
 
 /** A field of a form: `input` is sent under `name`. */
-export function field(label, name, input, hint = null) {
+export function field(label, name, input, hint = "") {
     input.name = name;
     input.id = `field-${name}`;
-    const about = hint === null ? null : el("small", { id: `hint-${name}` }, hint);
+    const about = hint === "" ? null : el("small", { id: `hint-${name}` }, hint);
     if (about !== null) {
         input.setAttribute("aria-describedby", about.id);
     }
@@ -37,11 +37,11 @@ function show(title, ...content) {
     return dialog;
 }
 
-/** `act(values)` does it and may throw; `verb` is what the button says. */
-export function question(title, { content, verb, isDanger = false, act }) {
+/** `act(values)` does it and may throw; `verb` is what the button says, and `dismissal` what the other one says. */
+export function question(title, { content, verb, dismissal = "Cancel", isDanger = false, act }) {
     const error = el("p", { class: "error", role: "alert" });
     const button = el("button", { class: isDanger ? "danger" : "primary" }, verb);
-    const cancel = el("button", { type: "button", on: { click: () => dialog.close() } }, "Cancel");
+    const cancel = el("button", { type: "button", on: { click: () => dialog.close() } }, dismissal);
     const form = el("form", { method: "dialog" }, ...content, error, el("footer", {}, cancel, button));
     form.addEventListener("submit", async (event) => {
         event.preventDefault();

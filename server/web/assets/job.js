@@ -1,5 +1,5 @@
 // The page of one job, at #/jobs/ID: its state and last error, its hosts, its firings or rounds, and what an admin can do to it.
-import { askAck, askPause, askResume, askRevoke, askStop, askTrigger, askUnack } from "./actions.js";
+import { askAck, askResume, askRevoke, askStop, askTrigger, askUnack } from "./actions.js";
 import { advice } from "./advice.js";
 import { read } from "./api.js";
 import { Axis } from "./axis.js";
@@ -10,6 +10,7 @@ import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
+import { askPause, cancelButton } from "./pausing.js";
 import { reasonSuffix } from "./reasons.js";
 import { readFormerTurns, readRounds, Rounds } from "./rounds.js";
 import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip } from "./status.js";
@@ -88,11 +89,14 @@ function haltText({ id, halt, cause }) {
         halt.reason === "host_down" ? "is up again, drained or forgotten." : "succeeds or you end the halt.");
 }
 
-/** @param {Job} job */
-function plannedPauses({ id, planned_pauses: pauses }) {
-    return pauses && part("Planned pauses", ...pauses.map((pause) => el("p", {},
+/**
+ * @param {Job} job
+ * @param {() => void} changed
+ */
+function plannedPauses({ id, planned_pauses: pauses }, changed) {
+    return pauses && part("Planned pauses", ...pauses.map((pause) => el("p", { class: "plan" },
         `From ${zonedMoment(pause.starts_at)} until ${zonedMoment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}`,
-        reasonSuffix(pause.reason))));
+        reasonSuffix(pause.reason), " ", cancelButton(pause, changed))));
 }
 
 /** @param {Job} job */
@@ -256,7 +260,7 @@ export class JobPage {
         patch(this.buttons, ...(job === undefined ? [] : this.actions(job, this.known)));
         patch(this.above, job === undefined && noJob(this.known), job && problemParts(job, this.changed), job && lastError(job));
         this.rounds.draw(job, rounds);
-        patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)), job && plannedPauses(job));
+        patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)), job && plannedPauses(job, this.changed));
         this.timeline.hidden = !job; // the axis measures its width
         patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
         this.timeline.hidden = this.lanes.childElementCount === 0;

@@ -1,6 +1,5 @@
 // Puts the page together: which view the URL selects, which view asks again when, and what an event means to each.
 import { Activity } from "./activity.js";
-import { askFreeze } from "./actions.js";
 import { hasToken, signOut } from "./api.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
@@ -13,6 +12,7 @@ import { JobPage } from "./job.js";
 import { Jobs } from "./jobs.js";
 import { Locks } from "./locks.js";
 import { Refresher } from "./pace.js";
+import { askFreeze } from "./pausing.js";
 import { PlannedPauses } from "./planned.js";
 import { readProblems } from "./problems.js";
 
@@ -63,7 +63,7 @@ const hosts = new Hosts(place("hosts"), { wanted: () => refreshers.hosts.now() }
 const cluster = new Cluster(place("cluster"));
 const locks = new Locks(place("locks"), { changed: () => refreshers.locks.soon() });
 const freezes = new Freezes(place("freezes"), { changed: all });
-const planned = new PlannedPauses(place("planned"));
+const planned = new PlannedPauses(place("planned"), { changed: all });
 const activity = new Activity(place("activity"));
 
 /** The id in #/jobs/ID, or null. */

@@ -1,48 +1,37 @@
 // The pauses that are planned and have not begun, earliest first.
-import { read } from "./api.js";
-import { zonedMoment } from "./clock.js";
-import { el, put, Rows, setText } from "./dom.js";
-import { reasonSuffix } from "./reasons.js";
+import { el, patch, put, Rows } from "./dom.js";
+import { cancelButton, describePlan, readPauses } from "./pausing.js";
 
-/** @typedef {{scope: string, actor: string, reason: string, starts_at: string, expires_at: string}} PlannedPause */
-
-/** @returns {Promise<PlannedPause[]>} */
-async function readAll() {
-    const pauses = [];
-    let after = null;
-    do {
-        const { value } = await read("/freezes", { planned: true, after });
-        pauses.push(...value.freezes);
-        after = value.next;
-    } while (after !== null);
-    return pauses;
-}
+/** @typedef {import("./pausing.js").PlannedPause} PlannedPause */
 
 /** @param {PlannedPause} pause */
 const keyOf = (pause) => `${pause.scope} ${pause.starts_at}`;
 
-/** @param {PlannedPause} first */
-function makeRow({ scope }) {
-    const details = el("span", { class: "why" });
+/** @param {() => void} changed */
+function makeRow(changed) {
+    const element = el("li");
     return {
-        element: el("li", {}, el("span", { class: "scope" }, scope), details),
+        element,
         /** @param {PlannedPause} pause */
-        fill: (pause) => setText(details,
-            `From ${zonedMoment(pause.starts_at)} until ${zonedMoment(pause.expires_at)}, by ${pause.actor}${reasonSuffix(pause.reason)}`),
+        fill: (pause) => patch(element,
+            el("span", { class: "scope" }, pause.scope), cancelButton(pause, changed), el("span", { class: "why" }, describePlan(pause))),
     };
 }
 
 export class PlannedPauses {
-    /** @param {HTMLElement} place */
-    constructor(place) {
+    /**
+     * @param {HTMLElement} place
+     * @param {{changed: () => void}} listeners
+     */
+    constructor(place, { changed }) {
         const list = el("ul", { class: "freezes" });
         this.place = place;
-        this.rows = new Rows(list, makeRow);
+        this.rows = new Rows(list, () => makeRow(changed));
         put(place, el("h3", {}, "Planned"), list);
     }
 
     async load() {
-        const pauses = await readAll();
+        const pauses = await readPauses({ planned: true });
         this.rows.show(pauses, keyOf);
         this.place.hidden = pauses.length === 0;
     }

@@ -1,0 +1,181 @@
+// The dialogs that set a pause, plan one, and cancel a plan. They refuse the same mistakes as `baton pause`.
+import { lengthField, putFreeze, remove } from "./actions.js";
+import { ask, read, where } from "./api.js";
+import { nodeNow, zonedMoment } from "./clock.js";
+import { field, question, whoAndWhy } from "./dialog.js";
+import { el, setText } from "./dom.js";
+import { reasonSuffix } from "./reasons.js";
+
+/** @typedef {{scope: string, actor: string, reason: string, starts_at: string, expires_at: string}} PlannedPause */
+/** @typedef {PlannedPause & {ttl_ms: number, remaining_ms: number}} ListedPause an active one has no `starts_at` */
+/** @typedef {{ttl_ms: number, starts_at?: string}} Period */
+/** @typedef {{scope: string, start: string, ttl_ms: string, actor: string, reason: string}} Fields */
+
+const DAY_MS = 86400000;
+
+/**
+ * Reads every page of the active or the planned pauses.
+ * @param {{planned: boolean, prefix?: string}} query
+ * @returns {Promise<ListedPause[]>}
+ */
+export async function readPauses(query) {
+    const pauses = [];
+    let after = null;
+    do {
+        const { value } = await read("/freezes", { ...query, limit: 1000, after });
+        pauses.push(...value.freezes);
+        after = value.next;
+    } while (after !== null);
+    return pauses;
+}
+
+/** @param {PlannedPause} pause */
+export const describePlan = (pause) =>
+    `From ${zonedMoment(pause.starts_at)} until ${zonedMoment(pause.expires_at)}, by ${pause.actor}${reasonSuffix(pause.reason)}`;
+
+/**
+ * A plan of whole days ends at the time of day at which it starts, even if the clocks change in between.
+ * @param {Fields} fields
+ * @returns {Period}
+ */
+function periodOf({ start, ttl_ms }) {
+    const length = Number(ttl_ms);
+    if (start === "") {
+        return { ttl_ms: length };
+    }
+    const from = new Date(start);
+    if (from.getTime() <= nodeNow()) {
+        throw new Error("The start is in the past. Choose a later time, or clear the start to pause now.");
+    }
+    const days = length / DAY_MS;
+    return {
+        ttl_ms: Number.isInteger(days) ? new Date(from).setDate(from.getDate() + days) - from.getTime() : length,
+        starts_at: from.toISOString(),
+    };
+}
+
+/**
+ * A prefix always passes, because it also covers jobs that are added later.
+ * @param {string} scope
+ */
+async function requireJob(scope) {
+    if (!scope.endsWith("*")) {
+        await ask("GET", `/status/${encodeURIComponent(scope)}`).catch((problem) => {
+            throw problem.status === 404 ? new Error(`There is no job ${scope}. Check the spelling, or end a prefix with *.`) : problem;
+        });
+    }
+}
+
+/**
+ * Whether the scope is a prefix that no job has. Only /timetables lists the single hosts of a rolling job.
+ * @param {string} scope
+ */
+async function isUnmatchedPrefix(scope) {
+    if (!/.\*$/.test(scope)) {
+        return false;
+    }
+    const query = { prefix: scope.slice(0, -1), limit: 1 };
+    const pages = await Promise.all([read("/status", query), read("/timetables", query)]);
+    return pages.every(({ value }) => (value.jobs ?? value.timetables).length === 0 && value.next === null);
+}
+
+/**
+ * A new pause replaces the scope's active pause, and a new plan replaces the scope's plan with the same start.
+ * @param {string} scope
+ * @param {Period} period
+ */
+async function refuseToShorten(scope, { ttl_ms, starts_at }) {
+    const pauses = await readPauses({ planned: starts_at !== undefined, prefix: scope.replace("*", "") });
+    const old = pauses.find((pause) => pause.scope === scope && pause.starts_at === starts_at);
+    if (old === undefined || (starts_at ? old.ttl_ms : old.remaining_ms) <= ttl_ms) {
+        return;
+    }
+    const [state, remedy] = starts_at ? ["already has a pause planned from that time", "cancel"] : ["is already paused", "end"];
+    throw new Error(`${scope} ${state} until ${zonedMoment(old.expires_at)}, by ${old.actor}${reasonSuffix(old.reason)}. `
+        + `Your pause would shorten that one, so nothing was changed. You can ${remedy} the longer pause under “Pauses” in “Cluster and locks”.`);
+}
+
+/** @param {Fields} fields */
+async function setPause(fields) {
+    const { scope, actor, reason } = fields;
+    const period = periodOf(fields);
+    await requireJob(scope);
+    await refuseToShorten(scope, period);
+    await putFreeze(scope, { actor, reason, ...period });
+}
+
+const pauseFields = () => [
+    field("Start", "start", el("input", { type: "datetime-local", max: "9999-01-01T00:00" }),
+        `Leave it empty to pause now. The time zone is ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`),
+    lengthField(),
+    ...whoAndWhy(),
+];
+
+/** The field for the scope, which warns of a prefix that matches no job. */
+function scopeField() {
+    const input = el("input", {
+        required: true, maxlength: 257, pattern: "\\*|[A-Za-z0-9][A-Za-z0-9._:@~\\-]*\\*?",
+        autocomplete: "off", spellcheck: "false", title: "*, a job, or a prefix followed by *",
+    });
+    const warning = el("p", { class: "warning", role: "status" });
+    input.addEventListener("input", async () => {
+        const scope = input.value;
+        const isUnmatched = input.validity.valid && await isUnmatchedPrefix(scope).catch(() => false);
+        if (input.value === scope) {
+            setText(warning, isUnmatched ? `${scope} matches no job. It would pause only jobs that are added later.` : "");
+        }
+    });
+    return [field("Scope", "scope", input, "A job, a prefix such as db-*, or * for all jobs."), warning];
+}
+
+/** @param {() => void} done */
+export function askFreeze(done) {
+    question("Pause jobs", {
+        content: [el("p", {}, "No job in the scope starts during the pause. Running jobs continue."), ...scopeField(), ...pauseFields()],
+        verb: "Pause",
+        act: (/** @type {Fields} */ fields) => setPause(fields).then(done),
+    });
+}
+
+/**
+ * @param {string} id
+ * @param {() => void} done
+ */
+export function askPause(id, done) {
+    question(`Pause ${id}`, {
+        content: [el("p", {}, "No host starts the job during the pause. A run that has started continues."), ...pauseFields()],
+        verb: "Pause",
+        act: (/** @type {Fields} */ fields) => setPause({ ...fields, scope: id }).then(done),
+    });
+}
+
+/**
+ * @param {PlannedPause} pause
+ * @param {() => void} done
+ */
+function askCancel(pause, done) {
+    const { scope, starts_at } = pause;
+    const explain = (/** @type {Error & {status: number}} */ problem) => {
+        throw problem.status === 404 ? new Error("This pause is no longer planned. It has begun, or somebody has cancelled it.") : problem;
+    };
+    question(`Cancel the planned pause of ${scope}`, {
+        content: [
+            el("p", { class: "why" }, describePlan(pause)),
+            scope.endsWith("*") && el("p", { class: "warning" }, `This cancels the pause for every job in ${scope}.`),
+            ...whoAndWhy(false),
+        ],
+        verb: "Cancel the pause",
+        dismissal: "Keep it",
+        act: (/** @type {Fields} */ who) => remove(where(`/freezes/${encodeURIComponent(scope)}`, { starts_at }), who).then(done, explain),
+    });
+}
+
+/**
+ * Its `value` makes `patch` replace the button when the plan changes.
+ * @param {PlannedPause} pause
+ * @param {() => void} done
+ */
+export const cancelButton = (pause, done) => el("button", {
+    type: "button", value: describePlan(pause), "aria-label": `Cancel the pause of ${pause.scope} from ${zonedMoment(pause.starts_at)}`,
+    on: { click: () => askCancel(pause, done) },
+}, "Cancel…");
