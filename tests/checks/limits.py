@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Checks that each limit in server/base/limits.h says what happens past it, that tests/limits.txt names an existing test for it,
-and that the values in docs/reference/limits.md are right.
+and that docs/reference/limits.md has the right values, and every limit that refuses a request or stops a node.
 
 On that page, a value is followed by the name of its limit in a comment: `64 KiB<!--LIMIT_BODY_BYTES-->`.
 """
@@ -14,6 +14,8 @@ PAGE = TOP / "docs/reference/limits.md"
 DEFINE = re.compile(r"^#define (LIMIT_[A-Z0-9_]+) +(.+)$")
 UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "ms": 1, "s": 1000, "hour": 3_600_000, "days": 86_400_000}
 STATED = re.compile(rf"(\d[\d,]*)(?: ({'|'.join(UNITS)}))?<!--(LIMIT_\w+)-->")
+
+REFUSAL = re.compile(r"Past it: .*\b([45]\d\d|exit 6\d)\b")
 
 
 def fail(message):
@@ -30,19 +32,22 @@ def value_of(expression, known):
 
 
 def limits():
-    """{name: value}"""
-    comment, known = [], {}
+    """{name: value}, and the names of the limits that refuse something"""
+    comment, known, refusing = [], {}, set()
     inside = False
     for line in (TOP / "server/base/limits.h").read_text(encoding="utf-8").splitlines():
         if line.startswith("/*") or inside:
             comment = ([] if not inside else comment) + [line.strip("/* ").rstrip()]
             inside = not line.endswith("*/")
         elif define := DEFINE.match(line):
-            if not re.fullmatch(r".+ Past it: .+", " ".join(part for part in comment if part)):
+            text = " ".join(part for part in comment if part)
+            if not re.fullmatch(r".+ Past it: .+", text):
                 fail(f"{define[1]} has no 'Past it:'")
+            if REFUSAL.search(text):
+                refusing.add(define[1])
             known[define[1]] = value_of(define[2], known)
             comment = []
-    return known
+    return known, refusing
 
 
 def check_tests(names):
@@ -62,7 +67,7 @@ def check_tests(names):
             fail(f"tests/limits.txt names no test that reaches {name}")
 
 
-def check_page(values):
+def check_page(values, refusing):
     text = PAGE.read_text(encoding="utf-8")
     stated = STATED.findall(text)
     if not stated or len(stated) != text.count("<!--"):
@@ -70,12 +75,14 @@ def check_page(values):
     for number, unit, name in stated:
         if int(number.replace(",", "")) * UNITS.get(unit, 1) != values.get(name):
             fail(f"{PAGE} has {number} {unit} for {name}, but limits.h has {values.get(name)}")
+    if missing := refusing - {name for _, _, name in stated}:
+        fail(f"{PAGE} lacks {', '.join(sorted(missing))}")
 
 
 def main():
-    values = limits()
+    values, refusing = limits()
     check_tests(values)
-    check_page(values)
+    check_page(values, refusing)
 
 
 if __name__ == "__main__":
