@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/check.h"
 #include "base/checksum.h"
@@ -75,6 +76,24 @@ static enum error read_tls(const struct options *options, struct contents *conte
     return failed;
 }
 
+/* A container's mount of a single file keeps showing that file after it was replaced or deleted outside the container.
+ * The file then has no links, and its successor can't be read. */
+static enum error check_mounts(const struct options *options, enum group group, struct error_text *error)
+{
+    const char *const paths[GROUPS][GROUP_FILES] = {
+        [GROUP_TOKENS] = {options->tokens_file}, [GROUP_TLS] = {options->tls_cert, options->tls_key, options->tls_ca}};
+    for (size_t i = 0; i < GROUP_FILES && paths[group][i] != NULL; i++) {
+        struct stat status;
+        if (lstat(paths[group][i], &status) == 0 && status.st_nlink == 0) {
+            return error_set(error, ERROR_INVALID,
+                             "%.200s was replaced, but its mount still shows the old file: mount its directory "
+                             "instead, and restart the node",
+                             paths[group][i]);
+        }
+    }
+    return ERROR_NONE;
+}
+
 static void contents_read(const struct options *options, enum group group, struct contents *contents)
 {
     *contents = (struct contents){0};
@@ -86,6 +105,9 @@ static void contents_read(const struct options *options, enum group group, struc
     }
     contents->failed = group == GROUP_TOKENS ? tokens_load(options->tokens_file, &contents->files[0], &contents->error)
                                              : read_tls(options, contents);
+    if (contents->failed == ERROR_NONE) {
+        contents->failed = check_mounts(options, group, &contents->error);
+    }
     contents->fingerprint = checksum_64(contents->error.text, strlen(contents->error.text));
     for (size_t i = 0; i < GROUP_FILES; i++) {
         contents->fingerprint =

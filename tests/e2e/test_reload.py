@@ -115,6 +115,19 @@ def test_a_change_in_progress_keeps_the_old_files_and_is_logged_once():
     node.kill()
 
 
+@marks.root
+def test_a_mount_that_hides_a_new_tokens_file_is_reported() -> None:
+    tokens = TokenFile()
+    mounted = pathlib.Path(ROOT, unique("mounted"))
+    mounted.touch()
+    with Cluster(size=1, flags=["--tokens", str(mounted)]) as cluster:
+        (node,) = cluster.nodes
+        node.start(wrapper=["unshare", "--mount", "sh", "-c", 'mount --bind "$1" "$2" && shift 2 && exec "$@"', "sh", tokens.path, str(mounted)])
+        node.wait_ready()
+        tokens.add("new", "read")
+        check("mount its directory" in wait_reason(node, "tokens_not_reloaded", 200, "degraded"), "/health has the cause")
+
+
 def hang_up_with(node, pair):
     write_pair(node, pair)
     node.signal(signal.SIGHUP)
