@@ -1868,6 +1868,7 @@ paths:
           timetable in force lacks. A request without `holder` is never outdated.
         - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
           who sets `enforced` or changes an enforced timetable gets 403.
+        - With `batond --fleetlock`, a request without `holder` for a FleetLock group (`reboot.GROUP`) gets 400 `invalid_name`.
 
         A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
         it matches the enforced timetable.
@@ -10072,7 +10073,7 @@ components:
           description: The node's Raft address, used by the other members.
           type: string
         reachable:
-          description: Whether this node is connected to the member in both directions.
+          description: Whether this node is connected to the member in both directions, and has heard from it in the last seconds.
           type: boolean
         rolled_back:
           description: Present if this node knows that the member restarted with less data than it had stored, for example from an old

@@ -1037,6 +1037,7 @@ paths:
           timetable in force lacks. A request without `holder` is never outdated.
         - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
           who sets `enforced` or changes an enforced timetable gets 403.
+        - With `batond --fleetlock`, a request without `holder` for a FleetLock group (`reboot.GROUP`) gets 400 `invalid_name`.
 
         A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
         it matches the enforced timetable.

@@ -41,6 +41,19 @@ bool fleetlock_is_group(struct slice schedule_id)
            group_is_valid((struct slice){.base = schedule_id.base + prefix.len, .len = schedule_id.len - prefix.len});
 }
 
+bool fleetlock_check_timetable(const struct api_input *input, const struct api_request *request,
+                               struct api_answer *answer)
+{
+    if (!input->has_fleetlock || request->route != API_TIMETABLE_PUT || !fleetlock_is_group(request->schedule_id) ||
+        slice_is_present(request->command.put_timetable.holder)) {
+        return true;
+    }
+    return refuse(answer, API_INVALID_NAME, (struct slice){0},
+                  "%.*s is a FleetLock group, whose machines would reboot at any hour despite a timetable. Pause it to "
+                  "hold them back. If this is an ordinary job, give it a name that doesn't begin with \"%s\".",
+                  SLICE_PRINT(request->schedule_id), API_REBOOT_PREFIX);
+}
+
 /* Converts a FleetLock id, which may be any text, to a holder, which must be printable ASCII without spaces. All other
  * bytes are written as %XX. So is '%' itself, so that different ids never map to the same holder. Returns false if the
  * result is empty or too long, or if the arena is full. */

@@ -293,5 +293,6 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
     }
     return parse_subject(row, name, arena, request, answer) &&
            (is_health(row) || query_parse(input, row, request, answer)) && parse_key(input, request, answer) &&
-           parse_origin(input, arena, &request->origin, answer) && body_parse(input, arena, request, answer);
+           parse_origin(input, arena, &request->origin, answer) && body_parse(input, arena, request, answer) &&
+           fleetlock_check_timetable(input, request, answer);
 }

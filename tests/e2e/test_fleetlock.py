@@ -64,7 +64,7 @@ def test_who_dies_is_freed_by_an_admin_and_a_freeze_stops_all():
         error(ask(node, LOCK, "g", "next"), 409, "frozen")
 
 
-def test_a_timetable_of_a_reboot_group_gets_a_warning():
+def test_a_timetable_of_a_reboot_group_is_refused():
     window = ("--cron", "0 3 * * *", "--window", "2h", "--enforced")
     with Cluster(size=1) as cluster:
         (node,) = cluster.start().nodes
@@ -76,10 +76,12 @@ def test_a_timetable_of_a_reboot_group_gets_a_warning():
         equal(ask(node, LOCK, "used", "m").status, 200, "granted")
         for group in ("reboot.new", "reboot.used"):
             code, out, error = client.run("schedule", "set", group, *window)
-            check(code == 0 and "FleetLock ignores timetables" in error and "enforced" not in out, f"{group}: {out} {error}")
+            check(code != 0 and f"{group} is a FleetLock group" in error, f"{group}: {out} {error}")
+        declared = node.request("PUT", "/schedules/reboot.new/timetable", {"cron": "0 3 * * *", "holder": "db-1"})
+        equal(declared.status // 100, 2, "a host's own job of that name")
         shown = client.done("schedule", "get", "reboot.early")
         check("FleetLock ignores" in shown and "enforced" not in shown, shown)
-        equal([row["fleetlock"] for row in node.request("GET", "/timetables").json["timetables"]], [True] * 3, "in the API")
+        equal([row["fleetlock"] for row in node.request("GET", "/timetables").json["timetables"]], [True] * 2, "in the API")
         equal(node.request("DELETE", "/schedules/reboot.new/timetable").json["fleetlock"], True, "in the response to its removal")
         client.done("schedule", "set", "reboot.used", "--slots", "2")
         for job in ("rebooted", "reboot.no_group"):

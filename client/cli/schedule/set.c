@@ -206,17 +206,6 @@ static json_t *part_replace(struct request *request, const char *route, const js
     return after;
 }
 
-/* Warns that a timetable has no effect on a schedule that is used through FleetLock, the protocol with which Fedora
- * CoreOS machines coordinate reboots. */
-static void fleetlock_warn(const char *schedule, const json_t *timetable)
-{
-    if (json_is_true(json_object_get(timetable, "fleetlock"))) {
-        command_complain("warning: FleetLock ignores timetables, so its machines can still reboot at any hour. To hold "
-                         "them back, use baton pause %s. To remove the timetable, use baton schedule rm %s --timetable",
-                         schedule, schedule);
-    }
-}
-
 /* Writes the policy and then the timetable, each only if its body is not empty. If both are empty, the policy is reset
  * to the defaults. */
 static void write_parts(struct request *request, const json_t *policy, const json_t *timetable)
@@ -230,9 +219,6 @@ static void write_parts(struct request *request, const json_t *policy, const jso
     }
     if (sets_timetable && request->code == 0) {
         new_timetable = part_replace(request, "/timetable", timetable, timetable_resets);
-    }
-    if (new_timetable != NULL) {
-        fleetlock_warn(request->arguments.list[0], new_timetable);
     }
     if (request->code == 0) {
         schedule_print(request, new_policy, new_timetable);
