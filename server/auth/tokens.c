@@ -3,6 +3,8 @@
  * A token's permit has its role, its prefixes of schedule ids and, optionally, the only lock holder that may use it. */
 #include "auth/tokens.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -309,26 +311,38 @@ static const char *parse_token(struct token *token, struct slice line)
 
 /* ---- parsing of the file ---- */
 
-static const char *tokens_add(struct tokens *tokens, struct slice line)
+static struct token *token_new(struct slice line)
 {
-    if (tokens->n == LIMIT_TOKENS) {
-        return "there are more than 1000 tokens";
-    }
     struct token *token = calloc(1, sizeof *token + line.len + 1);
     CHECK(token != NULL);
     token->uses = 1;
     token->is_current = true;
     memcpy(token->text, line.base, line.len);
-    tokens->list[tokens->n++] = token;
+    return token;
+}
+
+/* Adds the token that `line` defines. Returns NULL, or why the line is invalid. */
+static const char *tokens_add(struct tokens *tokens, struct slice line)
+{
+    if (tokens->n == LIMIT_TOKENS) {
+        return "there are more than 1000 tokens";
+    }
+    struct token *token = token_new(line);
     const char *wrong = parse_token(token, (struct slice){.base = (const uint8_t *)token->text, .len = line.len});
-    for (size_t i = 0; wrong == NULL && i + 1 < tokens->n; i++) {
+    for (size_t i = 0; wrong == NULL && i < tokens->n; i++) {
         if (slice_equal(tokens->list[i]->permit.name, token->permit.name)) {
             wrong = "the name duplicates an earlier line";
         } else if (memcmp(tokens->list[i]->digest, token->digest, sizeof token->digest) == 0) {
             wrong = "the secret duplicates an earlier line";
         }
     }
-    return wrong;
+    if (wrong != NULL) {
+        free(token);
+        return memchr(line.base, 0, line.len) != NULL ? "it contains a NUL byte: save the file as UTF-8, not UTF-16"
+                                                      : wrong;
+    }
+    tokens->list[tokens->n++] = token;
+    return NULL;
 }
 _Static_assert(LIMIT_TOKENS == 1000, "as it is said there");
 
@@ -342,35 +356,66 @@ static struct slice take_line(struct slice *text)
     return text_trim(text_skip_bom(line)); /* any line may have a BOM, if several files were concatenated */
 }
 
-enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error)
+/* What is wrong with a file. */
+struct faults {
+    struct error_text first; /* "": nothing */
+    struct buffer lines;     /* the invalid lines, in lower case and without comments */
+    bool is_last_invalid;    /* the last line is one of them */
+    unsigned n_lines;        /* the number of lines in the file */
+};
+
+static void faults_add(struct faults *faults, struct slice line, const char *wrong)
+{
+    if (faults->first.text[0] == 0) {
+        (void)error_set(&faults->first, ERROR_INVALID, "line %u: %s", faults->n_lines, wrong);
+    }
+    /* A '#' within a word, as in a holder, begins no comment. No invalid line begins with '#'. */
+    for (size_t i = 0; i < line.len && (line.base[i] != '#' || isalnum(line.base[i - 1])); i++) {
+        buffer_append(&faults->lines, &(uint8_t){(uint8_t)tolower(line.base[i])}, 1);
+    }
+    buffer_append(&faults->lines, "\n", 1);
+}
+
+/* Returns the tokens of the valid lines, which may be none. The caller closes `faults->lines`. */
+static struct tokens *parse_lines(struct slice text, struct faults *faults)
 {
     bool has_cr_line_endings =
         text.len > 0 && memchr(text.base, '\n', text.len) == NULL && memchr(text.base, '\r', text.len - 1) != NULL;
-    struct tokens *parsed = calloc(1, sizeof *parsed);
-    CHECK(parsed != NULL);
-    enum error failed = ERROR_NONE;
-    for (unsigned number = 1; text.len > 0 && failed == ERROR_NONE; number++) {
+    struct tokens *tokens = calloc(1, sizeof *tokens);
+    CHECK(tokens != NULL);
+    buffer_init(&tokens->file);
+    buffer_append_slice(&tokens->file, text);
+    *faults = (struct faults){0};
+    buffer_init(&faults->lines);
+    while (text.len > 0) {
         struct slice line = take_line(&text);
-        const char *wrong = line.len == 0 || line.base[0] == '#' ? NULL : tokens_add(parsed, line);
-        if (wrong != NULL && memchr(line.base, 0, line.len) != NULL) {
-            wrong = "it contains a NUL byte: save the file as UTF-8, not UTF-16";
-        }
+        faults->n_lines++;
+        const char *wrong = line.len == 0 || line.base[0] == '#' ? NULL : tokens_add(tokens, line);
+        faults->is_last_invalid = wrong != NULL;
         if (wrong != NULL) {
-            failed = error_set(error, ERROR_INVALID, "line %u: %s", number, wrong);
+            faults_add(faults, line, wrong);
         }
     }
-    if (failed == ERROR_NONE && parsed->n == 0) {
-        failed = error_set(error, ERROR_INVALID, "it contains no token, so every request would be rejected");
+    if (tokens->n == 0 && has_cr_line_endings) {
+        (void)error_set(&faults->first, ERROR_INVALID,
+                        "its lines end in CR alone: save it with LF or CRLF line endings");
+    } else if (tokens->n == 0 && faults->first.text[0] == 0) {
+        (void)error_set(&faults->first, ERROR_INVALID, "it contains no token, so every request would be rejected");
     }
-    if (failed != ERROR_NONE && has_cr_line_endings) {
-        failed = error_set(error, ERROR_INVALID, "its lines end in CR alone: save it with LF or CRLF line endings");
+    return tokens;
+}
+
+enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error)
+{
+    struct faults faults;
+    *tokens = parse_lines(text, &faults);
+    buffer_close(&faults.lines);
+    if (faults.first.text[0] == 0) {
+        return ERROR_NONE;
     }
-    if (failed != ERROR_NONE) {
-        tokens_close(parsed);
-        parsed = NULL;
-    }
-    *tokens = parsed;
-    return failed;
+    tokens_close(*tokens);
+    *tokens = NULL;
+    return error_set(error, ERROR_INVALID, "%s", faults.first.text);
 }
 
 /* A world-writable file is rejected, because anyone who can write it can give themselves full access. A world-readable
@@ -385,21 +430,15 @@ enum error tokens_load(const char *path, struct buffer *text, struct error_text 
     return failed;
 }
 
-enum error tokens_parse_file(const char *path, struct slice text, struct tokens **tokens, struct error_text *error)
-{
-    struct error_text why;
-    enum error failed = tokens_parse(text, tokens, &why);
-    return failed == ERROR_NONE ? failed : error_set(error, failed, "%.200s: %.250s", path, why.text);
-}
-
 enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error)
 {
     struct buffer text;
     buffer_init(&text);
     *tokens = NULL;
     enum error failed = tokens_load(path, &text, error);
-    if (failed == ERROR_NONE) {
-        failed = tokens_parse_file(path, buffer_slice(&text), tokens, error);
+    struct error_text why;
+    if (failed == ERROR_NONE && tokens_parse(buffer_slice(&text), tokens, &why) != ERROR_NONE) {
+        failed = error_set(error, ERROR_INVALID, "%.200s: %.250s", path, why.text);
     }
     buffer_close(&text);
     return failed;
@@ -424,10 +463,14 @@ void token_let_go(struct token *token)
 
 void tokens_close(struct tokens *tokens)
 {
-    for (size_t i = 0; tokens != NULL && i < tokens->n; i++) {
+    if (tokens == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < tokens->n; i++) {
         tokens->list[i]->is_current = false;
         token_let_go(tokens->list[i]);
     }
+    buffer_close(&tokens->file);
     free(tokens);
 }
 
@@ -446,6 +489,77 @@ void tokens_replace(struct tokens **tokens, struct tokens *newer)
     }
     tokens_close(older);
     *tokens = newer;
+}
+
+/* Whether a write of `text` seems to have stopped within a line. Many editors and templates omit the last line ending,
+ * so that alone proves nothing. The line must also be invalid, or be a shortened line of the `older` file: a comment,
+ * or a token without its expiry, is still valid when cut. */
+static bool is_cut_off(struct slice text, const struct faults *faults, struct slice older)
+{
+    if (text.len == 0 || text.base[text.len - 1] == '\n') {
+        return false;
+    }
+    struct slice last = {0};
+    while (text.len > 0) {
+        last = take_line(&text);
+    }
+    bool is_shortened = false;
+    bool is_whole = false;
+    while (last.len > 0 && older.len > 0 && memchr(older.base, '\n', older.len) != NULL) {
+        struct slice line = take_line(&older);
+        is_whole = is_whole || slice_equal(line, last);
+        is_shortened = is_shortened || slice_begins(line, last);
+    }
+    return !is_whole && (is_shortened || faults->is_last_invalid);
+}
+
+static bool lines_hold_digest(struct slice lines, const struct token *token)
+{
+    char hex[2 * TOKEN_DIGEST_BYTES + 1];
+    for (size_t i = 0; i < TOKEN_DIGEST_BYTES; i++) {
+        (void)snprintf(hex + 2 * i, 3, "%02x", token->digest[i]);
+    }
+    return memmem(lines.base, lines.len, hex, sizeof hex - 1) != NULL;
+}
+
+/* Adds to `newer` each token of `older` whose hash is in one of the `invalid` lines, and in no valid one. */
+static void keep_mistyped(struct tokens *newer, const struct tokens *older, struct slice invalid)
+{
+    for (size_t i = 0; invalid.len > 0 && i < older->n && newer->n < TOKENS_IN_USE_MAX; i++) {
+        const struct token *old = older->list[i];
+        if (tokens_find_successor(newer, old) == NULL && lines_hold_digest(invalid, old)) {
+            struct token *copy = token_new(slice_of(old->text));
+            CHECK(parse_token(copy, slice_of(copy->text)) == NULL);
+            newer->list[newer->n++] = copy;
+        }
+    }
+}
+
+enum error tokens_reload(struct tokens **tokens, const char *path, struct slice text, struct error_text *fault)
+{
+    struct faults faults;
+    struct tokens *newer = parse_lines(text, &faults);
+    enum error failed = ERROR_NONE;
+    *fault = (struct error_text){""};
+    if (faults.first.text[0] != 0) {
+        (void)error_set(fault, ERROR_INVALID, "%.200s: %.250s", path, faults.first.text);
+    }
+    if (newer->n == 0) {
+        failed = ERROR_INVALID;
+    } else if (is_cut_off(text, &faults, buffer_slice(&(*tokens)->file))) {
+        failed =
+            error_set(fault, ERROR_INVALID,
+                      "%.200s: line %u: the file seems cut off here; if it is complete, end the line with a newline",
+                      path, faults.n_lines);
+    }
+    if (failed == ERROR_NONE) {
+        keep_mistyped(newer, *tokens, buffer_slice(&faults.lines));
+        tokens_replace(tokens, newer);
+    } else {
+        tokens_close(newer);
+    }
+    buffer_close(&faults.lines);
+    return failed;
 }
 
 bool tokens_expire(struct tokens *tokens, int64_t wall_ms)

@@ -46,9 +46,12 @@ struct token {
     char text[];              /* the token's line in the file */
 };
 
+enum { TOKENS_IN_USE_MAX = 2 * LIMIT_TOKENS }; /* those of the valid lines, and those that invalid lines keep */
+
 struct tokens {
-    struct token *list[LIMIT_TOKENS];
+    struct token *list[TOKENS_IN_USE_MAX];
     size_t n;
+    struct buffer file; /* the text that was parsed */
 };
 
 /* Both create a set, which the caller frees with tokens_close. They reject the whole file if a line is invalid, a name
@@ -56,9 +59,14 @@ struct tokens {
  * line is at fault, its number. */
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error) MUST_CHECK;
 enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error) MUST_CHECK;
-/* The two steps of tokens_read. tokens_load appends the file's content to `text`, and may be called on any thread. */
+/* The first step of tokens_read: appends the file's content to `text`. May be called on any thread. */
 enum error tokens_load(const char *path, struct buffer *text, struct error_text *error) MUST_CHECK;
-enum error tokens_parse_file(const char *path, struct slice text, struct tokens **tokens, struct error_text *error)
+/* Applies `text`, the new content of the file `path`, to the set in use. Valid lines apply. An invalid line keeps the
+ * token whose hash it holds as it was, and `fault` names the first such line; otherwise `fault` is "".
+ *
+ * A text without a valid line, or one that is cut off within a line, is probably the result of a failed write. Then the
+ * call fails with the reason in `fault`, and changes nothing. */
+enum error tokens_reload(struct tokens **tokens, const char *path, struct slice text, struct error_text *fault)
     MUST_CHECK;
 void tokens_close(struct tokens *tokens); /* NULL is allowed */
 /* Replaces `*tokens` with `newer`, and frees the old set. A token whose line is unchanged keeps its object, and so its

@@ -40,7 +40,7 @@ struct contents {
 struct history {
     uint64_t seen;             /* the fingerprint of the previous read */
     uint64_t handled;          /* the fingerprint that was last applied or rejected */
-    struct error_text refusal; /* why those contents were rejected; "": they were applied */
+    struct error_text refusal; /* why those contents were not applied in full; "": they were */
     unsigned polls;            /* polls since that rejection */
 };
 
@@ -122,26 +122,37 @@ static void contents_close(struct contents *contents)
 
 /* ---- applying ---- */
 
+/* Also after a success, `contents->error` names an invalid line if there is one. */
 static enum error replace_tokens(struct node *node, struct contents *contents)
 {
-    struct tokens *newer;
     enum error failed =
-        tokens_parse_file(node->options->tokens_file, buffer_slice(&contents->files[0]), &newer, &contents->error);
+        tokens_reload(&node->tokens, node->options->tokens_file, buffer_slice(&contents->files[0]), &contents->error);
     if (failed == ERROR_NONE) {
-        tokens_replace(&node->tokens, newer);
         (void)tokens_expire(node->tokens, loop_wall_ms(&node->loop));
     }
     return failed;
 }
 
-static enum error apply_tokens(struct node *node, struct contents *contents)
+/* Returns the text for GET /health, or "" if the whole file was applied. */
+static struct error_text apply_tokens(struct node *node, struct contents *contents)
 {
-    enum error failed = replace_tokens(node, contents);
-    if (failed == ERROR_NONE) {
-        service_use_tokens(node->service, node->tokens);
-        log_info(&node->log, "tokens reloaded", LOG_U64("tokens", node->tokens->n));
+    struct error_text problem = {""};
+    const char *reason = contents->error.text;
+    if (contents->failed != ERROR_NONE || replace_tokens(node, contents) != ERROR_NONE) {
+        log_error(&node->log, "tokens not reloaded: the file can't be used", LOG_TEXT("reason", reason));
+        (void)error_set(&problem, ERROR_INVALID, "The previous tokens stay in use until the file is corrected: %s",
+                        reason);
+        return problem;
     }
-    return failed;
+    service_use_tokens(node->service, node->tokens);
+    log_info(&node->log, "tokens reloaded", LOG_U64("tokens", node->tokens->n));
+    if (reason[0] != 0) {
+        log_error(&node->log, "tokens not reloaded from an invalid line", LOG_TEXT("reason", reason));
+        (void)error_set(&problem, ERROR_INVALID,
+                        "Only the valid lines were applied, and the node can't restart until the file is corrected: %s",
+                        reason);
+    }
+    return problem;
 }
 
 static enum error check_certificate(const struct reload *reload, struct contents *contents, enum trigger trigger)
@@ -168,7 +179,7 @@ static void keep_certificate(struct reload *reload, const struct contents *conte
                              reload->periods);
 }
 
-static enum error apply_tls(struct reload *reload, struct contents *contents, enum trigger trigger)
+static enum error replace_tls(struct reload *reload, struct contents *contents, enum trigger trigger)
 {
     struct node *node = reload->node;
     const struct network_tls_files peers = {
@@ -200,27 +211,27 @@ static enum error apply_tls(struct reload *reload, struct contents *contents, en
     return failed;
 }
 
+/* Returns why the files were rejected, or "". */
+static struct error_text apply_tls(struct reload *reload, struct contents *contents, enum trigger trigger)
+{
+    if (contents->failed == ERROR_NONE && replace_tls(reload, contents, trigger) == ERROR_NONE) {
+        return (struct error_text){""};
+    }
+    if (trigger != TRIGGER_RETRY) {
+        log_error(&reload->node->log, "certificates not reloaded: a file can't be used",
+                  LOG_TEXT("reason", contents->error.text));
+    }
+    return contents->error;
+}
+
 static void apply(struct reload *reload, enum group group, struct contents *contents, enum trigger trigger)
 {
-    enum error failed = contents->failed;
-    if (failed == ERROR_NONE) {
-        failed = group == GROUP_TOKENS ? apply_tokens(reload->node, contents) : apply_tls(reload, contents, trigger);
-    }
-    reload->history[group] =
-        (struct history){.seen = contents->fingerprint,
-                         .handled = contents->fingerprint,
-                         .refusal = failed != ERROR_NONE ? contents->error : (struct error_text){""}};
+    reload->history[group] = (struct history){.seen = contents->fingerprint,
+                                              .handled = contents->fingerprint,
+                                              .refusal = group == GROUP_TOKENS ? apply_tokens(reload->node, contents)
+                                                                               : apply_tls(reload, contents, trigger)};
     service_note_reload(reload->node->service, &reload->history[GROUP_TOKENS].refusal,
                         &reload->history[GROUP_TLS].refusal);
-    if (failed == ERROR_NONE || trigger == TRIGGER_RETRY) {
-        return;
-    }
-    const struct log *log = &reload->node->log;
-    if (group == GROUP_TOKENS) {
-        log_error(log, "tokens not reloaded: the file can't be used", LOG_TEXT("reason", contents->error.text));
-    } else {
-        log_error(log, "certificates not reloaded: a file can't be used", LOG_TEXT("reason", contents->error.text));
-    }
 }
 
 /* ---- polling ---- */
@@ -290,8 +301,9 @@ struct reload *reload_open(struct node *node)
         if (group == GROUP_TLS) {
             keep_certificate(reload, &contents);
         } else if (node->tokens != NULL &&
-                   (contents.failed != ERROR_NONE || replace_tokens(node, &contents) != ERROR_NONE)) {
-            /* The tokens file has become unusable since the flags were parsed. Let the first poll report that. */
+                   (contents.failed != ERROR_NONE || replace_tokens(node, &contents) != ERROR_NONE ||
+                    contents.error.text[0] != 0)) {
+            /* The tokens file has become invalid since the flags were parsed. Let the first poll report that. */
             reload->history[group].handled = 0;
         }
         contents_close(&contents);

@@ -140,9 +140,7 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct p
 static void reasons_collect_files(const struct health_facts *facts, struct problem_list *list)
 {
     if (facts->tokens_refusal[0] != 0) {
-        reason_add(list, facts->node, "tokens_not_reloaded",
-                   "The previous tokens stay valid, removed ones too, until the file is corrected: %s.",
-                   facts->tokens_refusal);
+        reason_add(list, facts->node, "tokens_not_reloaded", "%s.", facts->tokens_refusal);
     }
     if (facts->tls_refusal[0] != 0) {
         reason_add(list, facts->node, "certificates_not_reloaded",

@@ -15,6 +15,7 @@ from harness import ROOT, Cluster, Node, check, equal, free_port, unique, wait_f
 from program import DENIED, OUTPUT, USAGE, Client
 from peerwire import OPERATIONS, field_bytes, field_fixed64, field_varint, hello_body, seal
 from test_frames import ask_hello, disturb, replay, say_hello
+from test_health import wait_reason
 
 ROLES = ("read", "lock", "admin")
 
@@ -216,12 +217,14 @@ def test_the_file_is_read_again():
             wait_for(lambda: f"{tokens.path}: line 1: " in node.log, "the complaint about the line", nodes=[node])
             equal(node.request("GET", "/locks", headers=bearer(leaving)).status, 200, "the old ones stay in force")
             del tokens.lines["leaving"]
+            tokens.lines["staying"] += " expires=2099-03-01"  # invalid, so the token stays as it was
             joining = tokens.add("joining", "read")
             node.signal(signal.SIGHUP)
             wait_for(lambda: "tokens reloaded" in node.log, "the new ones are in force", nodes=[node])
             equal(node.request("GET", "/locks", headers=bearer(leaving)).code, "unauthenticated", "who left")
             equal(node.request("GET", "/locks", headers=bearer(joining)).status, 200, "who joined")
             wait_for(lambda: gone.over, "the stream of who left has ended", nodes=[node])
+            check("Only the valid lines" in wait_reason(node, "tokens_not_reloaded", 200, "degraded"), "/health has the typo")
             node.acquire("b-hidden")
             node.acquire("a-shown")
             equal([event.data["schedule_id"] for event in kept.wait_kind("granted")], ["a-shown"], "the other one goes on")
@@ -287,6 +290,7 @@ def test_the_command_adds_to_no_file_that_a_node_would_refuse():
         (f"# comment\r{line}\r".encode(), 0o600, "line endings"),
         (b"#" * (1024 * 1024 - 10), 0o600, "1 MiB"),
         (f"{line}\n".encode(), 0o606, "world-writable"),
+        (line[:-1].encode(), 0o600, "cut off"),
     ):
         with open(path, "wb") as file:
             file.write(content)

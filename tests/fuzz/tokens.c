@@ -27,8 +27,21 @@ static void check_comes_back(struct tokens *tokens)
     tokens_close(tokens);
 }
 
+/* Whatever a reload reads, it leaves a token in use, and gives a reason if it fails. */
+static void check_reload(struct slice text)
+{
+    struct tokens *tokens;
+    struct error_text fault;
+    CHECK(tokens_parse(slice_of("a read * ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb\n"), &tokens,
+                       NULL) == ERROR_NONE);
+    CHECK(tokens_reload(&tokens, "tokens", text, &fault) == ERROR_NONE || fault.text[0] != 0);
+    CHECK(tokens->n > 0);
+    tokens_close(tokens);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
+    check_reload((struct slice){bytes, len});
     struct tokens *tokens;
     struct error_text text = {{0}};
     enum error error = tokens_parse((struct slice){bytes, len}, &tokens, &text);

@@ -82,7 +82,24 @@ static bool line_render(const struct wish *wish, const char *hex, char line[LINE
     return len > 0 && len < LINE_BYTES;
 }
 
-/* Checks some of the reasons for which `batond` would reject the whole tokens file, whose content is `text`, once a
+/* Whether the last line lacks its line ending, and ends before its hash does. The nodes ignore such a file. With
+ * another line after it, they would apply it, and drop all tokens that the failed write has lost. */
+static bool is_cut_off(const char *text)
+{
+    enum { HASH_DIGITS = 64 };
+    const char *end = strrchr(text, '\n');
+    const char *line = end == NULL ? text : end + 1;
+    line += bom_length(line);
+    line += strspn(line, " \t\r");
+    for (const char *at = line; *at != 0; at++) {
+        if (strspn(at, "0123456789abcdefABCDEF") >= HASH_DIGITS) {
+            return false;
+        }
+    }
+    return line[0] != 0 && line[0] != '#';
+}
+
+/* Checks some of the reasons for which `batond` would not start with the tokens file, whose content is `text`, once a
  * token `name` is added. The syntax of the existing lines is not checked. Returns the reason, or NULL if none
  * applies. */
 static const char *file_complaint(const char *text, const struct stat *about, const char *name)
@@ -94,6 +111,9 @@ static const char *file_complaint(const char *text, const struct stat *about, co
     if (strlen(text) != (size_t)about->st_size ||
         (*first_end != 0 && first_end[1] != 0 && strchr(text, '\n') == NULL)) {
         return "it isn't UTF-8 text with LF or CRLF line endings: save it as such";
+    }
+    if (is_cut_off(text)) {
+        return "its last line is cut off: restore the complete file first";
     }
     int n = 0;
     for (const char *line = text; *line != 0; line += strcspn(line, "\n"), line += *line == '\n') {

@@ -260,6 +260,69 @@ static void a_token_with_the_same_line_stays(void **state)
     token_let_go(a);
 }
 
+/* Returns the roles of the secrets "a", "b" and "c": r for read, l for lock, a for admin, and - if it is unknown. */
+static const char *roles(const struct tokens *tokens)
+{
+    static char text[4];
+    for (size_t i = 0; i < 3; i++) {
+        const struct token *token = tokens_find(tokens, (struct slice){.base = (const uint8_t *)"abc" + i, .len = 1});
+        text[i] = "-rla"[token == NULL ? 0 : token->permit.role];
+    }
+    return text;
+}
+
+#define LINE_A "a admin * " A "\n"
+#define LINE_B "b lock * " B " max_agents=20 expires=2099-01-01T00:00:00Z\n"
+#define LINE_C "c read * " C "\n"
+#define BEFORE LINE_A "# the hosts\n" LINE_B LINE_C
+
+static void a_reload_applies_valid_lines_and_keeps_mistyped_tokens(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text, *roles, *fault;
+    } rows[] = {
+        {LINE_A "b read * " B " expires=2099-03-01\n", "al-", "f: line 2: expires="},
+        {"b lok * " B "\n # " LINE_C "a read * " A "\n", "rl-", "f: line 1: the role"},
+        {LINE_A "b,lock,*,\"3E23E8160039594A33894F6564E1B1348BBD7A0088D42C4ACB73EEAED59C009D\"\n", "al-", "f: line 2"},
+        {LINE_A "b lock * " B LINE_C, "alr", "f: line 2"},
+        {LINE_A "b lock * host#1 " B " # replaces " C "\n", "al-", "f: line 2"},
+        {LINE_A "b lock * 3e23e816\n" LINE_C, "a-r", "f: line 2"},
+        {LINE_A "a lock * " B "\n", "al-", "f: line 2: the name duplicates"},
+        {"b lok * " B "\nb read * " B "\n", "-r-", "f: line 1"},
+        {LINE_A "c read * " C, "a-r", ""},
+        {LINE_A "# c read * " C, "a--", ""},
+        {"", "alr", "f: it contains no token"},
+        {"# " LINE_A "b lok * " B "\n", "alr", "f: line 2"},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct tokens *tokens = parse(BEFORE);
+        for (int round = 0; round < 2; round++) {
+            struct error_text fault;
+            (void)!tokens_reload(&tokens, "f", slice_of(rows[i].text), &fault);
+            assert_string_equal(roles(tokens), rows[i].roles);
+            fault.text[rows[i].fault[0] == 0 ? 1 : strlen(rows[i].fault)] = 0;
+            assert_string_equal(fault.text, rows[i].fault);
+        }
+        tokens_close(tokens);
+    }
+}
+
+static void a_file_that_is_cut_off_within_a_line_changes_nothing(void **state)
+{
+    (void)state;
+    struct tokens *tokens = parse(BEFORE);
+    for (struct slice text = slice_of(BEFORE); --text.len > 0;) {
+        struct error_text fault;
+        if (text.base[text.len] != '\n' && text.base[text.len - 1] != '\n') {
+            assert_int_equal(tokens_reload(&tokens, "f", text, &fault), ERROR_INVALID);
+            assert_non_null(strstr(fault.text, "f: line "));
+            assert_string_equal(roles(tokens), "alr");
+        }
+    }
+    tokens_close(tokens);
+}
+
 /* ---- failures ---- */
 
 static uint64_t fail_from(struct rate_limit *rate_limit, uint32_t address, uint64_t now_ms)
@@ -326,6 +389,8 @@ int main(void)
         cmocka_unit_test(tokens_and_prefixes_are_limited),
         cmocka_unit_test(a_file_is_read_up_to_its_bound),
         cmocka_unit_test(a_token_with_the_same_line_stays),
+        cmocka_unit_test(a_reload_applies_valid_lines_and_keeps_mistyped_tokens),
+        cmocka_unit_test(a_file_that_is_cut_off_within_a_line_changes_nothing),
         cmocka_unit_test(failures_are_limited_per_address_and_minute),
         cmocka_unit_test(the_number_of_tracked_addresses_is_limited),
         cmocka_unit_test(a_network_of_ipv6_is_one_address),
