@@ -286,6 +286,9 @@ struct replica_status {
      * on its disk, it must have reached that snapshot's index too. Its table must be at RULES_VERSION_FLOOR or
      * above. */
     bool caught_up;
+    /* This node has also applied the log that it had when it first knew a leader. `caught_up` doesn't imply that: after
+     * a restart of all nodes, even the leader doesn't know at first how much of its log is committed. */
+    bool has_replayed;
     bool ready;             /* this node knows a leader and has caught up */
     const char *waiting;    /* what the node is waiting for, such as "for a leader"; or NULL */
     bool snapshot_busy;     /* a snapshot was due for a minute and could not be taken */

@@ -185,6 +185,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->commit_index = replica->raft.commit_index;
     status->applied_index = replica->raft.last_applied;
     status->caught_up = has_applied_ready_index(replica) && feature_version_may_serve(replica);
+    status->has_replayed = has_applied_ready_index(replica) && replica_has_replayed(replica);
     status->ready = replica->stage == STAGE_RUNNING && replica->seen_ready;
     status->waiting = waiting(replica);
     status->snapshot_busy = replica->snapshots->busy_reported;

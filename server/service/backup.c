@@ -235,8 +235,21 @@ static void barrier_done(struct replica_read *read, enum operation_status status
     }
 }
 
+static bool has_replayed(const struct service *service)
+{
+    struct replica_status status;
+    replica_status(service->replica, &status);
+    return status.has_replayed;
+}
+
 void request_back_up(struct request *request)
 {
+    if (request->parsed.stale && !has_replayed(request->service)) {
+        request_refuse(request, API_NOT_READY,
+                       "This node has not replayed its log, so a backup would lack data. Use a node that "
+                       "kept running, or stop this one and copy its data directory, which `batond recover` accepts.");
+        return;
+    }
     if (slice_equal(exchange_method(request->exchange), slice_of("HEAD"))) {
         struct api_answer answer;
         api_answer_init(&answer);

@@ -124,7 +124,7 @@ def test_a_backup_to_a_full_disk_keeps_the_previous_one() -> None:
     harness.unmount(disk)
 
 
-def test_a_stale_backup_needs_no_leader() -> None:
+def test_a_stale_backup_needs_no_leader_but_a_replayed_log() -> None:
     with Cluster().start() as cluster:
         leader, (survivor, other) = cluster.leader(), cluster.followers()
         leader.kill()
@@ -134,3 +134,10 @@ def test_a_stale_backup_needs_no_leader() -> None:
         check_untouched(path)
         Client(survivor).done("backup", path, "--stale")
         check_saved(path)
+        survivor.kill()
+        survivor.start()
+        wait_for(lambda: survivor.log.count("replica started") == 2, "it runs again", nodes=[survivor])
+        path = previous_backup()
+        error = Client(survivor).refused("backup", path, "--stale", "--timeout", "1s", code=UNAVAILABLE)
+        check("copy its data directory" in error, error)
+        check_untouched(path)

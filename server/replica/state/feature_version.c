@@ -91,9 +91,7 @@ uint32_t feature_version_due(struct replica *replica, uint32_t proposed)
  * replayed its log. */
 static bool table_is_current(struct replica *replica)
 {
-    const struct raft *raft = &replica->raft;
-    return replica_running(replica) && replica->seen_ready &&
-           (raft->last_applied >= replica->replay_index || raft->last_applied == raft_last_index(&replica->raft));
+    return replica_running(replica) && replica->seen_ready && replica_has_replayed(replica);
 }
 
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)

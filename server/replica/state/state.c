@@ -51,6 +51,12 @@ bool replica_running(const struct replica *replica)
     return !replica->dead && replica->stage == STAGE_RUNNING;
 }
 
+bool replica_has_replayed(struct replica *replica)
+{
+    const struct raft *raft = &replica->raft;
+    return raft->last_applied >= replica->replay_index || raft->last_applied == raft_last_index(&replica->raft);
+}
+
 bool replica_leads(const struct replica *replica)
 {
     const struct raft *raft = &replica->raft;

@@ -156,6 +156,8 @@ void replica_want_turn(struct replica *replica);
 void replica_after_step(struct replica *replica);    /* call this after every call into libraft */
 bool replica_running(const struct replica *replica); /* true while libraft may be called */
 bool replica_leads(const struct replica *replica);   /* true while this node leads and isn't handing over */
+/* Whether this node has applied its log up to `replay_index`, or to its end if a leader has shortened it since. */
+bool replica_has_replayed(struct replica *replica);
 /* Returns the member that leads. Returns NULL if the leader is unknown, is this node, or has no `peer`. */
 struct member *replica_leader(struct replica *replica);
 uint64_t replica_leader_id(const struct replica *replica); /* 0: unknown */

@@ -22,6 +22,7 @@ void rig_open(struct rig *rig, size_t requests)
         .leader_http = "10.0.0.2:7420",
         .term = 3,
         .caught_up = true,
+        .has_replayed = true,
         .ready = true,
         .reserve_ok = true,
         .rules_version = 1,
