@@ -7081,7 +7081,8 @@ paths:
         `batond inspect baton.backup` detects one beforehand.
 
         A node serves one backup at a time. A download that would delay a log snapshot by more than a minute is aborted. With
-        `consistency=stale` a node returns its local state, even if no leader can be elected.
+        `consistency=stale` a node returns its local state, even if no leader can be elected. A node that has not replayed its log
+        since it started responds with 503 `not_ready` instead. To save its data, stop it and copy its data directory.
 
         An API token needs the role `admin`.
       parameters:
@@ -11517,7 +11518,7 @@ components:
               quarter of the lifetime left it is in `notes` instead;
             - `stalled_loop`: the event loop stalled for too long;
             - `tokens_not_reloaded`, `certificates_not_reloaded`: the tokens file or a TLS file has changed and can't be used, so
-              the previous one stays in use;
+              the previous one stays in use. If only some lines of the tokens file are invalid, the others apply;
             - `member_rolled_back`: a member restarted with less data than it had stored, for example from an old copy of its
               directory;
             - `member_unreachable`: another member is unreachable from this node;
@@ -11616,7 +11617,7 @@ components:
               quarter of the lifetime left it is in `notes` instead;
             - `stalled_loop`: the event loop stalled for too long;
             - `tokens_not_reloaded`, `certificates_not_reloaded`: the tokens file or a TLS file has changed and can't be used, so
-              the previous one stays in use;
+              the previous one stays in use. If only some lines of the tokens file are invalid, the others apply;
             - `member_rolled_back`: a member restarted with less data than it had stored, for example from an old copy of its
               directory;
             - `member_unreachable`: another member is unreachable from this node;
