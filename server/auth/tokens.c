@@ -275,9 +275,11 @@ static const char *check_holder(const struct permit *permit)
 static const char *parse_token(struct token *token, struct slice line)
 {
     struct slice fields[FIELDS_MAX];
-    size_t n = split_fields(line, fields);
+    const size_t n_all = split_fields(line, fields);
+    size_t n = n_all;
     struct permit *permit = &token->permit;
     const char *wrong = parse_options(token, fields, &n);
+    CHECK(n <= n_all);
     wrong = wrong != NULL ? wrong : check_after_digest(fields, n);
     if (wrong != NULL) {
         return wrong;
