@@ -144,7 +144,7 @@ info:
     | The job doesn't allow `"release": false` | `invalid_field` |
     | The TTL is out of range | `ttl_too_short`, `ttl_too_long` |
     | The firing is not due, or only an outdated timetable has it | `no_timetable`, `outside_window`, `timetable_outdated` |
-    | The occurrence has succeeded, is running, or has used all attempts | `occurrence_done`, `lock_held`, `attempts_exhausted` |
+    | The occurrence has succeeded, is running, has used all attempts, or may have run before a restore | `occurrence_done`, `lock_held`, `attempts_exhausted` |
     | The firing is a rerun, and the request lacks `reruns` | `frozen` (`rerun`) |
     | `start_within_ms` rules out a start now | `outside_window` |
     | A freeze covers the job, or the holder is drained | `frozen` |

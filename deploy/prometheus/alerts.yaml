@@ -448,6 +448,21 @@ groups:
             {{ $labels.reason }}
           runbook_url: docs/operations/monitoring.md#batonfiringfailed
 
+      # Fires during the restore's pause too, when `baton_job_state` shows every job as paused.
+      - alert: BatonResultUnknown
+        expr: |
+          max without (job_id) (label_replace(
+            max by (cluster, schedule) (max_over_time(baton_schedule_result_unknown[2m])),
+            "job_id", "$1", "schedule", "([^@]+).*"
+          ) unless on (cluster, job_id) label_replace(
+            max_over_time(baton_job_acknowledged[2m]), "job_id", "$1", "schedule", "([^@]+).*"
+          ))
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.schedule }}: result unknown. A firing may have run before the cluster was restored"
+          runbook_url: docs/operations/monitoring.md#batonresultunknown
+
       # Hosts differ for a while during every rollout.
       - alert: BatonTimetableMismatch
         expr: max by (cluster, schedule) (baton_schedule_timetable_conflicts) > 0

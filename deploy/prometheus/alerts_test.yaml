@@ -743,6 +743,27 @@ tests:
               summary: "A firing in cluster c failed: holder_lost"
               runbook_url: docs/operations/monitoring.md#batonfiringfailed
 
+  - name: a restore loses two results, and one job is acknowledged
+    interval: 1m
+    input_series:
+      - series: baton_schedule_result_unknown{cluster="c", instance="n1", schedule="nightly"}
+        values: "1x30 stale"
+      - series: baton_schedule_result_unknown{cluster="c", instance="n1", schedule="patch@a"}
+        values: "1x40"
+      - series: baton_job_acknowledged{cluster="c", instance="n1", schedule="patch", state="failing"}
+        values: "1x40"
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BatonResultUnknown
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
+            exp_annotations:
+              summary: "nightly: result unknown. A firing may have run before the cluster was restored"
+              runbook_url: docs/operations/monitoring.md#batonresultunknown
+      - eval_time: 35m
+        alertname: BatonResultUnknown
+        exp_alerts: []
+
   - name: a rollout of a timetable ends, and another one gets stuck
     interval: 1m
     input_series:

@@ -163,6 +163,8 @@ void api_render_skipped(struct slice schedule_id, const struct outcome *outcome,
         buffer_printf(sentence, "this occurrence is more than an hour ahead, and the timetable is enforced");
     } else if (has_run_unreported(outcome)) {
         buffer_printf(sentence, "this occurrence has already run, and its result was not reported");
+    } else if (outcome->notes.is_in_doubt) {
+        buffer_printf(sentence, "this occurrence may have run before the cluster was restored");
     } else if (outcome->notes.is_below_floor) {
         buffer_printf(sentence, "this occurrence is older than the retained history");
     } else if (outcome->code == OUTCOME_DRAINED) {
@@ -400,6 +402,10 @@ static const char *firing_detail(const struct api_request *request, const struct
     if (is_too_early(outcome)) {
         return "The timetable is enforced, and this occurrence is more than an hour ahead of the service's clock. "
                "Check this host's clock, or omit occurrence to get the firing that is due.";
+    }
+    if (outcome->notes.is_in_doubt) {
+        return "This occurrence may have run before the cluster was restored, so it is not granted. If it did not run, "
+               "have an admin trigger the job.";
     }
     if (outcome->notes.is_below_floor) {
         return "This occurrence is no newer than one evicted from the job's history, so it is not known whether "

@@ -194,6 +194,7 @@ static const struct field acquire_notes_fields[] = {
     {"is_rerun", .value = AT(outcome, notes.is_rerun)},
     {"refused_wall_ms", .value = AT(outcome, notes.refused_wall_ms)},
     {"start_left_ms", .value = AT(outcome, notes.start_left_ms)},
+    {"is_in_doubt", .value = AT(outcome, notes.is_in_doubt)},
 };
 static const struct layout acquire_notes_layout = {&wire__acquire_notes__descriptor, sizeof(struct outcome),
                                                    FIELDS(acquire_notes_fields), .is_empty = acquire_notes_are_empty};

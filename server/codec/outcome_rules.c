@@ -10,7 +10,7 @@ bool notes_are_empty(const struct outcome *outcome)
            !notes->is_below_floor && !notes->is_ahead && !notes->is_unplanned && !notes->is_surplus_standby &&
            notes->next_s == 0 && notes->declaration == DECLARATION_NONE && notes->n_conflicts == 0 &&
            released_obstacle(outcome->code) == OBSTACLE_NONE && notes->planned_s == 0 && !notes->is_rerun &&
-           notes->refused_wall_ms == 0 && notes->start_left_ms == 0;
+           notes->refused_wall_ms == 0 && notes->start_left_ms == 0 && !notes->is_in_doubt;
 }
 
 /* Checks the list of holders that a refusal shows. They must have no metadata. `shared`, if not NULL, is an earlier

@@ -10,6 +10,7 @@
 
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
 #include "core/store/deadline_heap.h"
@@ -148,6 +149,7 @@ void lock_table_advance(struct lock_table *table, const struct apply_context *co
     numbers->now_ms = now_ms > numbers->now_ms ? now_ms : numbers->now_ms;
     numbers->wall_ms = wall_ms > -TABLE_WALL_MAX_MS ? wall_ms : -TABLE_WALL_MAX_MS;
     downtime_begin_entry(numbers, context->wall_is_agreed);
+    lost_periods_end_by_now(numbers);
     table->listener.next_number = 0;
     table_sweep(table, TABLE_SWEEP);
     while (forgetting_next_ms(table) <= numbers->now_ms) {

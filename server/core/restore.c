@@ -68,7 +68,7 @@ void lock_table_revive(struct lock_table *table, const struct revival *revival)
     numbers->next_token = revival->next_token > above ? revival->next_token : above;
     /* If that exceeds the largest token, the counter is left exhausted, and no lock is granted any more. */
     numbers->next_token = numbers->next_token <= LIMIT_NUMBER_MAX ? numbers->next_token : LIMIT_NUMBER_MAX + 1;
-    lost_periods_add(numbers, revival->wall_ms);
+    lost_periods_note_restore(table, revival->wall_ms);
     downtime_end_entry(numbers); /* lets the first leader record the time since the save as an outage */
     numbers->wall_ms = revival->wall_ms;
     numbers->next_member_id++;

@@ -195,7 +195,7 @@ void metrics_count_operation(struct metrics *metrics, const struct command *comm
 
 void metrics_count_event(struct metrics *metrics, const struct event *event)
 {
-    if (event->kind == EVENT_MISSED || event->kind == EVENT_FAILED) {
+    if ((event->kind == EVENT_MISSED || event->kind == EVENT_FAILED) && !event->firing.view.is_result_unknown) {
         metrics->firings[event->firing.view.record.reason] += event->firing.view.record.count;
     } else if (event->kind == EVENT_MISMATCH) {
         metrics->mismatches[event->mismatch.kind]++;

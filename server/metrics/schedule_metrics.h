@@ -18,7 +18,7 @@
 #include "core/model/permit.h"
 #include "metrics/fleet_metrics.h"
 
-#define SCHEDULE_METRICS_FAMILIES 14u
+#define SCHEDULE_METRICS_FAMILIES 15u
 #define SCHEDULE_METRICS_PORTION  250u /* policies in one portion */
 #define TIMETABLE_METRICS_PORTION 50u
 

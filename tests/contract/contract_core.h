@@ -35,6 +35,7 @@ void contract_core_probe(struct contract_core *core, const struct contract_comma
 void contract_core_look(struct contract_core *core, const struct contract_command *look, struct contract_text *text);
 /* Replaces the table with one loaded from its snapshot, and writes to `text` whether the digest stayed the same. */
 void contract_core_reload(struct contract_core *core, struct contract_text *text);
+void contract_core_restore(struct contract_core *core, int64_t wall_ms); /* see contract_model_restore */
 /* Aborts when an invariant of the table is broken. */
 void contract_core_check(const struct contract_core *core);
 

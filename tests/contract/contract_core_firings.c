@@ -44,7 +44,7 @@ struct contract_firing_answer core_firing(const struct firing_view *view)
                                                        .has_exit_code = record->has_exit_code,
                                                        .exit_code = record->exit_code}};
     core_take_text(answer.firing.holder, record->holder);
-    core_take_text(answer.message, view->message);
+    core_take_text(answer.message, view->is_result_unknown ? slice_of("result unknown") : view->message);
     return answer;
 }
 
@@ -110,6 +110,7 @@ void core_show_notes(const struct outcome *outcome, struct contract_text *text)
         .is_same_occurrence = from->is_same_occurrence,
         .is_retry_delay = from->is_retry_delay,
         .is_below_floor = from->is_below_floor,
+        .is_in_doubt = from->is_in_doubt,
         .is_ahead = from->is_ahead,
         .is_unplanned = from->is_unplanned,
         .next_s = from->next_s,

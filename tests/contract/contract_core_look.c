@@ -1,6 +1,7 @@
 #include "contract_core_private.h"
 
 #include "base/limits.h"
+#include "core/ledger/lost_periods.h"
 
 #include <stdlib.h>
 
@@ -205,6 +206,11 @@ void contract_core_reload(struct contract_core *core, struct contract_text *text
     lock_table_close(core->table);
     core->table = loaded;
     lock_table_observe(core->table, core_hear_event, core);
+}
+
+void contract_core_restore(struct contract_core *core, int64_t wall_ms)
+{
+    lost_periods_note_restore(core->table, wall_ms);
 }
 
 void contract_core_check(const struct contract_core *core)

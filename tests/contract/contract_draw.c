@@ -680,6 +680,9 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
         step->command.kind = CONTRACT_LEADER;
     } else if (dice == 0) { /* snapshots are only taken between entries */
         step->kind = CONTRACT_STEP_RELOAD;
+    } else if (draw->rules >= 11 && step->id % 4000 == 0 && step->id / 4000 <= CONTRACT_RESTORES) {
+        draw->ends_entry = true;
+        step->kind = CONTRACT_STEP_RESTORE;
     } else if (dice < 120) {
         step->kind = CONTRACT_STEP_LOOK;
         draw_look(draw, &step->command);

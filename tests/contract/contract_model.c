@@ -604,6 +604,7 @@ void contract_model_advance(struct contract_model *model, const struct contract_
     model->no_growth = entry->no_growth;
     model->wall_is_agreed = entry->wall_is_agreed && model->rules >= 4;
     model_measure_downtime(model);
+    model_end_lost_periods(model);
     expire(model);
     thaw(model);
     model_end_drains(model);

@@ -337,6 +337,10 @@ void contract_model_raise_rules(struct contract_model *model, uint32_t version);
 
 /* advance begins an entry, and apply executes one of its commands. Each discards the events of the previous call. */
 void contract_model_advance(struct contract_model *model, const struct contract_entry *entry);
+/* Between two entries: a restore at `wall_ms` loses all that followed the last entry. Its pause and its new fencing
+ * tokens are not modelled. */
+#define CONTRACT_RESTORES 2u /* in one run */
+void contract_model_restore(struct contract_model *model, int64_t wall_ms);
 void contract_model_apply(struct contract_model *model, const struct contract_command *command,
                           struct contract_answer *answer);
 /* Applies one renewal, which may be part of a batch. */

@@ -163,7 +163,7 @@ static void show_run(const struct contract_schedule *schedule, const char *occur
 }
 
 /* Returns why the occurrence can't have another attempt now, or NULL if it can. */
-static const char *refuse_occurrence(struct contract_model *model, struct contract_schedule *schedule, const char *text,
+static const char *refuse_remembered(struct contract_model *model, struct contract_schedule *schedule, const char *text,
                                      struct contract_answer *answer)
 {
     if (schedule == NULL || text[0] == '\0') {
@@ -188,6 +188,36 @@ static const char *refuse_occurrence(struct contract_model *model, struct contra
         return "attempts_exhausted";
     }
     return NULL;
+}
+
+/* Whether the leader's facts are for the occurrence `text`, and were computed from the timetable in force. */
+static bool is_resolved(const struct contract_schedule *schedule, const struct contract_facts *facts, const char *text)
+{
+    struct contract_instant instant = contract_instant_read(text);
+    return schedule != NULL && schedule->has_timetable && facts->rule == schedule->timetable.definition.rule &&
+           instant.is_valid && instant.s == facts->instant_s;
+}
+
+/* Like refuse_remembered, but also refuses a firing that is in doubt after a restore. */
+static const char *refuse_occurrence(struct contract_model *model, struct contract_schedule *schedule,
+                                     const struct contract_facts *facts, const char *text,
+                                     struct contract_answer *answer)
+{
+    const char *refusal = refuse_remembered(model, schedule, text, answer);
+    if (refusal != NULL || schedule == NULL || text[0] == '\0') {
+        return refusal;
+    }
+    const struct contract_firing *known = model_ledger_find(schedule, text);
+    const struct contract_firing planned = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
+    bool is_planned = is_resolved(schedule, facts, text) && facts->is_planned && contract_instant_read(text).ns == 0;
+    if (known != NULL ? !model_is_in_doubt(model, known) : !is_planned || !model_is_in_doubt(model, &planned)) {
+        return NULL;
+    }
+    if (model_occurrence(schedule, text) != NULL) {
+        show_run(schedule, text, false, answer);
+    }
+    answer->notes.is_in_doubt = true;
+    return "attempts_exhausted";
 }
 
 static const struct contract_firing *oldest_open_trigger(const struct contract_model *model,
@@ -237,13 +267,13 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
         refusal = "timetable_outdated";
         if (own != NULL && model->wall_ms < own->window_end_ms) {
             contract_firing_name(own, terms->occurrence);
-            refusal = refuse_occurrence(model, schedule, terms->occurrence, answer);
+            refusal = refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
         }
     } else if (facts->is_planned && model->wall_ms < planned.window_end_ms && !is_before_change) {
         const struct contract_firing *granted = model_ledger_superseding(schedule, facts, true);
         terms->is_elsewhere = granted != NULL;
         contract_firing_name(granted != NULL ? granted : &planned, terms->occurrence);
-        refusal = refuse_occurrence(model, schedule, terms->occurrence, answer);
+        refusal = refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
     } else {
         answer->notes.next_s = facts->next_s;
     }
@@ -254,8 +284,9 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
     answer->has_run = false;
     answer->notes.next_s = 0;
     answer->notes.is_below_floor = false;
+    answer->notes.is_in_doubt = false;
     contract_firing_name(trigger, terms->occurrence);
-    return refuse_occurrence(model, schedule, terms->occurrence, answer);
+    return refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
 }
 
 static bool holds_a_slot(const struct contract_schedule *schedule, const struct contract_command *command)
@@ -401,14 +432,6 @@ static uint32_t begin_attempt(struct contract_schedule *schedule, const char *te
 }
 
 /* ---- the ledger's part ---- */
-
-/* Whether the leader's facts are for the occurrence `text`, and were computed from the timetable in force. */
-static bool is_resolved(const struct contract_schedule *schedule, const struct contract_facts *facts, const char *text)
-{
-    struct contract_instant instant = contract_instant_read(text);
-    return schedule != NULL && schedule->has_timetable && facts->rule == schedule->timetable.definition.rule &&
-           instant.is_valid && instant.s == facts->instant_s;
-}
 
 /* Returns the twin record of the occurrence `text`, or NULL. */
 static struct contract_firing *twin_of(struct contract_schedule *schedule, const struct contract_facts *facts,
@@ -688,6 +711,24 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     }
 }
 
+static void record_doubt(struct contract_model *model, const struct contract_command *command, const char *text)
+{
+    struct contract_schedule *schedule = model_schedule(model, command->name);
+    const struct contract_facts *facts = &command->facts;
+    struct contract_firing *firing = model_ledger_find(schedule, text);
+    if (firing == NULL && model_ledger_range_around(schedule, facts->instant_s) == NULL &&
+        model_ledger_count_open(schedule) < MODEL_OPEN_FIRINGS) {
+        struct contract_firing planned = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
+        planned.local_s = facts->local_s;
+        planned.is_ahead = is_ahead(text, model_estimated_wall_ms(model));
+        firing = model_ledger_add(schedule, &planned);
+    }
+    if (firing != NULL && schedule->has_timetable && !model_firing_is_closed(firing)) {
+        firing->is_in_doubt = true;
+        model_ledger_tidy(model, schedule);
+    }
+}
+
 static void record_unplanned(struct contract_model *model, const struct contract_command *command, const char *text)
 {
     struct contract_timetable *timetable = &model_schedule(model, command->name)->timetable;
@@ -773,7 +814,7 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
     } else {
         model_text(terms->occurrence, asked);
     }
-    return refuse_occurrence(model, schedule, terms->occurrence, answer);
+    return refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
 }
 
 /* Decides an acquire without changing the state. Returns the response code, or NULL for a new grant. */
@@ -854,6 +895,8 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         record_grant(model, schedule, &command->facts, terms.occurrence, &answer->notes);
         model_trim(model, schedule, answer->grant.token);
         (void)model_tell_run(model, CONTRACT_EVENT_GRANTED, &answer->grant);
+    } else if (answer->notes.is_in_doubt) {
+        record_doubt(model, command, terms.occurrence);
     } else {
         record_refusal(model, &terms, answer);
     }

@@ -102,6 +102,7 @@ struct contract_firing {
     bool is_forced;
     bool is_solo;       /* a trigger of this member alone */
     bool is_unreported; /* it succeeded by a planned expiry, without a report */
+    bool is_in_doubt;   /* model only: the cluster from before a restore may have run it */
     bool was_missed;    /* model only: its `missed` event has been emitted */
     bool is_excused;    /* model only: a reboot held it back until the next firing */
     bool is_given_up;   /* model only: a member with a stage has skipped it during a pause or drain */
@@ -146,6 +147,7 @@ struct contract_notes {
     bool is_same_occurrence;
     bool is_retry_delay;
     bool is_below_floor;
+    bool is_in_doubt;
     bool is_ahead;
     bool is_unplanned;
     int64_t next_s;

@@ -73,7 +73,7 @@ bool contract_model_firing(const struct contract_model *model, const char *id, s
     if (schedule == NULL || position >= schedule->n_firings) {
         return false;
     }
-    *firing = model_ledger_answer(schedule, &schedule->firings[position]);
+    *firing = model_ledger_read(model, schedule, &schedule->firings[position]);
     return true;
 }
 
@@ -212,7 +212,7 @@ static void announce(struct contract_model *model, struct contract_schedule *sch
 {
     bool is_missed = model_firing_is(firing, "missed");
     model_tell(model, is_missed ? CONTRACT_EVENT_MISSED : CONTRACT_EVENT_FAILED, schedule->id)->firing =
-        model_ledger_answer(schedule, firing);
+        model_ledger_read(model, schedule, firing);
     *(is_missed ? &model->counts.firings_missed : &model->counts.firings_failed) += 1;
 }
 
@@ -476,7 +476,8 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
                                         .window_end_ms = row->window_end_ms,
                                         .state = "missed",
                                         .reason = row->reason,
-                                        .is_excused = row->is_excused};
+                                        .is_excused = row->is_excused,
+                                        .is_in_doubt = row->is_in_doubt};
         for (; n > 1; n--) {
             range.first_s = row[1].first_s < range.first_s ? row[1].first_s : range.first_s;
             model_ledger_remove(schedule, &row[1]);

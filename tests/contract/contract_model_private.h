@@ -117,6 +117,11 @@ struct contract_schedule {
     struct contract_firing firings[MODEL_FIRINGS]; /* newest first */
 };
 
+struct contract_lost_period {
+    int64_t from_ms;
+    int64_t to_ms;
+};
+
 struct contract_model {
     uint64_t index;
     uint64_t now_ms;
@@ -126,6 +131,8 @@ struct contract_model {
     uint32_t rules;
     uint64_t (*rule_of)(const struct contract_definition *);
     struct contract_downtime downtime;
+    struct contract_lost_period lost_periods[CONTRACT_RESTORES];
+    size_t n_lost_periods;
     uint64_t next_token;
     struct contract_schedule schedules[CONTRACT_SCHEDULES];
     struct contract_group groups[CONTRACT_GROUPS]; /* an unused element has the name "" */
@@ -192,6 +199,14 @@ bool model_runs_now(struct contract_schedule *schedule, const struct contract_oc
 bool model_floor_reaches(const struct contract_model *model, const struct contract_schedule *schedule,
                          struct contract_instant instant);
 /* Whether `text` is an instant at or below the floor that is not in the occurrence memory. */
+/* contract_model_restores.c */
+void model_end_lost_periods(struct contract_model *model); /* none reaches past the agreed time */
+bool model_is_in_doubt(const struct contract_model *model, const struct contract_firing *firing);
+/* Like model_ledger_answer, but says so if a restore has lost the result. */
+struct contract_firing_answer model_ledger_read(const struct contract_model *model,
+                                                const struct contract_schedule *schedule,
+                                                const struct contract_firing *firing);
+
 bool model_is_below_floor(const struct contract_model *model, struct contract_schedule *schedule, const char *text);
 uint32_t model_attempts_allowed(const struct contract_model *model, const struct contract_schedule *schedule);
 uint64_t model_forget_ms(const struct contract_schedule *schedule); /* UINT64_MAX: never */

@@ -193,6 +193,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     }
     struct contract_firing firing = model_ledger_planned(schedule, facts.instant_s, facts.next_s);
     firing.local_s = facts.local_s;
+    firing.is_in_doubt = model_is_in_doubt(model, &firing);
     char name[CONTRACT_TEXT];
     contract_firing_name(&firing, name);
     if (model_is_below_floor(model, schedule, name)) {
@@ -239,6 +240,14 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
 static bool close_by_tick(struct contract_model *model, struct contract_schedule *schedule,
                           struct contract_firing *firing)
 {
+    bool is_left_out = model_text_equal(firing->reason, "skipped") || model_is_idle_job(model, schedule->id) ||
+                       (model_text_equal(firing->reason, "frozen") && firing->trigger == 0 &&
+                        schedule->timetable.definition.window_ms == 0);
+    if (firing->is_in_doubt && firing->attempts == 0 && !is_left_out) {
+        firing->reason = "service_down";
+        close_firing(model, schedule, firing);
+        return false;
+    }
     bool is_idle = note_idle(&schedule->timetable, firing);
     if (model_text_equal(firing->reason, "nobody_asked")) {
         firing->reason = model_is_drained_member(model, schedule) ? "drained"
@@ -267,6 +276,7 @@ static bool record_gap(struct contract_model *model, struct contract_schedule *s
         model_ledger_planned(schedule, tick->gap_last_s, tick->n_instants > 0 ? tick->instants_s[0] : tick->next_s);
     gap.first_s = tick->gap_first_s;
     gap.count = tick->gap_count - accounted;
+    gap.is_in_doubt = model_is_in_doubt(model, &gap);
     blame_pause(model, schedule, &gap);
     if (was_down && has_no_reason_yet(&gap) && suffers_outages(model, schedule)) {
         gap.reason = "service_down";
@@ -282,7 +292,7 @@ static bool close_due(struct contract_model *model, struct contract_schedule *sc
     for (size_t i = schedule->n_firings; i > 0; i--) {
         struct contract_firing *firing = &schedule->firings[i - 1];
         bool is_counted = firing->trigger == 0 && !firing->is_ahead;
-        bool is_due = model->wall_ms >= firing->window_end_ms + MODEL_GRACE_MS;
+        bool is_due = firing->is_in_doubt || model->wall_ms >= firing->window_end_ms + MODEL_GRACE_MS;
         if (model_firing_is(firing, "open") && !firing->is_claimed &&
             (is_due || (is_counted && n_open > MODEL_OPEN_FIRINGS))) {
             n_open -= is_counted;

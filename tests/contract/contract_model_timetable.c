@@ -428,7 +428,8 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
 
 /* ---- reading ---- */
 
-static void show_ledger(const struct contract_schedule *schedule, struct contract_timetable_answer *answer)
+static void show_ledger(const struct contract_model *model, const struct contract_schedule *schedule,
+                        struct contract_timetable_answer *answer)
 {
     for (size_t i = 0; i < schedule->n_firings; i++) {
         const struct contract_firing *firing = &schedule->firings[i];
@@ -437,16 +438,17 @@ static void show_ledger(const struct contract_schedule *schedule, struct contrac
                           model_firing_is(firing, "failed");
         if (!firing->is_ahead && !answer->has_last_firing) {
             answer->has_last_firing = true;
-            answer->last_firing = model_ledger_answer(schedule, firing);
+            answer->last_firing = model_ledger_read(model, schedule, firing);
         }
         if (!firing->is_ahead && is_problem && !answer->has_last_problem) {
             answer->has_last_problem = true;
-            answer->last_problem = model_ledger_answer(schedule, firing);
+            answer->last_problem = model_ledger_read(model, schedule, firing);
         }
         if (firing->trigger != 0 && !model_firing_is_closed(firing) && answer->n_triggers < CONTRACT_TRIGGERS) {
             answer->triggers[answer->n_triggers++] = model_ledger_answer(schedule, firing);
         }
-        int64_t closes_s = (firing->window_end_ms + MODEL_GRACE_MS + 999) / 1000;
+        int64_t closes_s =
+            firing->is_in_doubt ? firing->planned_s : (firing->window_end_ms + MODEL_GRACE_MS + 999) / 1000;
         if (model_firing_is(firing, "open") && !firing->is_claimed && closes_s < answer->due_s) {
             answer->due_s = closes_s;
         }
@@ -473,6 +475,6 @@ bool contract_model_timetable(const struct contract_model *model, const char *id
     model_show_declarers(model, schedule, answer);
     model_text(answer->unplanned_occurrence, timetable->unplanned_occurrence);
     model_text(answer->unplanned_holder, timetable->unplanned_holder);
-    show_ledger(schedule, answer);
+    show_ledger(model, schedule, answer);
     return true;
 }

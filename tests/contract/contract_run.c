@@ -146,6 +146,10 @@ static bool pair_play(struct pair *pair, const struct contract_step *step)
             contract_core_check(pair->core);
         }
         break;
+    case CONTRACT_STEP_RESTORE:
+        contract_model_restore(pair->model, step->time.wall_ms + CONTRACT_LOST_MS);
+        contract_core_restore(pair->core, step->time.wall_ms + CONTRACT_LOST_MS);
+        break;
     case CONTRACT_STEP_RELOAD:
         pair->tally.counts[CONTRACT_TALLY_RELOADED]++;
         text_add(&pair->expected, "reloaded\n");

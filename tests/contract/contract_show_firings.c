@@ -26,6 +26,7 @@ void show_notes(struct contract_text *text, const struct contract_notes *notes)
     }
     text_flag(text, "same_occurrence", notes->is_same_occurrence);
     text_flag(text, "retry_delay", notes->is_retry_delay);
+    text_flag(text, "in_doubt", notes->is_in_doubt);
     text_flag(text, "below_floor", notes->is_below_floor);
     text_flag(text, "ahead", notes->is_ahead);
     text_flag(text, "unplanned", notes->is_unplanned);

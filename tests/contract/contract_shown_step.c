@@ -208,6 +208,9 @@ void contract_shown_step(const struct contract_step *step, struct contract_text 
         text_piece(text, "holder", piece_of(step->command.body.holder));
         text_number(text, "limit", step->command.slots);
         break;
+    case CONTRACT_STEP_RESTORE:
+        text_add(text, "restore");
+        break;
     case CONTRACT_STEP_RELOAD:
         text_add(text, "go on from an image");
         break;

@@ -7,10 +7,12 @@
 
 enum contract_step_kind {
     CONTRACT_STEP_COMMAND,
-    CONTRACT_STEP_LOOK,   /* reads everything about one schedule, and the groups, freezes, lists and counts */
-    CONTRACT_STEP_RELOAD, /* replaces the table with one loaded from its snapshot */
+    CONTRACT_STEP_LOOK,    /* reads everything about one schedule, and the groups, freezes, lists and counts */
+    CONTRACT_STEP_RELOAD,  /* replaces the table with one loaded from its snapshot */
+    CONTRACT_STEP_RESTORE, /* a restore loses the CONTRACT_LOST_MS after the entry */
 };
 
+#define CONTRACT_LOST_MS  60000
 #define CONTRACT_NO_TOKEN (1ull << 50) /* a fencing token that is never issued */
 
 /* The settings of a test run. */

@@ -161,6 +161,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         traces.is_mismatch = firing_note_unplanned(acquisition->draft, &request);
         traces.is_refusal = reason != FIRING_REASON_NONE && firing_note_refusal(acquisition->table, &request, reason);
         traces.is_refusal |= note_drain_after_pause(acquisition);
+        traces.is_refusal |= acquisition->is_in_doubt && firing_note_doubt(acquisition->table, &request);
     }
     return traces;
 }
@@ -202,6 +203,7 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
     notes.is_same_occurrence = code == OUTCOME_LOCK_HELD && acquisition->history.is_running;
     notes.is_retry_delay = acquisition->is_retry_delay;
     notes.is_below_floor = acquisition->is_below_floor;
+    notes.is_in_doubt = acquisition->is_in_doubt;
     notes.is_ahead = firing_is_ahead(&key, table_estimated_wall_ms(numbers));
     notes.is_unplanned = firing_is_unplanned(&acquisition->draft->image, &key, &acquisition->command->facts);
     return notes;

@@ -50,6 +50,7 @@ struct acquisition {
     bool is_overlap_skip;    /* LOCK_HELD */
     bool is_retry_delay;     /* COOLING_DOWN */
     bool is_below_floor;     /* OCCURRENCE_DONE */
+    bool is_in_doubt;        /* ATTEMPTS_EXHAUSTED */
     bool is_too_early;       /* OUTSIDE_WINDOW: the requested instant is far in the future */
     int64_t next_s;          /* OUTSIDE_WINDOW */
     int64_t refused_wall_ms; /* this and the next: as in struct acquire_notes */

@@ -311,6 +311,14 @@ static struct occurrence_key key_of(const struct acquisition *acquisition, struc
     return occurrence_key_of(occurrence, acquisition->table->numbers.rules_version);
 }
 
+/* Refuses a firing that the cluster from before a restore may have run, with a code that every client takes as final. */
+static bool acquire_refuses_doubt(struct acquisition *acquisition)
+{
+    const struct firing_request request = {.key = &acquisition->key, .facts = &acquisition->command->facts};
+    acquisition->is_in_doubt = firing_is_in_doubt(acquisition->table, &request);
+    return refuse_if(acquisition->is_in_doubt, acquisition, OUTCOME_ATTEMPTS_EXHAUSTED);
+}
+
 static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct occurrence_key asked)
 {
     struct schedule_draft *draft = acquisition->draft;
@@ -332,12 +340,13 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
         acquisition->is_below_floor = true;
         return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
     }
-    if (history->newest == NULL) {
-        return false;
+    if (history->newest != NULL) {
+        acquisition->run = draft_find_run(draft, history->newest->run_token);
+        if (history->is_stopped || history->attempts >= job_max_attempts(acquisition->table)) {
+            return refuse(acquisition, OUTCOME_ATTEMPTS_EXHAUSTED);
+        }
     }
-    acquisition->run = draft_find_run(draft, history->newest->run_token);
-    return refuse_if(history->is_stopped || history->attempts >= job_max_attempts(acquisition->table), acquisition,
-                     OUTCOME_ATTEMPTS_EXHAUSTED);
+    return acquire_refuses_doubt(acquisition);
 }
 
 /* ---- the firing of an outdated host ---- */
@@ -459,6 +468,7 @@ static bool acquire_refuses_naming(struct acquisition *acquisition)
     acquisition->code = OUTCOME_DONE;
     acquisition->run = NULL;
     acquisition->is_below_floor = false;
+    acquisition->is_in_doubt = false;
     acquisition->next_s = 0;
     return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(trigger, acquisition->name)));
 }

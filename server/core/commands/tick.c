@@ -2,7 +2,8 @@
  *
  * A tick opens a ledger record for each due instant, records a gap of older ones as one range of misses, and moves the
  * timetable's cursor. It also closes open records that have no live grant: those whose window ended at least
- * FIRING_GRACE_MS ago, and the oldest planned ones while more than LIMIT_OPEN_FIRINGS are open.
+ * FIRING_GRACE_MS ago, those in doubt after a restore, and the oldest planned ones while more than LIMIT_OPEN_FIRINGS
+ * are open.
  *
  * An instant at or below the schedule's floor may have run. Such an instant gets a record only if its occurrence is
  * remembered, and a gap that begins there gets no range.
@@ -12,6 +13,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/cursor.h"
 #include "core/ledger/local_time.h"
+#include "core/ledger/lost_periods.h"
 #include "core/ledger/parents.h"
 #include "core/ledger/precedence.h"
 #include "core/ledger/reboots.h"
@@ -86,10 +88,24 @@ static enum firing_reason reason_of_silence(const struct lock_table *table)
                                                                        : FIRING_REASON_NOBODY_ASKED;
 }
 
-static void close_record(struct ticking *ticking, size_t position)
+/* Whether the firing is in doubt, and is missed for that reason. That is not so if it was left out anyway: it was
+ * skipped, no host uses its schedule, or it came due in a pause that its hosts don't wait out. */
+static bool doubt_explains_miss(const struct lock_table *table, const struct firing_image *record)
+{
+    const struct schedule_image *image = &table->draft.image;
+    bool is_paused =
+        record->reason == FIRING_REASON_FROZEN && record->trigger == 0 && image->timetable.definition.window_ms == 0;
+    return record->is_in_doubt && firing_reason_is_miss(record->reason) && record->reason != FIRING_REASON_SKIPPED &&
+           !is_paused && !job_runs_only_on_participants(table, image->id);
+}
+
+static void explain_closing(struct ticking *ticking, struct firing_image *record)
 {
     struct timetable_image *timetable = &ticking->table->draft.image.timetable;
-    struct firing_image *record = &ticking->table->draft.firings[position];
+    if (doubt_explains_miss(ticking->table, record)) {
+        record->reason = FIRING_REASON_SERVICE_DOWN;
+        return;
+    }
     if (record->reason == FIRING_REASON_NOBODY_ASKED && record->trigger == 0) {
         timetable->idle_since_s = timetable->idle_since_s != 0 ? timetable->idle_since_s : record->planned_s;
         ticking->is_abandoned |= (record->planned_s - timetable->idle_since_s) * 1000 >= (int64_t)LIMIT_FORGET_MS;
@@ -99,6 +115,11 @@ static void close_record(struct ticking *ticking, size_t position)
         (void)firing_offer_reason(record, SOURCE_DRAINED_IN_QUEUE, FIRING_REASON_DRAINED);
     }
     reboots_explain_miss(ticking->table, record);
+}
+
+static void close_record(struct ticking *ticking, size_t position)
+{
+    explain_closing(ticking, &ticking->table->draft.firings[position]);
     ticking->has_closed = true;
     firing_close(ticking->table, position);
 }
@@ -111,7 +132,7 @@ static size_t oldest_to_close(const struct lock_table *table)
         const struct firing_image *record = &image->firings[i];
         bool is_surplus = has_too_many && record->trigger == 0 && !record->is_ahead;
         if (firing_is_waiting(record) &&
-            (is_surplus || table->numbers.wall_ms >= record->window_end_ms + FIRING_GRACE_MS)) {
+            (is_surplus || record->is_in_doubt || table->numbers.wall_ms >= record->window_end_ms + FIRING_GRACE_MS)) {
             return i;
         }
     }
@@ -221,6 +242,7 @@ static void open_instant(const struct ticking *ticking, const struct firing_fact
     struct firing_image record =
         firing_new(planned_s, firing_window_end_ms(&draft->image.timetable.definition, planned_s, facts->next_s));
     record.local_s = facts->local_s;
+    record.is_in_doubt = lost_periods_overlap(&ticking->table->numbers, &record);
     note_pause(ticking->table, &record);
     note_pause_during_reboot(ticking->table, &record);
     note_outage(ticking, &record);
@@ -269,6 +291,7 @@ static void record_gap(struct ticking *ticking)
                    firing_window_end_ms(&table->draft.image.timetable.definition, command->gap_last_s, next_s));
     range.first_s = command->gap_first_s;
     range.count = command->gap_count - n_recorded;
+    range.is_in_doubt = lost_periods_overlap(&table->numbers, &range);
     note_pause(table, &range);
     if (outage_explains(ticking, command->gap_last_s * 1000, command->gap_first_s * 1000)) {
         (void)firing_offer_reason(&range, SOURCE_NO_CANDIDATE, FIRING_REASON_SERVICE_DOWN);

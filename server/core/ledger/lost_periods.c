@@ -4,7 +4,11 @@
 
 #include "base/min_max.h"
 #include "core/model/feature_version.h"
+#include "core/model/ledger.h"
+#include "core/store/draft.h"
+#include "core/store/retention.h"
 #include "core/store/table.h"
+#include "core/store/view.h"
 
 static void merge_oldest(struct lost_periods *periods)
 {
@@ -29,10 +33,73 @@ void lost_periods_add(struct table_image *numbers, int64_t restored_wall_ms)
         (struct lost_period){.saved_wall_ms = saved_wall_ms, .restored_wall_ms = restored_wall_ms};
 }
 
+/* Puts the unfinished firings and triggers that are due by `wall_ms` in doubt. */
+static void doubt_unfinished_firings(struct lock_table *table, int64_t wall_ms)
+{
+    struct schedule_draft *draft = &table->draft;
+    uint8_t id[LIMIT_NAME_BYTES];
+    struct timetable_plan plan;
+    for (struct slice last = slice_of(""); lock_table_plan_after(table, last, &plan);) {
+        last = text_keep(id, plan.schedule_id);
+        struct table_handle *handle = table_open_draft(table, last);
+        bool has_changed = false;
+        for (struct firing_image *record = draft->firings; record < draft->firings + draft->image.n_firings; record++) {
+            if (!firing_is_closed(record) && record->planned_s * 1000 <= wall_ms) {
+                has_changed = record->is_in_doubt = true;
+            }
+        }
+        if (has_changed) {
+            table_keep(table, handle, draft);
+        }
+    }
+}
+
+void lost_periods_note_restore(struct lock_table *table, int64_t restored_wall_ms)
+{
+    doubt_unfinished_firings(table, MAX(table_estimated_wall_ms(&table->numbers), restored_wall_ms));
+    lost_periods_add(&table->numbers, restored_wall_ms);
+}
+
+void lost_periods_end_by_now(struct table_image *numbers)
+{
+    if (numbers->rules_version < RULES_VERSION_DOUBTED_FIRINGS || !numbers->wall_is_agreed) {
+        return;
+    }
+    for (size_t i = 0; i < numbers->lost_periods.count; i++) {
+        struct lost_period *period = &numbers->lost_periods.list[i];
+        period->restored_wall_ms = MIN(period->restored_wall_ms, MAX(numbers->wall_ms, period->saved_wall_ms));
+    }
+}
+
+static bool period_overlaps(const struct lost_period *period, const struct firing_image *record)
+{
+    return record->first_s * 1000 <= period->restored_wall_ms && record->window_end_ms > period->saved_wall_ms;
+}
+
+bool lost_periods_overlap(const struct table_image *numbers, const struct firing_image *record)
+{
+    for (size_t i = 0; numbers->rules_version >= RULES_VERSION_DOUBTED_FIRINGS && i < numbers->lost_periods.count;
+         i++) {
+        if (period_overlaps(&numbers->lost_periods.list[i], record)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool period_hides_result(const struct lost_period *period, const struct firing_image *record)
 {
-    if (record->state == FIRING_SUCCEEDED || record->state == FIRING_RUNNING ||
-        record->planned_s * 1000 > period->restored_wall_ms) {
+    if (record->state == FIRING_SUCCEEDED || record->state == FIRING_RUNNING) {
+        return false;
+    }
+    if (record->is_in_doubt && record->reason == FIRING_REASON_SERVICE_DOWN) {
+        return true;
+    }
+    if (record->is_in_doubt && record->attempts > 0 && period_overlaps(period, record) &&
+        record->ended_wall_ms <= period->restored_wall_ms) {
+        return true; /* an attempt had failed, and the next was still to come */
+    }
+    if (record->planned_s * 1000 > period->restored_wall_ms) {
         return false;
     }
     switch (record->reason) {

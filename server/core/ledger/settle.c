@@ -374,6 +374,39 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
     return true;
 }
 
+bool firing_is_in_doubt(struct lock_table *table, const struct firing_request *request)
+{
+    if (table->numbers.lost_periods.count == 0) {
+        return false;
+    }
+    size_t position = ledger_find(&table->draft, request->key);
+    struct firing_image record;
+    if (position != LEDGER_NONE) {
+        record = table->draft.firings[position];
+    } else if (!record_of(table, request, &record) || record.is_unplanned) {
+        return false;
+    }
+    return record.is_in_doubt || (record.trigger == 0 && lost_periods_overlap(&table->numbers, &record));
+}
+
+bool firing_note_doubt(struct lock_table *table, const struct firing_request *request)
+{
+    struct schedule_draft *draft = &table->draft;
+    size_t position = ledger_find(draft, request->key);
+    struct firing_image record;
+    if (position == LEDGER_NONE && record_of(table, request, &record) &&
+        ledger_find_range(draft, record.planned_s) == LEDGER_NONE &&
+        ledger_count_open(&draft->image) < LIMIT_OPEN_FIRINGS) {
+        position = ledger_insert(draft, &record);
+    }
+    if (position == LEDGER_NONE || draft->firings[position].is_in_doubt ||
+        firing_is_closed(&draft->firings[position])) {
+        return false;
+    }
+    draft->firings[position].is_in_doubt = true;
+    return true;
+}
+
 /* Lets the new `record` inherit the state and reason that the ledger already has for its firing: in a range of misses,
  * or in a twin (see local_time.h). The firing is then taken out of the range, or the twin is removed. */
 static void take_over(struct lock_table *table, const struct firing_request *request, struct firing_image *record)

@@ -47,6 +47,13 @@ bool firing_is_unplanned(const struct schedule_image *image, const struct occurr
  * the acquire is treated as a request for the record's occurrence. */
 const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft, const struct occurrence_key *key,
                                                     const struct firing_facts *facts, bool is_named_by_service);
+/* Whether the cluster from before a restore may have run the requested firing (lost_periods.h). False for an
+ * occurrence that no timetable plans, such as the start of the hour: it doesn't say when the job is due, and nothing
+ * could report the refusal. */
+bool firing_is_in_doubt(struct lock_table *table, const struct firing_request *request);
+/* Records that an acquire was refused because firing_is_in_doubt, so that status reports the firing even if the saved
+ * state didn't have its timetable. Returns whether the draft has changed. */
+bool firing_note_doubt(struct lock_table *table, const struct firing_request *request);
 /* Returns the oldest open trigger that has no live grant and whose window is not over, or NULL. An acquire that lets
  * the service name the occurrence may take this trigger. A trigger that reruns an earlier firing qualifies only if
  * `knows_reruns` is set. */

@@ -214,7 +214,8 @@ static bool record_is_sound(const struct firing_image *record, const struct tabl
     return is_instant(record->first_s) && is_instant(record->planned_s) && record->first_s <= record->planned_s &&
            record->window_end_ms >= 0 && record->window_end_ms <= FIRING_NEVER_S * 1000 + (int64_t)LIMIT_WINDOW_MS &&
            subject_is_sound(record, numbers) && local_time_is_sound(record, numbers) &&
-           reason_is_sound(record, numbers) && shown_run_is_sound(record, numbers);
+           reason_is_sound(record, numbers) && shown_run_is_sound(record, numbers) &&
+           (!record->is_in_doubt || numbers->rules_version >= RULES_VERSION_DOUBTED_FIRINGS);
 }
 
 static bool is_in_order(const struct firing_image *newer, const struct firing_image *older)

@@ -67,6 +67,19 @@ static void view_firings(struct schedule_draft *draft, struct timetable_view *vi
     }
 }
 
+static bool has_unknown_result(const struct table_image *numbers, struct schedule_draft *draft)
+{
+    for (size_t i = 0; numbers->lost_periods.count > 0 && ledger_reach(draft, i); i++) {
+        if (draft->firings[i].state == FIRING_SUCCEEDED && !draft->firings[i].is_ahead) {
+            return false;
+        }
+        if (lost_periods_hide_result(numbers, &draft->firings[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void timetable_view_of(const struct lock_table *table, struct schedule_draft *draft, struct timetable_view *view)
 {
     const struct timetable_image *timetable = &draft->image.timetable;
@@ -82,6 +95,7 @@ void timetable_view_of(const struct lock_table *table, struct schedule_draft *dr
     }
     declarers_view(table, &draft->image, view);
     view_firings(draft, view);
+    view->has_unknown_result = has_unknown_result(&table->numbers, draft);
     lost_periods_annotate(&table->numbers, &view->last_firing);
     lost_periods_annotate(&table->numbers, &view->last_problem);
 }

@@ -183,6 +183,8 @@
 #define RULES_VERSION_FORMER_DECLARERS   11u
 /* A leader that supports this version reads the term of a forwarded frame. An older one closes the connection. */
 #define RULES_VERSION_FORWARDED_TERM     11u
+/* A firing that the cluster from before a restore may have run is refused and closed (ledger/lost_periods.h). */
+#define RULES_VERSION_DOUBTED_FIRINGS    11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

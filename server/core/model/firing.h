@@ -159,6 +159,9 @@ struct firing_image {
     bool has_rebooted;  /* an attempt included a reboot (ledger/reboot_history.h); since feature version 7 */
     bool is_unreported; /* the success is only presumed (run_is_unreported); since feature version 8 */
     bool lacks_result;  /* FIRING_SUCCEEDED only stands for `ended` (run_lacks_result); since feature version 11 */
+    /* The cluster from before a restore may have run the firing, so it is not granted, and the next tick closes it
+     * (ledger/lost_periods.h). Since feature version 11. */
+    bool is_in_doubt;
     /* If a pause or drain blocks the firing: the time at which a tick will close the record, unless the block ends
      * first (ledger/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
     int64_t skip_s;

@@ -13,6 +13,7 @@ int64_t ledger_due_s(const struct schedule_image *image)
         const struct firing_image *record = &image->firings[i];
         int64_t close_s = (record->window_end_ms + FIRING_GRACE_MS + 999) / 1000;
         close_s = record->skip_s != 0 && record->skip_s < close_s ? record->skip_s : close_s;
+        close_s = record->is_in_doubt ? record->planned_s : close_s;
         if (firing_is_waiting(record) && close_s < due_s) {
             due_s = close_s;
         }

@@ -211,6 +211,8 @@ struct acquire_notes {
     /* Since feature version 7. */
     int64_t refused_wall_ms; /* OUTSIDE_WINDOW because of `start_within_ms`: the cluster's wall clock; otherwise 0 */
     uint64_t start_left_ms;  /* DONE: how much of `start_within_ms` is left; 0: unknown */
+    /* Since feature version 11. */
+    bool is_in_doubt; /* ATTEMPTS_EXHAUSTED: the cluster from before a restore may have run the occurrence */
 };
 
 /* The result of a command. `code` decides which other fields are set: the comment on a field names the codes for which

@@ -166,6 +166,7 @@ struct timetable_view {
     struct slice unplanned_holder;
     bool has_last_firing;
     struct firing_view last_firing; /* the newest record without `is_ahead` */
+    bool has_unknown_result;        /* a restore has lost a result, and no later firing has succeeded; only in reads */
     bool has_last_problem;
     struct firing_view last_problem;             /* the newest record for which firing_is_problem is true */
     struct firing_view triggers[LIMIT_TRIGGERS]; /* open or running, newest first */

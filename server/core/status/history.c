@@ -225,7 +225,7 @@ static int64_t closed_wall_ms(const struct lock_table *table, const struct firin
 {
     bool ended_last = record->attempts >= job_max_attempts(table) || record->ended_wall_ms >= record->window_end_ms;
     bool was_stopped = record->reason == FIRING_REASON_STOPPED || record->reason == FIRING_REASON_CANCELLED;
-    bool was_closed_early = was_stopped || record->window_end_ms > table->numbers.wall_ms;
+    bool was_closed_early = was_stopped || record->is_in_doubt || record->window_end_ms > table->numbers.wall_ms;
     if (record->state == FIRING_FAILED && (ended_last || was_closed_early) && record->ended_wall_ms != 0) {
         return record->ended_wall_ms;
     }

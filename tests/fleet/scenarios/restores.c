@@ -1,4 +1,4 @@
-/* After a restore, status claims nothing about the runs that the backup lacks, and "Next:" repeats none of them. */
+/* After a restore, status claims nothing about the runs that the backup lacks, and only a trigger repeats them. */
 #include "scenario.h"
 
 #define UNKNOWN "The result of the last firing is unknown"
@@ -56,9 +56,70 @@ SCENARIO(a_firing_after_the_backup_has_an_unknown_result_until_it_is_run_again)
     expect_json(http("GET /status/report"), "{'state': 'ok'}");
 }
 
+SCENARIO(a_firing_whose_window_is_open_is_reported_once_and_not_repeated)
+{
+    agent_start("a", "jobs: [{job: report, " NIGHTLY ", window: 5h, shell: work 1m}]");
+    baton_start("ops", "notify --webhook-file webhook --settle 0s");
+    restore_at("04:30", back_up_at("02:59"));
+    expect_contains(leader_metrics(), "baton_schedule_result_unknown{schedule=\"report\"} 1");
+    expect_lacks(leader_metrics(), "baton_schedule_last_missed_timestamp_seconds{");
+    end_pause();
+    expect_unknown("report", "report --firing 2027-03-01T03:00:00Z");
+    expect_int(http_status("POST /locks/report {'holder': 'b', 'ttl_ms': 600000, 'occurrence': '@firing'}"), 409);
+    advance_by(2 * MINUTE_MS);
+    expect_contains(json_dumps(webhook_message("report", "failing"), 0), UNKNOWN);
+    advance_to("03:05+1d");
+    expect_runs("report 03:00 on a at 03:00", "report 03:00+1d on a at 03:00+1d");
+    expect_text(webhook_changes(), "report failing, report ok");
+    expect_lacks(leader_metrics(), "baton_schedule_result_unknown{");
+}
+
+SCENARIO(turns_retries_and_triggers_that_were_to_come_at_the_backup_are_not_repeated)
+{
+    const char *yaml = "defaults: {window: 5h, ttl: 2m}\njobs:\n"
+                       "- {job: trim, " NIGHTLY ", hosts: each, on_error: continue, shell: work 5m}\n"
+                       "- {job: dump, " NIGHTLY ", attempts: 2, shell: work 5m}\n"
+                       "- {job: sync, " NIGHTLY ", attempts: 2, retry_delay: 10m, shell: fail 1s}\n"
+                       "- {job: load, " MANUAL ", shell: work 1m}\n";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    pause_job("load");
+    trigger_job("load");
+    struct buffer file = back_up_at("03:01");
+    resume_job("load");
+    restore_at("04:00", file);
+    int runs = execution_count(NULL);
+    resume_job("load");
+    end_pause();
+    advance_by(15 * MINUTE_MS);
+    expect_int(execution_count(NULL), runs);
+    expect_unknown("trim", "trim --remaining");
+    expect_unknown("dump", "dump --firing 2027-03-01T03:00:00Z");
+    expect_unknown("sync", "sync --firing 2027-03-01T03:00:00Z");
+    expect_unknown("load", "load");
+    baton_ok("trigger trim --remaining");
+    advance_by(15 * MINUTE_MS);
+    expect_int(execution_count(NULL), runs + 2);
+    expect_json(http("GET /status/trim"), "{'state': 'ok'}");
+}
+
+SCENARIO(a_job_that_the_backup_lacks_is_refused_and_reported_too)
+{
+    const char *request = "POST /locks/report {'holder': 'a', 'ttl_ms': 600000, 'occurrence': '@firing', "
+                          "'timetable': {'cron': '0 3 * * *', 'timezone': 'UTC'}}";
+    restore_at("04:30", back_up_at("02:59"));
+    end_pause();
+    expect_int(http_status("%s", request), 409);
+    advance_by(5 * SECOND_MS);
+    expect_contains(status_of("report"), UNKNOWN);
+    trigger_job("report");
+    expect_int(http_status("%s", request), 201);
+    expect_int(http_status("POST /locks/plain {'holder': 'a', 'ttl_ms': 600000, 'occurrence': '@hour'}"), 201);
+}
+
 SCENARIO(a_round_after_the_backup_is_not_repeated)
 {
-    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 1h, shell: work 1m}]";
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 5h, shell: work 1m}]";
     agent_start("a", yaml);
     agent_start("b", yaml);
     restore_at("04:30", back_up_at("02:59"));
@@ -67,6 +128,9 @@ SCENARIO(a_round_after_the_backup_is_not_repeated)
     expect_contains(status_of("patch"), "a may have succeeded before the restore");
     expect_contains(baton_ok("report patch"), "may have succeeded before the restore");
     expect_contains(baton_ok("history patch"), "result unknown");
+    advance_to("03:05+1d");
+    expect_int(execution_count(NULL), 4);
+    expect_json(http("GET /status/patch"), "{'state': 'ok'}");
 }
 
 SCENARIO(a_run_and_a_round_that_were_under_way_at_the_backup_are_not_repeated)

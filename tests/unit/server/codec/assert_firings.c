@@ -69,6 +69,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(is_claimed);
     SAME(is_unreported);
     SAME(lacks_result);
+    SAME(is_in_doubt);
     SAME(was_missed);
     SAME(has_exit_code);
     SAME(exit_code);

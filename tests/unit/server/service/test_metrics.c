@@ -171,6 +171,7 @@ static void every_family_is_there_from_the_start(void **state)
         {"baton_schedule_next_firing_timestamp_seconds", "gauge"},
         {"baton_schedule_last_missed_timestamp_seconds", "gauge"},
         {"baton_schedule_last_failed_timestamp_seconds", "gauge"},
+        {"baton_schedule_result_unknown", "gauge"},
         {"baton_schedule_timetable_conflicts", "gauge"},
         {"baton_schedule_last_unplanned_timestamp_seconds", "gauge"},
         {"baton_agents", "gauge"},
