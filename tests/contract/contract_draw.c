@@ -661,6 +661,8 @@ static void draw_look(struct contract_draw *draw, struct contract_command *look)
     look->slots = 1 + (uint32_t)below(draw, 8);
 }
 
+#define RESTORE_STEPS 9000u /* the steps before each restore */
+
 void contract_draw_step(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                         struct contract_step *step)
 {
@@ -680,7 +682,7 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
         step->command.kind = CONTRACT_LEADER;
     } else if (dice == 0) { /* snapshots are only taken between entries */
         step->kind = CONTRACT_STEP_RELOAD;
-    } else if (draw->rules >= 11 && step->id % 4000 == 0 && step->id / 4000 <= CONTRACT_RESTORES) {
+    } else if (draw->rules >= 11 && step->id % RESTORE_STEPS == 0 && step->id / RESTORE_STEPS <= CONTRACT_RESTORES) {
         draw->ends_entry = true;
         step->kind = CONTRACT_STEP_RESTORE;
     } else if (dice < 120) {

@@ -72,6 +72,7 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
         count_refusal(tally, answer->notes.blocked_by != NULL ? answer->notes.blocked_by : answer->code);
         add(tally, CONTRACT_TALLY_REBOOTS_REFUSED, command->kind == CONTRACT_RENEW && answer->has_group);
         add(tally, CONTRACT_TALLY_BELOW_FLOOR, answer->notes.is_below_floor);
+        add(tally, CONTRACT_TALLY_IN_DOUBT, answer->notes.is_in_doubt);
         add(tally, CONTRACT_TALLY_RETRY_DELAYED, answer->notes.is_retry_delay);
         add(tally, CONTRACT_TALLY_CROWDED, answer->n_holders > CONTRACT_KEPT_RUNS);
         add(tally, CONTRACT_TALLY_TOO_EARLY, answer->notes.is_ahead && strcmp(answer->code, "outside_window") == 0);

@@ -32,6 +32,7 @@
     X(EXPIRED, "expiries", 2500, 3)                                                                                    \
     X(THAWED, "ends of a freeze", 600, 3)                                                                              \
     X(BELOW_FLOOR, "hits of the floor", 300, 4)                                                                        \
+    X(IN_DOUBT, "refusals after a restore", 1, 11)                                                                     \
     X(FLOOR_RAISED, "forgotten instants", 750, 3)                                                                      \
     X(STRING_FORGOTTEN, "forgotten strings", 500, 3)                                                                   \
     X(SCHEDULE_FORGOTTEN, "forgotten schedules", 3, 3)                                                                 \
