@@ -282,6 +282,9 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
     case CAUSE_FROZEN:
         buffer_printf(text, "Paused by %.*s, with a freeze of %.*s.", SLICE_PRINT(job->freeze.actor),
                       SLICE_PRINT(job->freeze.scope));
+        if (job->history.n_problems > 0 && job->history.problem.view.is_result_unknown) {
+            buffer_printf(text, " The result of a firing is unknown, because it may have run before the restore.");
+        }
         return "frozen";
     case CAUSE_NO_HOST:
         buffer_printf(text, "No host that has this job is up and undrained.");

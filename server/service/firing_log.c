@@ -74,7 +74,10 @@ static void log_firing(const struct log *log, const struct firing_view *firing)
     char text[FIRING_NAME_BYTES];
     struct slice name = firing_name(record, text);
     const char *reason = firing_reason_name(record->reason);
-    if (record->state == FIRING_MISSED) {
+    if (firing->is_result_unknown) {
+        log_warning(log, "result unknown after a restore", LOG_SLICE("schedule", firing->schedule_id),
+                    LOG_SLICE("occurrence", name), LOG_U64("count", record->count));
+    } else if (record->state == FIRING_MISSED) {
         log_warning(log, "firing missed", LOG_SLICE("schedule", firing->schedule_id), LOG_SLICE("occurrence", name),
                     LOG_TEXT("reason", reason), LOG_U64("count", record->count));
     } else {

@@ -661,7 +661,7 @@ static void draw_look(struct contract_draw *draw, struct contract_command *look)
     look->slots = 1 + (uint32_t)below(draw, 8);
 }
 
-#define RESTORE_STEPS 9000u /* the steps before each restore */
+#define RESTORE_STEPS 2400u /* the steps before each restore */
 
 void contract_draw_step(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                         struct contract_step *step)

@@ -339,7 +339,7 @@ void contract_model_raise_rules(struct contract_model *model, uint32_t version);
 void contract_model_advance(struct contract_model *model, const struct contract_entry *entry);
 /* Between two entries: a restore at `wall_ms` loses all that followed the last entry. Its pause and its new fencing
  * tokens are not modelled. */
-#define CONTRACT_RESTORES 2u /* in one run */
+#define CONTRACT_RESTORES 8u /* in one run */
 void contract_model_restore(struct contract_model *model, int64_t wall_ms);
 void contract_model_apply(struct contract_model *model, const struct contract_command *command,
                           struct contract_answer *answer);

@@ -62,6 +62,7 @@ SCENARIO(a_firing_whose_window_is_open_is_reported_once_and_not_repeated)
     baton_start("ops", "notify --webhook-file webhook --settle 0s");
     restore_at("04:30", back_up_at("02:59"));
     expect_contains(leader_metrics(), "baton_schedule_result_unknown{schedule=\"report\"} 1");
+    expect_contains(status_of("report"), "The result of a firing is unknown");
     expect_lacks(leader_metrics(), "baton_schedule_last_missed_timestamp_seconds{");
     end_pause();
     expect_unknown("report", "report --firing 2027-03-01T03:00:00Z");
