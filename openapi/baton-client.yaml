@@ -12113,7 +12113,8 @@ components:
 
         `cause`: Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
 
-        `last_problem`: The newest retained problem, also after a recovery.
+        `last_problem`: The newest retained problem, also after a recovery. While a rolling job has another problem, such as a host that is
+        down, a repaired one is left out.
 
         `acknowledgement`: Present while an acknowledgement covers all causes and hosts of the job's problem.
 
@@ -12600,7 +12601,9 @@ components:
           type: string
           nullable: true
     JobLastProblem:
-      description: The newest retained problem, also after a recovery.
+      description: |-
+        The newest retained problem, also after a recovery. While a rolling job has another problem, such as a host that is
+        down, a repaired one is left out.
       title: JobLastProblem
       type: object
       nullable: true

@@ -7006,7 +7006,9 @@ components:
           type: boolean
           const: true
         last_problem:
-          description: The newest retained problem, also after a recovery.
+          description: |
+            The newest retained problem, also after a recovery. While a rolling job has another problem, such as a host that is
+            down, a repaired one is left out.
           type: [object, "null"]
           additionalProperties: false
           required: [at, state, reason, occurrence, planned_at, holder, exit_code, message, round]

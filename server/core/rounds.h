@@ -120,6 +120,7 @@ struct round_reader {
     void *arg;
     struct round round;
     struct round_key next;
+    bool is_next_retry;
     struct round_key bound; /* the key of the round `before`, once a walk has found it */
     size_t n_read;          /* schedules read so far */
     bool is_done;

@@ -77,6 +77,14 @@ class Orders:
     def kill(self, cluster, name):
         self.clusters[cluster][name].kill()
 
+    def signal(self, cluster: int, name: str, which: str) -> None:
+        self.clusters[cluster][name].signal(signal.Signals[which])
+
+    def remove_token(self, cluster: int, name: str) -> None:
+        tokens = self.clusters[cluster].tokens
+        del tokens.lines[name]
+        tokens.write()
+
     def start(self, cluster, name):
         self.clusters[cluster][name].start().wait_ready()
 

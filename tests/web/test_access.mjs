@@ -52,6 +52,26 @@ export async function a_token_that_is_refused_at_once_is_asked_for_again() {
     await page.locator("dialog", { hasText: "Refused at once." }).waitFor();
 }
 
+export async function a_rejected_token_takes_its_data_off_the_page() {
+    const { cluster, nodes: { n1: at }, reader, team, admin } = await order("guarded");
+    for (const id of ["web.job", "db.secret"]) {
+        await request("POST", `${at}/locks/${id}`, { holder: "h", ttl_ms: 600000 }, { Authorization: `Bearer ${admin}` });
+    }
+    const page = await open(at);
+    const hasSecret = async () => (await page.content()).includes("db.secret");
+    await enter(page, reader);
+    await page.locator("#jobs").getByText("db.secret").waitFor();
+    await page.goto(`${at}/#locks`);
+    await page.getByRole("button", { name: "Revoke db.secret" }).click();
+    await order("remove_token", { cluster, name: "reader" });
+    await page.locator("dialog", { hasText: "Unknown API token" }).waitFor();
+    equal([await hasSecret(), page.url()], [false, `${at}/#locks`], "the old data, and the address");
+    await shoot(page, "token-rejected");
+    await enter(page, team);
+    await page.locator("#locks").getByText("web.job").waitFor();
+    check(!await hasSecret(), "the narrower token sees nothing of the old data");
+}
+
 export async function a_remembered_token_opens_an_alerts_link_until_the_sign_out() {
     const { nodes: { n1: at }, reader, admin } = await order("guarded");
     await request("PUT", `${at}/schedules/team:backup`, {}, { Authorization: `Bearer ${admin}` });

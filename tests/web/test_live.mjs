@@ -80,6 +80,53 @@ export async function a_node_that_dies_is_missed_and_its_return_seen() {
     await close(other);
 }
 
+export async function a_node_that_hangs_never_looks_healthy() {
+    const { cluster, nodes: { n1: at } } = await order("single");
+    await request("PUT", `${at}/schedules/backup`, {});
+    const page = await open(at);
+    await live(page);
+    await noProblems(page);
+    await order("signal", { cluster, name: "n1", which: "SIGSTOP" });
+    try {
+        await page.locator("#attention li.bad", { hasText: "is not responding" }).waitFor();
+        await shoot(page, "hung");
+        const timedOut = page.waitForEvent("requestfailed", (asked) => asked.url().includes("/status?state=no_host"));
+        for (const hash of ["#cluster", "#/jobs/backup", "#jobs"]) {
+            await page.goto(`${at}/${hash}`);
+            equal(await page.locator("#link").innerText(), "Not live", `the link of ${hash}`);
+            equal(await page.locator(".gone #attention li.bad").count(), 1, `red banners above the grey ${hash}`);
+        }
+        await timedOut;
+        equal(await page.locator(":is(.top, #attention) .good").count(), 0, "green marks after a timeout");
+    } finally {
+        await order("signal", { cluster, name: "n1", which: "SIGCONT" });
+    }
+    await live(page);
+    await page.locator("body:not(.gone)").waitFor();
+}
+
+export async function a_failed_read_never_looks_healthy() {
+    const { nodes: { n1: at } } = await order("single");
+    const page = await open(at);
+    const failures = [
+        ["is not responding", (route) => route.abort()],
+        ["HTTP 200", (route) => route.fulfill({ contentType: "text/html", body: "A proxy's login page" })],
+        ["Overloaded.", (route) => route.fulfill({ status: 503, json: { detail: "Overloaded." } })],
+    ];
+    for (const [text, fail] of failures) {
+        await noProblems(page);
+        await page.route("**/status?state=no_host*", fail);
+        await go(page, "Hosts");
+        await page.locator(".gone #attention li.bad", { hasText: text }).waitFor();
+        await go(page, "Jobs");
+        equal(await page.locator("#attention .good").count(), 0, `green banners after "${text}"`);
+        await page.unrouteAll();
+        await go(page, "Cluster");
+        await go(page, "Jobs");
+    }
+    await noProblems(page);
+}
+
 async function look(page, isLooking) {
     await page.evaluate((hidden) => {
         Object.defineProperty(document, "hidden", { value: hidden, configurable: true });

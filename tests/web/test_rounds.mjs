@@ -84,7 +84,8 @@ export async function a_round_is_rerun_on_one_host_or_on_all() {
     await run(at, "compact@db-2", "db-2", rerun.occurrence, SUCCEEDED, { reruns: true });
     await showsTurns(page, ["db-1 succeeded", "db-2 succeeded"]);
     await region(page, "Rounds").getByRole("button", { name: /^rerun of/ }).click();
-    await showsTurns(page, ["db-2 failed", "db-1 succeeded"]);
+    await page.getByRole("button", { name: "Show the current round" }).waitFor();
+    await showsTurns(page, ["db-1 succeeded", "db-2 succeeded"]);
     await shoot(page, "round-rerun");
     await act(page, RERUN, "Rerun", region(page, "Rounds").locator("tr[aria-current]"));
     await page.getByRole("button", { name: "Show the current round" }).click();
@@ -152,5 +153,42 @@ export async function a_repair_is_counted_in_the_round_that_it_repairs() {
     await row(page, "compact").getByRole("link", { name: "compact" }).click();
     await showsTurns(page, ["db-2 waiting", "db-1 succeeded"]);
     equal(await page.locator("#job tbody .state:is(.good, .bad)").allInnerTexts(), ["succeeded", "failed"], "the runs in all tables");
+    await close(page);
+}
+
+export async function a_repaired_round_stays_repaired_after_a_newer_one() {
+    const hosts = ["db-1", "db-2", "db-3"];
+    const at = await rollingJob(hosts, "@manual", { on_error: "continue" });
+    const round = await trigger(at, "compact");
+    for (const host of hosts) {
+        await run(at, `compact@${host}`, host, round, host === "db-1" ? SUCCEEDED : { outcome: "failed" });
+    }
+    for (const host of hosts.slice(1)) {
+        await run(at, `compact@${host}`, host, await trigger(at, `compact@${host}`), SUCCEEDED);
+    }
+    await trigger(at, "compact");
+    const page = await open(`${at}/#/jobs/compact`);
+    const rounds = region(page, "Rounds");
+    await rounds.waitFor();
+    equal(await rounds.locator(".round").allInnerTexts(), ["0 of 3", "1 of 1", "1 of 1", "3 of 3"], "the new round, two retries and the repaired round");
+    await rounds.locator(".jump").last().click();
+    await showsTurns(page, hosts.map((host) => `${host} succeeded`));
+    equal(await page.locator("#job tbody .state.bad").allInnerTexts(), ["failed", "failed"], "the failures in the history");
+    await shoot(page, "round-repaired");
+    await close(page);
+}
+
+export async function a_repaired_error_is_not_shown_beside_a_host_that_is_down() {
+    const at = await rollingJob(["db-1", "db-2"], "@manual");
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "failed", exit_code: 3 });
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact@db-1"), SUCCEEDED);
+    const page = await open(`${at}/#/jobs/compact`);
+    await region(page, "Last error").getByText("The job has succeeded since.").waitFor();
+    for (const stopping of [false, true]) {
+        await request("POST", `${at}/heartbeats`, { host: "db-2", agent: "main", jobs: ["compact@db-2"], stopping });
+    }
+    await page.locator("#job header .state", { hasText: "failing" }).waitFor({ timeout: 120000 });
+    await shoot(page, "host-down");
+    equal(await region(page, "Last error").count(), 0, "last errors");
     await close(page);
 }

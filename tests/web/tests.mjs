@@ -5,6 +5,7 @@ import * as advice from "./test_advice.mjs";
 import * as docs from "./test_docs.mjs";
 import * as grid from "./test_grid.mjs";
 import * as jobs from "./test_jobs.mjs";
+import * as layout from "./test_layout.mjs";
 import * as live from "./test_live.mjs";
 import * as many from "./test_many.mjs";
 import * as pauses from "./test_pauses.mjs";
@@ -13,4 +14,4 @@ import * as rounds from "./test_rounds.mjs";
 import * as views from "./test_views.mjs";
 import { runAll } from "./world.mjs";
 
-await runAll({ ...views, ...live, ...actions, ...pauses, ...advice, ...jobs, ...rounds, ...grid, ...many, ...access, ...docs, ...proxies });
+await runAll({ ...views, ...live, ...actions, ...pauses, ...advice, ...jobs, ...rounds, ...grid, ...many, ...layout, ...access, ...docs, ...proxies });

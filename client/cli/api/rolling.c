@@ -1,6 +1,8 @@
 /* Reads a rolling job's participants and rounds (see rolling.h). */
 #include "cli/api/rolling.h"
 
+#include <string.h>
+
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -108,16 +110,24 @@ void rolling_explain_round(json_t *round)
     if (worst == NULL && result_has_string(round, "state", "missed")) {
         (void)json_object_set(round, "reason", json_object_get(json_array_get(hosts, 0), "pending_reason"));
     }
-    (void)json_object_set(round, "trigger", json_object_get(json_array_get(hosts, 0), "trigger"));
-    (void)json_object_set(round, "forced", json_object_get(json_array_get(hosts, 0), "forced"));
+    const char *occurrence = result_string(round, "occurrence");
+    if (strncmp(occurrence, "trigger-", strlen("trigger-")) == 0) {
+        (void)json_object_set(round, "trigger", json_true());
+    }
+    for (size_t i = 0; i < json_array_size(hosts); i++) {
+        if (result_has_string(json_array_get(hosts, i), "occurrence", occurrence)) {
+            (void)json_object_set(round, "forced", json_object_get(json_array_get(hosts, i), "forced"));
+            break;
+        }
+    }
 }
 
-json_t *rolling_firings(struct request *request, const char *id, uint64_t limit)
+json_t *rolling_firings(struct request *request, const char *id, uint64_t limit, bool counts_retries)
 {
     json_t *response = request_fetch(
         request, "GET", request_query_number(request_path("/schedules/", id, "/firings"), "limit", limit), NULL);
     json_t *rounds = json_array();
-    struct round_pages pages = {.request = request, .job = id, .limit = limit};
+    struct round_pages pages = {.request = request, .job = id, .limit = limit, .counts_retries = counts_retries};
     for (const json_t *page; json_array_size(rounds) < limit && (page = round_pages_next(&pages)) != NULL;) {
         for (size_t i = 0; i < json_array_size(page) && json_array_size(rounds) < limit; i++) {
             json_t *round = json_array_get(page, i);

@@ -20,14 +20,15 @@ json_t *rolling_participants(struct request *request, const char *id);
 void rolling_add_former_participants(struct request *request, const char *id, json_t *participants);
 
 /* Returns the response to GET /schedules/ID/firings, or NULL after reporting an error. For a rolling job, "firings"
- * holds the rounds instead. Each round keeps its list of hosts only with --json. */
-json_t *rolling_firings(struct request *request, const char *id, uint64_t limit);
+ * holds the rounds instead. Each round keeps its list of hosts only with --json. For `counts_retries`, see
+ * round_pages.h. */
+json_t *rolling_firings(struct request *request, const char *id, uint64_t limit, bool counts_retries);
 
 /* Adds to `round` the fields that explain its result. "reason", "holder", "exit_code" and "message" are copied from the
  * host with the worst result, if a host has failed or missed its turn. Otherwise they are null, except that a missed
  * round takes its "reason" from the first host's "pending_reason". A turn that was skipped, or missed because an
  * operator had paused the job or drained the host, counts only if the whole round was missed. "trigger" and "forced"
- * are copied from the first host. */
+ * describe the round itself, and not a retry that it counts. */
 void rolling_explain_round(json_t *round);
 
 /* Returns the malloc'd URL path for reading `round` again, with its list of hosts. A round in a job's status may count

@@ -4,11 +4,12 @@
 
 #include "cli/api/request.h"
 
-/* A cursor over the rounds of one job. Set the first three fields, and zero the rest. */
+/* A cursor over the rounds of one job. Set the first four fields, and zero the rest. */
 struct round_pages {
     struct request *request;
     const char *job;
-    uint64_t limit; /* rounds per page; 0 or `OPTION_ABSENT` for the service's default */
+    uint64_t limit;      /* rounds per page; 0 or `OPTION_ABSENT` for the service's default */
+    bool counts_retries; /* a host's retry replaces its turn in the round that it repairs */
 
     json_t *page; /* the current page; NULL until the first is loaded */
 };

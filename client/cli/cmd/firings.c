@@ -62,7 +62,8 @@ static const char firings_about[] =
     "rebooting, stage (an earlier one had not finished), cancelled or skipped (on purpose). A long gap is one row\n"
     "with a count. After a restore, the message says if a firing may have run although it is listed as missed.\n"
     "\n"
-    "A rolling job has one row per round. JOB@HOST lists the firings of one host.\n"
+    "A rolling job has one row per round, in which a host's retry counts instead of its first turn.\n"
+    "JOB@HOST lists the firings of one host.\n"
     "\n"
     "Marks: trigger (opened by an admin), ahead (over an hour ahead of the cluster's clock), unplanned (not in\n"
     "the timetable). A pipe gets these columns: planned, state, reason, attempts, host, exit code, occurrence,\n"
@@ -88,7 +89,7 @@ static void reruns_link(json_t *firings)
 
 static void firings_print(struct request *request, const char *id, uint64_t limit)
 {
-    json_t *response = rolling_firings(request, id, limit);
+    json_t *response = rolling_firings(request, id, limit, true);
     json_t *firings = json_object_get(response, "firings");
     bool has_rounds = json_object_get(json_array_get(firings, 0), "text") != NULL;
     bool is_terminal = request->output.is_terminal;

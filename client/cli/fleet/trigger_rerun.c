@@ -144,7 +144,7 @@ json_t *trigger_find_original(struct request *request, const char *text)
     }
     period_warn_of_zone(text);
     json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
-    json_t *ledger = job != NULL ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT) : NULL;
+    json_t *ledger = job != NULL ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT, false) : NULL;
     json_t *instant =
         ledger != NULL ? original_find(request, text, span, job, json_object_get(ledger, "firings")) : NULL;
     json_decref(ledger);

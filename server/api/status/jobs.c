@@ -63,13 +63,22 @@ static void put_exit_code(struct json_writer *json, const struct firing_image *r
     }
 }
 
+/* Whether the last problem of a rolling job is over while the job has another one, such as a host that is down. A
+ * reader would take the old problem for the cause. */
+static bool last_problem_misleads(const struct job_status *job)
+{
+    bool is_over = job->history.n_problems == 0 && job->history.problem_wall_ms <= job->success_wall_ms;
+    return slice_is_present(job->constraints.job) && is_over && (JOB_STATE_BIT(job->state) & JOB_STATES_PROBLEM) != 0 &&
+           job->cause.kind != CAUSE_HALT;
+}
+
 static void put_last_problem(struct json_writer *json, const struct job_status *job)
 {
     const struct job_history *history = &job->history;
     const struct job_firing *problem = &history->problem;
     const struct firing_image *record = &problem->view.record;
     char name[FIRING_NAME_BYTES];
-    if (history->problem_wall_ms == 0) {
+    if (history->problem_wall_ms == 0 || last_problem_misleads(job)) {
         json_put_null(json, "last_problem");
         return;
     }

@@ -176,7 +176,9 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
         overdue_hosts_add((flags & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
                           &status->overdue);
     }
-    (void)problem_replace(&summary->newest_problem, status, status->history.problem_wall_ms != 0 ? 1 : 0);
+    /* A problem that still counts outranks every repaired one. */
+    bool still_counts = precedence == PRECEDENCE_COUNTED && status->history.n_problems > 0;
+    (void)problem_replace(&summary->newest_problem, status, still_counts ? 2 : status->history.problem_wall_ms != 0);
     summary->n_problems[precedence] = MAX(summary->n_problems[precedence], status->history.n_problems);
     summary_add_shown(summary, image->id, part_weight(status, flags));
     summary->hostless_wall_ms = MAX(summary->hostless_wall_ms, status->hostless_wall_ms);

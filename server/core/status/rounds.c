@@ -400,6 +400,10 @@ static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot
     } else if (reader->round.key.planned_s == 0) {
         find_named(table, reader->occurrence, &reader->next);
     }
+    size_t position = reader->next.planned_s != 0 ? find_record(&table->draft, reader->next) : LEDGER_NONE;
+    if (position != LEDGER_NONE) {
+        reader->is_next_retry = record_is_retry(&table->draft.firings[position]);
+    }
 }
 
 bool round_reader_step(struct lock_table *table, struct round_reader *reader)
@@ -415,8 +419,9 @@ bool round_reader_step(struct lock_table *table, struct round_reader *reader)
             reader->round.superseded_s = reader->bound.planned_s;
         } else {
             int64_t superseded_s = reader->round.is_whole ? reader->round.key.planned_s : reader->round.superseded_s;
-            reader->round = (struct round){
-                .key = reader->next, .counts_retries = reader->counts_retries, .superseded_s = superseded_s};
+            reader->round = (struct round){.key = reader->next,
+                                           .counts_retries = reader->counts_retries && !reader->is_next_retry,
+                                           .superseded_s = superseded_s};
         }
         reader->next = (struct round_key){0};
     }

@@ -30,6 +30,10 @@ class Problem extends Error {
     }
 }
 
+export const silence = () => new Problem(0, { detail: `${location.host} is not responding.` });
+
+const unexpected = (response) => ({ detail: `Unexpected response: HTTP ${response.status}.` });
+
 export function hasToken() {
     return secret !== "";
 }
@@ -67,7 +71,7 @@ export function where(path, query = {}) {
 }
 
 export async function refusal(response) {
-    const body = await response.json().catch(() => ({ detail: `Unexpected response: HTTP ${response.status}.` }));
+    const body = await response.json().catch(() => unexpected(response));
     const problem = new Problem(response.status, body);
     if (response.status === 401 && secret === rememberedToken()) {
         forgetToken(); // or every load would count as a failed authentication
@@ -90,12 +94,15 @@ export async function ask(method, path, body = null, more = method === "GET" ? {
             signal: AbortSignal.timeout(TIMEOUT_MS),
         });
     } catch {
-        throw new Problem(0, { detail: `${location.host} is not responding.` });
+        throw silence();
     }
     noteDate(response.headers.get("Date"));
     const kind = response.headers.get("Content-Type") ?? "";
-    if (!response.ok && !(response.status === 503 && kind === "application/json")) {
+    if (!response.ok && !(path === "/health" && response.status === 503 && kind === "application/json")) {
         throw await refusal(response); // 503 with plain JSON is the health of a node that can't serve
+    }
+    if (method === "GET" && !kind.includes("json")) { // such as a proxy's login page
+        throw new Problem(response.status, unexpected(response));
     }
     return { began, value: kind.includes("json") ? await response.json() : await response.text() };
 }

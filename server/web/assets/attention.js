@@ -10,8 +10,8 @@ const LAST_KNOWN = " Jobs and hosts are shown as this node last knew them.";
 export class Attention {
     constructor(place, { changed }) {
         Object.assign(this, { place, changed, shown: "" });
-        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, status: undefined,
-            job: null, isOverview: true };
+        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: [], freezes: [], status: null,
+            isKnown: false, job: null, isOverview: true };
         this.draw();
     }
 
@@ -26,9 +26,7 @@ export class Attention {
     }
 
     draw() {
-        const { link, readOnly, others, problem, status, job, isOverview } = this.facts;
-        const isKnown = status !== undefined && this.facts.reasons !== null && this.facts.freezes !== null;
-        const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
+        const { link, readOnly, others, problem, reasons, freezes, status, isKnown, job, isOverview } = this.facts;
         const isUrgent = ({ code }) => NO_LOCKS.includes(code);
         const isShownAbove = (entry) => isUrgent(entry) && reasons.some(({ code }) => code === entry.code);
         const isOfPage = ({ kind, code, name }) => isOverview || kind === "cluster" || (code === "job_removed" && name === job);

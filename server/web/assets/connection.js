@@ -9,7 +9,7 @@ const POLL_MS = 5000;
 const BUFFERED = "The event stream delivers nothing, so this page polls every 5 s. A proxy is probably buffering /events: "
     + "turn that off (nginx: proxy_buffering off).";
 
-const unreachable = () => `${location.host} is not responding: the data shown is stale. Retrying…`;
+export const unreachable = () => `${location.host} is not responding: the data shown is stale. Retrying…`;
 
 export class Connection {
     /**
@@ -18,6 +18,7 @@ export class Connection {
      */
     constructor({ heard, changed, readOnly }) {
         this.isIn = false; // the node answers, and wants no other token: it may be asked for things
+        this.hasBeenIn = false;
         this.wantsToken = false;
         this.isResting = false;
         this.poller = null; // identifies the polling loop that runs while the stream is stalled
@@ -26,22 +27,36 @@ export class Connection {
         this.stream = new Stream({
             heard, changed: (isLive, problem) => this.note(isLive, problem), stalled: () => this.poll(),
         });
-        onToken((problem) => {
-            this.poller = null;
-            this.isIn = false;
-            this.wantsToken = true;
-            changed("An API token is required.");
-            this.askToken(hasToken() ? problem.message : null);
-        });
+        onToken((problem) => this.shutOut(hasToken() ? problem.message : null));
         document.addEventListener("visibilitychange", () => this.rest());
-        this.enter();
+        const before = history.state;
+        if (before?.isShutOut) { // asks the node nothing, so that a refusal cannot reload the page again and again
+            history.replaceState(null, "");
+            queueMicrotask(() => this.shutOut(before.why));
+        } else {
+            this.enter();
+        }
+    }
+
+    /** Asks for a token. A page that has data is reloaded first, because the next token may not be allowed to see that data. */
+    shutOut(why) {
+        this.poller = null;
+        this.isIn = false;
+        this.wantsToken = true;
+        if (this.hasBeenIn) {
+            history.replaceState({ isShutOut: true, why }, "");
+            location.reload();
+        } else {
+            this.changed("An API token is required.");
+            this.askToken(why);
+        }
     }
 
     /** One request finds out whether a token is wanted; only then come the others. */
     async enter() {
         try {
             await ask("GET", "/cluster");
-            this.isIn = true;
+            this.isIn = this.hasBeenIn = true;
             this.wantsToken = false;
             this.stream.start();
             this.checkOrigin();

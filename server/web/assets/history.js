@@ -169,7 +169,7 @@ export function historyParts({ id, firings, runs, actions, rounds }, rerun) {
     const newestFirst = (/** @type {Row} */ a, /** @type {Row} */ b) => b.at.localeCompare(a.at);
     const keyOf = (/** @type {Firing} */ turn) => turn.token ?? `${turn.host} ${turn.occurrence}`;
     const inRound = new Set(rounds?.shown?.hosts.map(keyOf));
-    const rows = mergedRows(rounds?.rounds.flatMap((round) => round.hosts) ?? firings, runs).sort(newestFirst);
+    const rows = mergedRows(rounds?.turns ?? firings, runs).sort(newestFirst);
     const shown = [
         ...rows.filter(({ firing }) => !firing || !inRound.has(keyOf(firing))).slice(0, ROWS),
         ...actions.map((action) => actionRow(action, id)).reverse(),

@@ -2,5 +2,5 @@
 import { el } from "./dom.js";
 
 export function holderName(holder) {
-    return el("span", { class: "holder", title: holder }, holder);
+    return el("span", { class: "holder" }, holder);
 }

@@ -1,9 +1,9 @@
 // Puts the page together: which view the URL selects, which view asks again when, and what an event means to each.
 import { Activity } from "./activity.js";
-import { hasToken, signOut } from "./api.js";
+import { hasToken, signOut, silence } from "./api.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
-import { Connection } from "./connection.js";
+import { Connection, unreachable } from "./connection.js";
 import { setText } from "./dom.js";
 import { Freezes } from "./freezes.js";
 import { Grid } from "./grid.js";
@@ -16,8 +16,13 @@ import { askFreeze } from "./pausing.js";
 import { PlannedPauses } from "./planned.js";
 import { readProblems } from "./problems.js";
 
+const OF_THE_BANNER = ["problems", "cluster", "freezes"]; // these views load on every page
+const PATIENCE_MS = 4000; // for the node's health, which costs it next to nothing
+
 const place = (id) => document.getElementById(id);
 const problems = new Map(); // what is asked for to why it didn't come
+const awaited = new Set(OF_THE_BANNER); // the banner is not green before these views have loaded
+let streamProblem; // why no event is heard; null while they are, and undefined at first
 const loaded = new Set(); // the views that have loaded since the URL changed
 
 /** A view's own Refresher; a problem is shown until the same job goes well. */
@@ -29,23 +34,46 @@ function keep(name, job, pace, isShown = () => true) {
         try {
             await job();
             problems.delete(name);
+            awaited.delete(name);
             if (!loaded.has(name)) { // it may have pushed the URL's section out of sight
                 loaded.add(name);
                 scrollToSection();
             }
         } catch (problem) {
-            problems.set(name, problem);
+            if (isShown()) { // else nothing would load it again, and the problem would stay
+                problems.set(name, problem);
+            }
         }
-        const first = [...problems.values()].find((problem) => problem.status !== 0 && !problem.wantsToken);
-        attention.know({ problem: first?.message ?? null });
+        showCurrency();
     }, pace);
+}
+
+/** Shows whether the page is up to date. It is not if a view has failed to load, even while the event stream seems open. */
+function showCurrency() {
+    const failures = [...problems.values()].filter((problem) => !problem.wantsToken);
+    const isSilent = failures.some((problem) => problem.status === 0);
+    const isCutOff = isSilent || (Boolean(streamProblem) && !connection.isPolling);
+    const isLive = streamProblem === null && !isSilent;
+    const refusal = failures.find((problem) => problem.status !== 0);
+    place("link").className = isLive ? "link good" : "link bad";
+    setText(place("link"), isLive ? "Live" : isCutOff ? "Not live" : connection.isPolling ? "Polling" : "");
+    document.body.classList.toggle("gone", isCutOff || refusal !== undefined);
+    attention.know({
+        link: isSilent && connection.isIn ? unreachable() : streamProblem ?? null, problem: refusal?.message ?? null, isKnown: awaited.size === 0,
+    });
+}
+
+/** After a time in which nothing was loaded, what the banner knew is no reason to be green. */
+function doubt() {
+    OF_THE_BANNER.forEach((name) => awaited.add(name));
+    showCurrency();
 }
 
 const isOverview = () => !place("overview").hidden;
 const refreshers = { // a job or a lock also changes with time, of which no event tells
     jobs: keep("jobs", () => jobs.load(), { every: 5000, least: 1000 }, isOverview),
     job: keep("job", () => jobPage.load(), { every: 5000, least: 1000 }, () => jobPage.id !== null),
-    problems: keep("problems", loadProblems, { every: 5000, least: 1000 }),
+    problems: keep("problems", async () => attention.know({ status: await readProblems() }), { every: 5000, least: 1000 }),
     grid: keep("grid", () => grid.load(), { every: 10000, least: 2000 }, isOverview),
     hosts: keep("hosts", () => hosts.load(), { every: 10000, least: 2000 }, isOverview),
     cluster: keep("cluster", loadCluster, { every: 5000, least: 500 }),
@@ -95,8 +123,12 @@ function route() {
     place("service").hidden = !isService;
     place("overview").hidden = id !== null || isService;
     loaded.clear();
-    problems.clear();
-    attention.know({ job: id, isOverview: isOverview(), problem: null });
+    [...problems.keys()].filter((name) => !OF_THE_BANNER.includes(name)).forEach((name) => problems.delete(name));
+    attention.know({ job: id, isOverview: isOverview() });
+    showCurrency();
+    if (!connection.wantsToken) { // any other question was about the page that the reader has left
+        document.querySelector("dialog")?.close();
+    }
     if (sectionOfUrl() !== null) {
         scrollTo(0, 0);
         scrollToSection();
@@ -109,17 +141,12 @@ function route() {
     all();
 }
 
-async function loadProblems() {
-    let status = null; // without it, the banner shows this node's health
-    try {
-        status = await readProblems();
-    } finally {
-        attention.know({ status });
-    }
-}
-
 async function loadCluster() {
-    const { health, cluster: { nodes } } = await cluster.load();
+    const overdue = setTimeout(() => { // a node that hangs keeps its connections open
+        problems.set("cluster", silence());
+        showCurrency();
+    }, PATIENCE_MS);
+    const { health, cluster: { nodes } } = await cluster.load().finally(() => clearTimeout(overdue));
     setText(place("node"), `${health.node} · ${health.version}`);
     const reasons = health.details.filter(({ note }) => !note);
     attention.know({ reasons, others: linked(nodes, health.node) });
@@ -156,10 +183,8 @@ function heard(kind, data) {
 
 /** `why` nothing is heard; null: it is. */
 function linkChanged(why) {
-    place("link").className = why === null ? "link good" : "link bad";
-    setText(place("link"), why === null ? "Live" : connection.isPolling ? "Polling" : "Not live");
-    document.body.classList.toggle("gone", why !== null && !connection.isPolling);
-    attention.know({ link: why });
+    streamProblem = why;
+    doubt();
     place("token").hidden = !connection.wantsToken;
     place("sign-out").hidden = !hasToken();
     if (connection.isIn) {
@@ -175,5 +200,6 @@ place("skip").addEventListener("click", (event) => {
     event.preventDefault(); // its fragment would leave a job's page
     place("main").focus();
 });
+document.addEventListener("visibilitychange", doubt);
 addEventListener("hashchange", route);
 route();

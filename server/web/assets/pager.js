@@ -19,6 +19,10 @@ export class Pager {
         this.after = after;
         this.next = null; // until this page is there
         this.changed();
+        const section = this.element.closest("section");
+        if (section.getBoundingClientRect().top < 0) {
+            section.scrollIntoView();
+        }
     }
 
     reset() {

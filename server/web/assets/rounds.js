@@ -27,22 +27,26 @@ export const NAMES = new Intl.Collator("en", { numeric: true });
 
 /**
  * Reads few rounds of a job with many hosts. The ledger of one member names the older ones, which are read on request.
+ * In `rounds` and `shown`, a host's retry replaces its turn. `turns` has every turn as it happened.
  * @param {Job} job
  * @param {string | undefined} member
  * @param {string | null} selected an occurrence; null for the current round
  */
 export async function readRounds(job, member, selected) {
     const path = `/schedules/${encodeURIComponent(job.id)}/rounds`;
+    const limit = Math.min(ROUNDS, Math.ceil(TURNS / (job.round?.total ?? 1)));
     /** @type {{rounds: FullRound[], more: boolean}} */
-    const { rounds, more } = await readLocal(path, { limit: Math.min(ROUNDS, Math.ceil(TURNS / (job.round?.total ?? 1))) });
+    const page = await readLocal(path, { limit, retries: true });
+    const { rounds, more } = page;
+    /** @type {typeof page} */
+    const original = rounds.some((round) => round.retried) ? await readLocal(path, { limit }) : page;
     const find = (/** @type {string} */ name) => rounds.find((round) => round.occurrence === name);
     const occurrence = selected ?? job.round?.occurrence;
-    const retries = selected === null && job.round?.retried !== undefined; // a selected round is shown as it happened
     /** @type {FullRound | undefined} */
-    const shown = (occurrence && ((retries ? undefined : find(occurrence)) ?? (await readLocal(path, { occurrence, retries: retries || null })).rounds[0])) ?? rounds[0];
+    const shown = (occurrence && (find(occurrence) ?? (await readLocal(path, { occurrence, retries: true })).rounds[0])) ?? rounds[0];
     const older = (more && member ? await listFirings(member) : [])
         .filter((firing) => !find(firing.occurrence) && firing.planned_at <= (rounds.at(-1)?.planned_at ?? ""));
-    return { rounds, older, shown };
+    return { rounds, older, shown, turns: original.rounds.flatMap((round) => round.hosts) };
 }
 
 /**

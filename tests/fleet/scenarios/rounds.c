@@ -192,3 +192,30 @@ SCENARIO(ending_the_halt_of_one_host_names_the_lock_that_will_halt_the_job_again
     expect_contains(warning, "a still holds the lock of patch@a");
     expect_contains(warning, "this will halt the job, except after baton resume patch --without a");
 }
+
+/* ---- the last problem ---- */
+
+SCENARIO(a_repaired_failure_is_not_shown_beside_a_host_that_is_down)
+{
+    const char *yaml = PATCH(NIGHTLY ", on_error: continue, shell: patch");
+    program_install("a", "patch", SECOND_MS, 1);
+    program_install("b", "patch", SECOND_MS, 0);
+    struct agent *agent = agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:05");
+    program_install("a", "patch", SECOND_MS, 0);
+    baton_ok("trigger patch --remaining");
+    advance_to("03:10");
+    expect_contains(baton_ok("status patch"), "last problem");
+    expect_lacks(baton_ok("firings patch"), "failed");
+    expect_int(count_of(baton_ok("firings patch"), "\ttrigger\t"), 1);
+
+    agent_kill(agent);
+    advance_to("03:20");
+    expect_json(http("GET /status/patch"), "{'cause': {'code': 'host_down'}, 'last_problem': null}");
+
+    program_install("b", "patch", SECOND_MS, 7);
+    baton_ok("trigger patch@b");
+    advance_to("03:25");
+    expect_json(http("GET /status/patch"), "{'cause': {'code': 'host_down'}, 'last_problem': {'holder': 'b'}}");
+}
