@@ -171,6 +171,22 @@ def test_a_founder_that_has_founded_again_stops_when_its_former_peer_returns() -
         check_held(n1, granted)
 
 
+def test_a_restored_founder_goes_on_when_its_former_peer_returns() -> None:
+    with Growing(1) as cluster:
+        n1 = cluster.start()["n1"]
+        n2 = cluster.join("n2", [n1])
+        wait_voters(["n1", "n2"], cluster.nodes)
+        granted = {"kept": n1.acquire("kept").json["token"]}
+        backup = save(n1, os.path.join(cluster.home, "backup"))
+        n2.signal(signal.SIGSTOP)
+        n1.kill()
+        n1.wipe()
+        restore(backup, n1)
+        n1.start().wait_ready()
+        check_outlives_calls(n1, n2)
+        check_held(n1, granted)
+
+
 def test_a_founder_that_has_founded_again_goes_on_once_it_has_new_peers() -> None:
     with Growing(1) as cluster:
         n1, n2 = found_again(cluster)
