@@ -366,13 +366,29 @@ struct faults {
     unsigned n_lines;        /* the number of lines in the file */
 };
 
+/* Cuts an invalid line at its comment. A '#' within a word before the hash, as in the holder host#1, begins none. */
+static struct slice without_comment(struct slice line)
+{
+    size_t n_digits = 0;
+    bool is_after_hash = false;
+    for (size_t i = 0; i < line.len; i++) {
+        bool is_within_word = i > 0 && i + 1 < line.len && isalnum(line.base[i - 1]) && isalnum(line.base[i + 1]);
+        if (line.base[i] == '#' && (is_after_hash || !is_within_word)) {
+            return (struct slice){.base = line.base, .len = i};
+        }
+        n_digits = isxdigit(line.base[i]) ? n_digits + 1 : 0;
+        is_after_hash = is_after_hash || n_digits / 2 == TOKEN_DIGEST_BYTES;
+    }
+    return line;
+}
+
 static void faults_add(struct faults *faults, struct slice line, const char *wrong)
 {
     if (faults->first.text[0] == 0) {
         (void)error_set(&faults->first, ERROR_INVALID, "line %u: %s", faults->n_lines, wrong);
     }
-    /* A '#' within a word, as in a holder, begins no comment. No invalid line begins with '#'. */
-    for (size_t i = 0; i < line.len && (line.base[i] != '#' || isalnum(line.base[i - 1])); i++) {
+    line = without_comment(line);
+    for (size_t i = 0; i < line.len; i++) {
         buffer_append(&faults->lines, &(uint8_t){(uint8_t)tolower(line.base[i])}, 1);
     }
     buffer_append(&faults->lines, "\n", 1);

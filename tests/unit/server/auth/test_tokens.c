@@ -287,6 +287,8 @@ static void a_reload_applies_valid_lines_and_keeps_mistyped_tokens(void **state)
         {LINE_A "b,lock,*,\"3E23E8160039594A33894F6564E1B1348BBD7A0088D42C4ACB73EEAED59C009D\"\n", "al-", "f: line 2"},
         {LINE_A "b lock * " B LINE_C, "alr", "f: line 2"},
         {LINE_A "b lock * host#1 " B " # replaces " C "\n", "al-", "f: line 2"},
+        {LINE_A "b lock * " B "#instead of " C "\n", "al-", "f: line 2"},
+        {LINE_A "gone# " LINE_C, "a--", "f: line 2"},
         {LINE_A "b lock * 3e23e816\n" LINE_C, "a-r", "f: line 2"},
         {LINE_A "a lock * " B "\n", "al-", "f: line 2: the name duplicates"},
         {"b lok * " B "\nb read * " B "\n", "-r-", "f: line 1"},
