@@ -452,7 +452,7 @@ groups:
       - alert: BatonResultUnknown
         expr: |
           max without (job_id) (label_replace(
-            max by (cluster, schedule) (max_over_time(baton_schedule_result_unknown[2m])),
+            max by (cluster, schedule) (max_over_time(baton_schedule_result_unknown[2m])) == 1,
             "job_id", "$1", "schedule", "([^@]+).*"
           ) unless on (cluster, job_id) label_replace(
             max_over_time(baton_job_acknowledged[2m]), "job_id", "$1", "schedule", "([^@]+).*"

@@ -747,7 +747,7 @@ tests:
     interval: 1m
     input_series:
       - series: baton_schedule_result_unknown{cluster="c", instance="n1", schedule="nightly"}
-        values: "1x30 stale"
+        values: "1x30 0x10"
       - series: baton_schedule_result_unknown{cluster="c", instance="n1", schedule="patch@a"}
         values: "1x40"
       - series: baton_job_acknowledged{cluster="c", instance="n1", schedule="patch", state="failing"}

@@ -57,7 +57,7 @@ static const struct {
     [LAST_FAILED] = {"baton_schedule_last_failed_timestamp_seconds",
                      "Unix time when the latest unsuccessful firing failed."},
     [RESULT_UNKNOWN] = {"baton_schedule_result_unknown",
-                        "1 if a restore has lost the result of a firing, and no later firing has succeeded."},
+                        "Whether a restore has lost the result of a firing, and no later firing has succeeded."},
     [CONFLICTS] = {"baton_schedule_timetable_conflicts",
                    "Hosts whose last declared timetable differs from the active one."},
     [LAST_UNPLANNED] = {"baton_schedule_last_unplanned_timestamp_seconds",
@@ -209,9 +209,7 @@ static void put_timetable(struct schedule_metrics *metrics, struct lock_table *t
     if (plan->next_s > 0 && plan->next_s < FIRING_NEVER_S) {
         put_wall(metrics, NEXT_FIRING, &labels, plan->next_s * 1000);
     }
-    if (view->has_unknown_result) {
-        put_number(metrics, RESULT_UNKNOWN, &labels, 1);
-    }
+    put_number(metrics, RESULT_UNKNOWN, &labels, view->has_unknown_result);
     if (view->has_last_problem && !view->last_problem.is_result_unknown) {
         put_problem(metrics, &labels, &view->last_problem.record, max_attempts);
     }

@@ -799,7 +799,7 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
         return model->wall_is_agreed ? "outside_window" : "not_ready";
     }
     const struct contract_facts *facts = &command->facts;
-    if (terms->is_outdated && asked[0] != '\0' && facts->rule != 0) {
+    if (schedule != NULL && terms->is_outdated && asked[0] != '\0' && facts->rule != 0) {
         if (facts->rule != schedule->timetable.definition.rule) {
             return "not_ready";
         }

@@ -237,8 +237,10 @@ def test_a_halt_survives_a_restart_a_snapshot_and_a_restore() -> None:
     restore(path, restored)
     restored.start().wait_ready()
     done(restored.request("DELETE", "/freezes/*"))
-    equal(blocked(ask(restored, "compact", "b"), "frozen", "halt")["actor"], "a", "after a restore")
+    problem(ask(restored, "compact", "b"), 409, "attempts_exhausted")  # The old cluster may have run this turn.
+    trigger = granted(restored.request("POST", "/schedules/compact/trigger"))["occurrence"]
+    equal(blocked(ask(restored, "compact", "b", occurrence=trigger), "frozen", "halt")["actor"], "a", "after a restore")
     done(restored.request("DELETE", "/schedules/compact@a/halt"))
-    granted(ask(restored, "compact", "b"))
-    blocked(ask(restored, "compact", "c"), "group_full", "parallel")
+    granted(ask(restored, "compact", "b", occurrence=trigger))
+    blocked(ask(restored, "compact", "c", occurrence=trigger), "group_full", "parallel")
     equal(restored.stop(), 0, "stop")

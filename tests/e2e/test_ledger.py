@@ -345,7 +345,13 @@ def test_the_ledger_survives_a_snapshot_a_failover_and_a_restore():
     restored = new_node("r1")
     try:
         restore(path, restored)
-        equal(stored(restored.start().wait_ready()), wanted, "from a backup")
+        restored.start().wait_ready()
+        wait_for(lambda: stored(restored)[0]["triggers"] == [], "the trigger is closed, because the old cluster may have run it")
+        timetable, ledger, runs = stored(restored)
+        changed = dict.fromkeys(("triggers", "last_firing", "last_problem"))
+        equal(timetable | changed, wanted[0] | changed, "the timetable from a backup")
+        equal([ledger["firings"][1:], runs], [wanted[1]["firings"][1:], wanted[2]], "the history from a backup")
+        check("result unknown" in ledger["firings"][0]["message"], repr(ledger))
         first = name(seconds(declare(restored, "new", every_ms=1000)["next_at"]))
         wait_for(lambda: firing(restored, "new", first), "the restored cluster opens firings")
     finally:

@@ -72,7 +72,7 @@ SCENARIO(a_firing_whose_window_is_open_is_reported_once_and_not_repeated)
     advance_to("03:05+1d");
     expect_runs("report 03:00 on a at 03:00", "report 03:00+1d on a at 03:00+1d");
     expect_text(webhook_changes(), "report failing, report ok");
-    expect_lacks(leader_metrics(), "baton_schedule_result_unknown{");
+    expect_contains(leader_metrics(), "baton_schedule_result_unknown{schedule=\"report\"} 0");
 }
 
 SCENARIO(turns_retries_and_triggers_that_were_to_come_at_the_backup_are_not_repeated)
