@@ -1,9 +1,8 @@
 /* Reads a rolling job's participants and rounds (see rolling.h). */
 #include "cli/api/rolling.h"
 
-#include <string.h>
-
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "cli/api/listing.h"

@@ -334,7 +334,6 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     status->id = name_copy_get(&summary->walk.job);
     status->n_holders = 0;
     status->n_failed_hosts = 0;
-    status->freeze = (struct freeze_view){0};
     status->round = &summary->round;
     status->whole_round = summary->whole_round.n_hosts > 0 ? &summary->whole_round : &summary->round;
     status->problem_round = &summary->problem_round;
@@ -355,9 +354,10 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     }
     describe_halt(&derivation, summary->permit, status);
     describe_cause(table, summary, status);
-    if (freeze != NULL) {
+    status->freeze = freeze != NULL ? freeze_view_of(table, freeze) : (struct freeze_view){0};
+    unsigned flags = summary->is_rolling ? summary->tally.flags : unknown_flag(status);
+    if (freeze != NULL && pause_hides_state(status->state, flags)) {
         status->state = JOB_PAUSED;
-        status->freeze = freeze_view_of(table, freeze);
         status->since_wall_ms = status->freeze.created_wall_ms;
         status->cause = (struct job_cause){.kind = CAUSE_FROZEN};
     } else if (status->state == JOB_PAUSED) { /* the pause has ended since the summary was made */

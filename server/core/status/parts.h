@@ -30,7 +30,7 @@ static inline void participant_walk_rewind(struct participant_walk *walk)
 
 /* ---- rolling_state.c ---- */
 
-/* Flags that a part contributes to its rolling job, besides its state. The status cache stores them in one byte. */
+/* Flags that a part contributes to its rolling job, besides its state. The status cache stores them. */
 #define PART_HOSTED           1u
 #define PART_HOSTLESS         2u  /* the condition for the state `no_host` holds for it */
 #define PART_SKIPPED          4u  /* its host skipped the last firing */
@@ -39,10 +39,19 @@ static inline void participant_walk_rewind(struct participant_walk *walk)
 #define PART_OVERDUE          32u /* it has gone without a success for too long (see overdue.c) */
 #define PART_OVERDUE_SKIPPING 64u /* likewise, but its host skips the job; this counts only if no part is on time */
 #define PART_ON_TIME          128u
+#define PART_UNKNOWN          256u /* it is failing because a restore has lost the result of a firing */
 #define PART_ANY_OVERDUE      (PART_OVERDUE | PART_OVERDUE_SKIPPING)
 /* Calls `job_derive_own_state`, and returns the draft's PART_* flags, or 0 if the draft is not a part of the job. */
 unsigned part_derive(struct derivation *derivation, struct job_status *status);
 struct slice part_host(const struct lock_table *table);
+unsigned unknown_flag(const struct job_status *status); /* returns PART_UNKNOWN or 0 */
+
+/* Whether a job with this state of its own shows as `paused` under a pause. Every restore pauses all jobs, so a pause
+ * must not hide a result that the restore has lost. */
+static inline bool pause_hides_state(enum job_state state, unsigned flags)
+{
+    return state != JOB_FAILING || (flags & PART_UNKNOWN) == 0;
+}
 
 struct part {
     struct slice id;

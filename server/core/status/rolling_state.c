@@ -71,6 +71,13 @@ static bool part_has_host(const struct lock_table *table, bool has_skipped)
            (slice_is_present(plain_declarer(image)) && !has_skipped);
 }
 
+unsigned unknown_flag(const struct job_status *status)
+{
+    const struct job_history *history = &status->history;
+    bool is_unknown = history->n_problems > 0 && history->problem.view.is_result_unknown;
+    return status->state == JOB_FAILING && is_unknown ? PART_UNKNOWN : 0;
+}
+
 unsigned part_derive(struct derivation *derivation, struct job_status *status)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
@@ -88,7 +95,7 @@ unsigned part_derive(struct derivation *derivation, struct job_status *status)
         flags |= is_hostless ? PART_HOSTLESS : PART_HOSTED;
         flags |= image->has_timetable ? PART_PLANNED : 0;
         flags |= has_skipped ? PART_SKIPPED : 0;
-        flags |= overdue_derive(derivation, &status->overdue);
+        flags |= overdue_derive(derivation, &status->overdue) | unknown_flag(status);
     }
     return flags;
 }
@@ -102,10 +109,12 @@ static enum precedence part_precedence(const struct lock_table *table, const str
     if ((part->flags & PART_BLOCKS) != 0) {
         return PRECEDENCE_COUNTED;
     }
-    if (table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL) {
+    bool is_drained = drains_find(table, part->host) != NULL;
+    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL;
+    if (is_paused && (is_drained || pause_hides_state(part->state, part->flags))) {
         return PRECEDENCE_PAUSED;
     }
-    if (drains_find(table, part->host) != NULL) {
+    if (is_drained) {
         return PRECEDENCE_DRAINED;
     }
     return (part->flags & PART_SKIPPED) != 0 ? PRECEDENCE_SKIPPED : PRECEDENCE_COUNTED;

@@ -23,6 +23,7 @@
 #define CLOCK_SHIFT_MS 500
 #define NO_JOB         JOB_STATES
 #define UNTIL_S_MAX    ((1u << STATUS_UNTIL_BITS) - 1)
+#define FLAGS_MAX      ((1u << STATUS_FLAGS_BITS) - 1)
 
 /* ---- the cache ---- */
 
@@ -89,7 +90,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
         derivation.until_ms = 0;
     } else if (!schedule_has_job(image)) {
         is_job = job_derive_state(&derivation, &status);
-        flags = overdue_derive(&derivation, &status.overdue);
+        flags = overdue_derive(&derivation, &status.overdue) | (is_job ? unknown_flag(&status) : 0);
     }
     int64_t problem_wall_ms = is_job && status.history.problem_wall_ms > 0 ? status.history.problem_wall_ms : 0;
     bool may_have_notes = is_job && job_may_have_notes(&derivation, &status.history);
@@ -100,7 +101,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
                                    .is_declared = image->has_policy || image->has_timetable,
                                    .problem_s = capped((uint64_t)problem_wall_ms / 1000, UINT32_MAX),
                                    .job_len = (uint8_t)image->rolling.constraints.job.len,
-                                   .flags = (uint8_t)flags,
+                                   .flags = flags & FLAGS_MAX,
                                    .may_have_notes = may_have_notes,
                                    .fingerprint = participant_fingerprint(table)};
     return problem_wall_ms;
@@ -179,7 +180,8 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
     if (entry->state == NO_JOB || entry->job_len != 0) {
         return false;
     }
-    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != NULL;
+    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != NULL &&
+                     pause_hides_state((enum job_state)entry->state, entry->flags);
     enum job_state state = state_if_overdue(is_paused ? JOB_PAUSED : (enum job_state)entry->state, entry->flags);
     const struct status_filter *filter = &scan->filter;
     scan->counts[state]++;
@@ -273,7 +275,10 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
         return false;
     }
     match->id = name_copy_get(&scan->last);
-    match->state = freezes_find_over(table, match->id) != NULL ? JOB_PAUSED : tally_state(&scan->rolling.tally);
+    match->state = tally_state(&scan->rolling.tally);
+    if (freezes_find_over(table, match->id) != NULL && pause_hides_state(match->state, scan->rolling.tally.flags)) {
+        match->state = JOB_PAUSED;
+    }
     match->state = state_if_overdue(match->state, scan->rolling.tally.flags);
     scan->counts[match->state]++;
     match->is_selected = (filter->states & JOB_STATE_BIT(match->state)) != 0 &&

@@ -9,15 +9,16 @@
 #include "core/lock_table.h"
 
 #define STATUS_UNTIL_BITS 28u
+#define STATUS_FLAGS_BITS 9u
 
 struct __attribute__((packed)) status_entry {
     uint32_t until_s : STATUS_UNTIL_BITS; /* the cluster time at which the entry expires; 0: the entry is empty */
     uint32_t state : 3;
     uint32_t is_declared : 1;
-    uint32_t problem_s; /* Unix time of the last problem; 0: none */
-    uint8_t job_len;    /* length of the name of the schedule's rolling job; 0: it has none */
-    uint8_t flags;      /* the PART_* flags of status/derive.h */
-    bool may_have_notes;
+    uint32_t problem_s;                 /* Unix time of the last problem; 0: none */
+    uint8_t job_len;                    /* length of the name of the schedule's rolling job; 0: it has none */
+    uint32_t flags : STATUS_FLAGS_BITS; /* the PART_* flags of status/parts.h */
+    uint32_t may_have_notes : 1;
     /* A hash of the settings that all participants of a job should share, or 0 if this is not an active participant. */
     uint32_t fingerprint;
 };

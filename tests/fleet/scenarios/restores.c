@@ -62,13 +62,14 @@ SCENARIO(a_firing_whose_window_is_open_is_reported_once_and_not_repeated)
     baton_start("ops", "notify --webhook-file webhook --settle 0s");
     restore_at("04:30", back_up_at("02:59"));
     expect_contains(leader_metrics(), "baton_schedule_result_unknown{schedule=\"report\"} 1");
-    expect_contains(status_of("report"), "The result of a firing is unknown");
+    expect_contains(status_of("report"), UNKNOWN);
+    expect_contains(output_of(baton("status")), UNKNOWN);
+    advance_by(2 * MINUTE_MS);
+    expect_contains(json_dumps(webhook_message("report", "failing"), 0), UNKNOWN);
     expect_lacks(leader_metrics(), "baton_schedule_last_missed_timestamp_seconds{");
     end_pause();
     expect_unknown("report", "report --firing 2027-03-01T03:00:00Z");
     expect_int(http_status("POST /locks/report {'holder': 'b', 'ttl_ms': 600000, 'occurrence': '@firing'}"), 409);
-    advance_by(2 * MINUTE_MS);
-    expect_contains(json_dumps(webhook_message("report", "failing"), 0), UNKNOWN);
     advance_to("03:05+1d");
     expect_runs("report 03:00 on a at 03:00", "report 03:00+1d on a at 03:00+1d");
     expect_text(webhook_changes(), "report failing, report ok");
@@ -124,6 +125,8 @@ SCENARIO(a_round_after_the_backup_is_not_repeated)
     agent_start("a", yaml);
     agent_start("b", yaml);
     restore_at("04:30", back_up_at("02:59"));
+    expect_json(http("GET /status/patch"), "{'state': 'failing'}");
+    expect_contains(output_of(baton("status")), UNKNOWN);
     end_pause();
     expect_unknown("patch", "patch --remaining");
     expect_contains(status_of("patch"), "a may have succeeded before the restore");
