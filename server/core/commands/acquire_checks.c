@@ -311,7 +311,7 @@ static struct occurrence_key key_of(const struct acquisition *acquisition, struc
     return occurrence_key_of(occurrence, acquisition->table->numbers.rules_version);
 }
 
-/* Refuses a firing that the cluster from before a restore may have run, with a code that every client takes as final. */
+/* Refuses a firing that may have run before a restore, with a code that every client takes as final. */
 static bool acquire_refuses_doubt(struct acquisition *acquisition)
 {
     const struct firing_request request = {.key = &acquisition->key, .facts = &acquisition->command->facts};
