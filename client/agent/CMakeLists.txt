@@ -49,7 +49,6 @@ add_library(baton_agent STATIC
     tasks/task.c
     warnings/commands.c
     warnings/file_errors.c
-    warnings/reboot_checks.c
     watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_config baton_agent_monitor baton_run PkgConfig::JANSSON)

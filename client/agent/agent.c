@@ -159,7 +159,7 @@ static int begin(struct agent *agent, struct config *config)
     agent->sync = sync_start(config);
     agent->link = link_open();
     agent->tasks = tasks_open();
-    agent->obstacles = obstacles_open(config->name);
+    agent->obstacles = obstacles_open();
     config = agent->sync != NULL ? legacy_ids_restore(agent, config) : config;
     if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == NULL ||
         agent->link == NULL || agent->tasks == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {
@@ -187,7 +187,6 @@ static void end_tasks(struct agent *agent)
     task_close(&agent->host_files.task);
     tasks_await(agent->tasks, PATIENCE_MS);
     state_writer_close(&agent->given_up_writer, agent->tasks, &agent->log);
-    state_writer_close(&agent->reboot_checks_writer, agent->tasks, &agent->log);
     tasks_await(agent->tasks, PATIENCE_MS);
 }
 

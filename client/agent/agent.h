@@ -80,7 +80,7 @@ struct agent {
     struct link *link;
     struct tasks *tasks;
     struct host_files host_files;
-    struct state_writer given_up_writer, reboot_checks_writer;
+    struct state_writer given_up_writer;
     struct obstacles *obstacles;
     struct given_up given_up;
     uint64_t unrivalled_runs; /* runs of any job on this host since it last lost a firing to another host */
@@ -145,11 +145,10 @@ void condition_decline_as_busy(struct agent *agent, struct pending *pending);
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn);
 
 /* obstacles.c: finds the jobs that this host cannot start, and warnings about the others. */
-struct obstacles *obstacles_open(const char *agent_name); /* on failure, returns NULL and sets errno */
-void obstacles_close(struct obstacles *obstacles);        /* NULL is allowed */
-void obstacles_reset(struct obstacles *obstacles);        /* after a load: forgets failed starts, and rechecks */
-json_t *obstacles_report(const struct agent *agent);      /* the heartbeat's `cannot_start` and `warnings` */
-void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code);
+struct obstacles *obstacles_open(void);              /* on failure, returns NULL and sets errno */
+void obstacles_close(struct obstacles *obstacles);   /* NULL is allowed */
+void obstacles_reset(struct obstacles *obstacles);   /* after a load: forgets failed starts, and rechecks */
+json_t *obstacles_report(const struct agent *agent); /* the heartbeat's `cannot_start` and `warnings` */
 void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt);
 uint64_t obstacles_work(struct agent *agent);
 

@@ -123,9 +123,6 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
         handle_start(agent, pending, &outcome);
     } else if (strcmp(kind, "phase") == 0) {
         handle_phase(agent, pending, result_string(event, "phase"));
-    } else if (strcmp(kind, "reboot_if") == 0 && agent->obstacles != NULL) {
-        obstacles_record_reboot_check(agent, pending->job,
-                                      (int)json_integer_value(json_object_get(event, "exit_code")));
     } else if (strcmp(kind, "output") == 0) {
         firing_log_output(agent, pending, json_is_true(json_object_get(event, "is_warning")) ? LOG_WARNING : LOG_INFO,
                           result_string(event, "check"), result_string(event, "output"));

@@ -100,10 +100,9 @@ static int work(struct agent *agent)
     uint64_t hooks_ms = hooks_tend(agent, false);
     uint64_t stop_ms = agent->stops && !agent->detaches ? stop_tend(agent) : UINT64_MAX;
     uint64_t given_up_ms = state_writer_work(&agent->given_up_writer, agent->tasks, &agent->log);
-    uint64_t reboot_checks_ms = state_writer_work(&agent->reboot_checks_writer, agent->tasks, &agent->log);
     uint64_t timeout_ms = MIN(MIN(firings_ms, hooks_ms), MIN(stop_ms, LOOK_MOST_MS));
     timeout_ms = MIN(MIN(timeout_ms, watch_ms), MIN(check_ms, survivors_ms));
-    timeout_ms = MIN(MIN(timeout_ms, files_ms), MIN(given_up_ms, reboot_checks_ms));
+    timeout_ms = MIN(MIN(timeout_ms, files_ms), given_up_ms);
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = clock_boot_ms(); /* read again, since starting many jobs takes a while */

@@ -13,7 +13,6 @@
 #include "agent/config/program.h"
 #include "agent/config/reboot.h"
 #include "agent/warnings/commands.h"
-#include "agent/warnings/reboot_checks.h"
 #include "lib/result.h"
 #include "run/spec/environment_file.h"
 #include "shared/system/text.h"
@@ -31,7 +30,6 @@ struct obstacles {
     json_t *found;    /* the obstacles that the last check found */
     json_t *failed;   /* the jobs whose last start on this host failed */
     json_t *warnings; /* from the last check: an array of messages for each schedule id */
-    struct reboot_checks reboot_checks;
     uint64_t due_ms;
     struct task *task; /* the running check, whose data is a `struct inspection`; or NULL */
 };
@@ -111,14 +109,13 @@ static void check_jobs(void *data)
 
 /* ---- functions for the loop's thread ---- */
 
-struct obstacles *obstacles_open(const char *agent_name)
+struct obstacles *obstacles_open(void)
 {
     struct obstacles *obstacles = calloc(1, sizeof *obstacles);
     if (obstacles == NULL) {
         return NULL;
     }
     obstacles->failed = json_object();
-    reboot_checks_open(&obstacles->reboot_checks, agent_name);
     return obstacles;
 }
 
@@ -140,7 +137,6 @@ void obstacles_close(struct obstacles *obstacles)
     json_decref(obstacles->found);
     json_decref(obstacles->failed);
     json_decref(obstacles->warnings);
-    reboot_checks_close(&obstacles->reboot_checks);
     free(obstacles);
 }
 
@@ -186,11 +182,6 @@ static json_t *warnings_list(const struct agent *agent)
 {
     json_t *list = json_array();
     for (int i = 0; i < agent->config->job_count; i++) {
-        json_t *warning = reboot_checks_warning(&agent->obstacles->reboot_checks, &agent->config->jobs[i]);
-        list_add(agent, i, json_string_value(warning), list);
-        json_decref(warning);
-    }
-    for (int i = 0; i < agent->config->job_count; i++) {
         const json_t *warnings = json_object_get(agent->obstacles->warnings, agent->config->jobs[i].schedule);
         for (size_t k = 0; k < json_array_size(warnings); k++) {
             list_add(agent, i, json_string_value(json_array_get(warnings, k)), list);
@@ -209,15 +200,6 @@ json_t *obstacles_report(const struct agent *agent)
         list_add_id(json_object_iter_key(at), result_string(json_object_iter_value(at), "problem"), list);
     }
     return json_pack("{s:o, s:o}", "cannot_start", list, "warnings", warnings_list(agent));
-}
-
-void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code)
-{
-    struct reboot_checks *checks = &agent->obstacles->reboot_checks;
-    if (reboot_checks_record(checks, job, exit_code)) {
-        state_writer_put(&agent->reboot_checks_writer, checks->path, checks->broken);
-    }
-    sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
 void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt)

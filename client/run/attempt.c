@@ -115,6 +115,20 @@ void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_
 
 /* ---- one start of the command or a check ---- */
 
+/* Handles the wait for `work`, the processes that the command has left in the background. A signal such as Ctrl-C has
+ * no command left to end, so it stops them. */
+static void await_work(struct attempt *attempt, const char *work, bool is_new)
+{
+    const struct run *run = attempt->run;
+    if (is_new) {
+        command_complain("schedule %s: %s has exited; waiting for its background work (%s)", run->options.schedule,
+                         run->options.spec.command[0], work);
+    }
+    if (run->control.stop_signal != 0 && attempt->stopped_ms == 0) {
+        stop(attempt);
+    }
+}
+
 /* Runs `job` until it ends, after adding the options that the command and its checks have in common. */
 static struct job_result run_job(struct attempt *attempt, struct job_options job)
 {
@@ -137,7 +151,11 @@ static struct job_result run_job(struct attempt *attempt, struct job_options job
     words_close(&environment);
     while (attempt->job != NULL) {
         attempt_hear(attempt, -1);
+        bool was_waiting = result.work[0] != 0;
         attempt->job = job_poll(attempt->job, &result) ? NULL : attempt->job;
+        if (attempt->job != NULL && result.work[0] != 0) {
+            await_work(attempt, result.work, !was_waiting);
+        }
     }
     return result;
 }
@@ -151,14 +169,23 @@ static struct job_result execute(struct attempt *attempt)
         (void)dup2((int)run->options.input_fd, STDIN_FILENO);
         (void)lseek(STDIN_FILENO, 0, SEEK_SET);
     }
-    const struct job_options job = {
+    struct job_options job = {
         .command = spec->command,
         .max_runtime_ms = spec->max_runtime_ms > 0 ? spec->max_runtime_ms - run->report.duration_ms : 0,
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
-        .keeps_children = spec->keeps_children,
+        .keeps_children = spec->children == CHILDREN_KEEP,
+        .wait_ms = CLOCK_HOUR_MS,
         .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
     };
-    const struct job_result result = run_job(attempt, job);
+    for (int code = 0; spec->children == CHILDREN_WAIT && code < JOB_EXIT_CODES; code++) {
+        job.waits_after[code] = spec_is_success(spec, code);
+    }
+    struct job_result result = run_job(attempt, job);
+    if (result.end == JOB_EXITED && result.work[0] != 0 && run->control.stop_signal != 0) {
+        /* A signal to the whole process group may have ended the background work before the guards could stop it. */
+        result.end = JOB_STOPPED;
+        result.is_unfinished = true;
+    }
     run->report.duration_ms += result.duration_ms;
     run->report.kept += result.kept;
     run->report.stopped += result.survivors == 0 ? result.left_behind : 0;
@@ -323,8 +350,8 @@ static enum firing_event conclude(struct attempt *attempt)
     (void)record_append(&attempt->record, json_pack("{s:n, s:o?}", "turn", "succeeded_with", success));
     relay_finish(&run->relay);
     relay_flush(&run->relay, LAST_LINES_MS);
-    if (run->control.terminal_signal == SIGINT &&
-        (attempt->result.signal == SIGINT || (run->report.step != NULL && !is_success))) {
+    if (run->control.terminal_signal == SIGINT && (attempt->result.signal == SIGINT || attempt->result.is_unfinished ||
+                                                   (run->report.step != NULL && !is_success))) {
         run->dies_of = SIGINT;
     }
     if (attempt->has_rebooted && !is_success) {

@@ -1,7 +1,7 @@
 /* attempt: the state of one attempt under a lock, shared by the files that implement its steps.
  *
  *     command ── succeeded ──▶ reboot_if ── exit 0 ──▶ reboot.c ── boot, new process ──▶ verify.c ──▶ outcome.c
- *                                  └── otherwise ───────────────────────────────────────────▲
+ *                                  └── exit 1 ──────────────────────────────────────────────▲
  *
  * The *checks* here include `reboot_if` and `verify`. A turn is stored in the lock's record, from which the next agent
  * resumes it after the reboot. */

@@ -7,7 +7,6 @@
  * - "settled" follows the attempt to confirm the grant, whatever its result.
  * - "phase" announces the wait for a reboot, the reboot, and `verify`.
  * - "output" has what a check has printed.
- * - "reboot_if" has the exit code of that check, unless the check fails the turn.
  * - "exited" comes last, and has the status of the process.
  *
  * With --report-output, the "ended" event of a failure carries the descriptor of a file with the end of the output.

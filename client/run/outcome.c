@@ -73,7 +73,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
     /* A command that was killed together with its guard has neither an exit code nor a signal, and counts as ended by
      * SIGKILL. */
     int own = result->exit_code >= 0 ? result->exit_code : 128 + (result->signal != 0 ? result->signal : SIGKILL);
-    own = run->report.step != NULL && result->end == JOB_STOPPED ? 128 + SIGTERM : own;
+    own = (run->report.step != NULL || result->is_unfinished) && result->end == JOB_STOPPED ? 128 + SIGTERM : own;
     bool never_ran = run->report.attempts <= 1;
     bool is_ours = baton_lock_left_ms(run->grant.lock) > 0;
     const char *unstarted = never_ran ? "abandoned" : "failed";
@@ -121,11 +121,18 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 }
 
 #define NO_SHELL_ADVICE ". Without a shell, give the program and its arguments: -- PROGRAM…, or the agent's `command`"
+#define LONG_WAIT_ADVICE                                                                                               \
+    "it still ran an hour after the command. Set max_runtime to wait longer, or children to stop or keep"
 
 /* Writes to the report, and prints, an explanation of any ending that the exit code alone doesn't explain. */
 static void explain(struct run *run, const struct job_result *result)
 {
     const char *command = run->report.step != NULL ? run->report.step : run->options.spec.command[0];
+    char work[RUN_TEXT_BYTES / 2];
+    if (result->is_unfinished) {
+        (void)snprintf(work, sizeof work, "the background work of %.100s (%s)", command, result->work);
+        command = work;
+    }
     bool was_signalled = run->control.stop_signal != 0;
     char *text = run->report.text;
     switch (result->end) {
@@ -165,16 +172,18 @@ static void explain(struct run *run, const struct job_result *result)
                                              : "one of its supervisors was killed");
         break;
     case JOB_MAX_RUNTIME:
-        (void)snprintf(text, RUN_TEXT_BYTES, "%s was stopped: it took longer than --max-runtime", command);
+        (void)snprintf(text, RUN_TEXT_BYTES, "%s was stopped: %s", command,
+                       run->options.spec.max_runtime_ms > 0 ? "it took longer than --max-runtime" : LONG_WAIT_ADVICE);
         break;
     case JOB_EXITED:
     case JOB_SIGNALLED:
         break;
     }
-    if (text[0] != 0 && (result->end != JOB_STOPPED || run->grant.is_revoked || !was_signalled)) {
+    if (text[0] != 0 &&
+        (result->end != JOB_STOPPED || run->grant.is_revoked || !was_signalled || result->is_unfinished)) {
         command_complain("schedule %s: %s", run->options.schedule, text);
     }
-    if (result->left_behind > 0 && result->survivors == 0) {
+    if (result->left_behind > 0 && result->survivors == 0 && !result->is_unfinished) {
         command_complain(
             "schedule %s: stopped what %s had left behind (processes: %u), because the lock covers them too",
             run->options.schedule, run->options.spec.command[0], result->left_behind);

@@ -130,13 +130,6 @@ void run_progress_phase(struct run *run, const char *phase)
     }
 }
 
-void run_progress_reboot_check(struct run *run, int exit_code)
-{
-    if (run->options.is_agents) {
-        emit(run, json_pack("{s:s, s:i}", "event", "reboot_if", "exit_code", exit_code));
-    }
-}
-
 void run_progress_output(struct run *run, enum baton_level level, const char *check, const char *output)
 {
     char text[2 * RUN_TEXT_BYTES];

@@ -147,12 +147,13 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     if (attempt_is_interrupted(attempt)) {
         return REBOOT_FAILED;
     }
-    bool is_signal = check.exit_code > 128 && check.exit_code < 128 + NSIG; /* how a shell reports death by a signal */
-    if (check.end != JOB_EXITED || check.exit_code == 126 || check.exit_code == 127 || is_signal) {
-        attempt_fail(attempt, "reboot_if %s", attempt_describe_check(&check, end));
+    if (check.end != JOB_EXITED || check.exit_code > 1) {
+        /* A shell uses the codes from 126 for a program that it could not run, or that was killed. */
+        bool is_own_code = check.end == JOB_EXITED && (check.exit_code < 126 || check.exit_code >= 128 + NSIG);
+        attempt_fail(attempt, "reboot_if %s%s", attempt_describe_check(&check, end),
+                     is_own_code ? ". Repair the check, or append `|| exit 1` if that code means \"no reboot\"" : "");
         return REBOOT_FAILED;
     }
-    run_progress_reboot_check(attempt->run, check.exit_code);
     if (check.exit_code != 0) {
         return REBOOT_DONE;
     }

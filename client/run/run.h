@@ -193,8 +193,7 @@ void run_log(void *context, const char *level, const char *text);
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by);
 void run_progress_settled(struct run *run); /* sent only to the agent */
 void run_progress_started(struct run *run);
-void run_progress_reboot_check(struct run *run, int exit_code); /* sent only to the agent */
-void run_progress_phase(struct run *run, const char *phase);    /* sent only to the agent */
+void run_progress_phase(struct run *run, const char *phase); /* sent only to the agent */
 /* Logs `output`, the end of what `check` has printed. If the agent has started this process, the output is sent to the
  * agent. Otherwise it goes to standard error, if `level` is enabled. */
 void run_progress_output(struct run *run, enum baton_level level, const char *check, const char *output);

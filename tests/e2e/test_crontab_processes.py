@@ -125,6 +125,23 @@ def test_the_note_covers_retries_and_signals_and_precedes_the_output() -> None:
         check(f'"{message}"' in shown, shown)
 
 
+def test_by_default_a_run_succeeds_only_once_its_background_work_has_finished() -> None:
+    for cause, code in (("finished", 0), ("SIGTERM", 143), ("SIGHUP", 143), ("max_runtime", 124)):
+        name = unique("wait")
+        with open_directory() as home:
+            options = ["--ttl", "1m", "--success-codes", "3", "--directory", str(home), "--max-runtime", "3s" if cause == "max_runtime" else "0s"]
+            run = Run(shared_cluster().nodes[0], name, "sh", "-c", f"{GATE} go & exit 3", options=options)
+            if cause != "max_runtime":
+                wait_for(lambda: "waiting for its background work (timeout" in run.err, "the wait is logged")
+            if cause == "finished":
+                (home / "go").touch()
+            elif cause != "max_runtime":
+                run.process.send_signal(signal.Signals[cause])
+            equal(run.process.wait(30), code, f"the exit code: {cause}")
+        shown = ask("show", name, "--json")
+        equal("the background work of sh (timeout" in shown, code != 0, shown)
+
+
 def test_a_crontab_may_set_children_and_drain() -> None:
     short, long = unique("short"), unique("long")
     crontab = (f"# baton defaults: children=stop\n# baton: schedule={short}\n@manual sleep 60 & echo $! >short; exit 3\n"

@@ -88,8 +88,6 @@ def check_crashed_host(node: Node, host: Host, version: str) -> None:
             wait_for(lambda: ledger.firings(node, "running")[0]["reason"] == "holder_lost", "the dead job's lock is released")
         if "logged" in jobs:
             check("the output" in host.run(harness.BATON, "logs", "logged"), "the kept output")
-        if "unsure" in jobs:
-            wait_for(lambda: b"reboot_if exited with 7" in node.request("GET", "/status").body, "the agent warns of the broken check")
         if "revoked" in jobs:
             wait_for(lambda: "this host has given it up" in log.read_text(), "the agent ignores the firing that it gave up")
             equal(outcomes(node, "revoked"), ["revoked"], "the runs of that firing")

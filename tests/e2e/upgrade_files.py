@@ -67,7 +67,6 @@ def jobs_of(holder: str, version: str) -> list[dict[str, Any]]:
         ("0.6.0", "rebooted", {"schedule": "patch", **rolling, "reboot_if": "true", "verify": note("verify")}),
         ("1.0.0", "crashed", {"schedule": "logged", **manual, "shell": "echo the output", "keep_output": 1}),
         ("1.0.0", "crashed", {"schedule": "revoked", **manual, "attempts": 2, "shell": "sleep 1000"}),
-        ("1.0.0", "crashed", {"schedule": "unsure", **rolling, "reboot_if": "exit 7"}),
     ]
     return [job for since, host, job in jobs if host == holder and version_of(since) <= version_of(version)]
 

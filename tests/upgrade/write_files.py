@@ -59,10 +59,9 @@ def run_jobs(node: Node, host: Host, jobs: set[str]) -> None:
         wait_file("locks/*")
         done(node.request("POST", "/locks/revoked/revoke", BY_OPS))
         wait_file("given-up-*.json")
-    for job, pattern in (("logged", "output/*/*"), ("unsure", "reboot-if-*.json")):
-        if job in jobs:
-            trigger(node, job)
-            wait_file(pattern)
+    if "logged" in jobs:
+        trigger(node, "logged")
+        wait_file("output/*/*")
     wait_for(lambda: not list(host.state.glob("locks/*")), "those runs have ended")
     for job in jobs & {"running", "patch"}:
         trigger(node, job)

@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <string.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
@@ -26,6 +27,7 @@ enum {
     KILL_DELAY_STEPS = 6, /* how many times that delay doubles */
     FOREIGN_ROUNDS = 3,   /* give up after this many rounds if only processes that the guard may not kill are left */
     GIVE_UP_MS = 5000,    /* give up killing this long after the deadline, or after the first round if that is later */
+    WORK_POLL_MS = 500,   /* how often to look for background work; no signal tells that a process has called setsid */
 };
 
 struct guard {
@@ -35,6 +37,7 @@ struct guard {
     int signals;
     int timer;
     pid_t outer;
+    pid_t session; /* inner guard: the session in which the command started */
     bool caller_died;
     bool inner_died;
     uint64_t alarmed_ns; /* outer guard: when it noticed a stop request or the caller's death; 0: not yet */
@@ -59,15 +62,23 @@ static uint64_t later(uint64_t ns, uint64_t ms)
     return ms < (UINT64_MAX - ns) / NS_PER_MS ? ns + ms * NS_PER_MS : UINT64_MAX;
 }
 
+bool guard_awaits_work(const struct guard_shared *shared, const bool waits_after[JOB_EXIT_CODES])
+{
+    bool has_ended = atomic_load(&shared->ended_ns) != 0;
+    int status = atomic_load(&shared->status);
+    return has_ended && WIFEXITED(status) && waits_after[WEXITSTATUS(status)];
+}
+
 void guard_give_reason(struct guard_shared *shared, enum job_end reason)
 {
     int none = GUARD_NO_REASON;
     pid_t command = atomic_load(&shared->command);
     bool is_exiting = command > 0 && tree_is_exiting(command);
-    if (atomic_load(&shared->ended_ns) != 0 || atomic_load(&shared->reason) != GUARD_NO_REASON) {
+    bool has_ended = atomic_load(&shared->ended_ns) != 0;
+    if ((has_ended && !atomic_load(&shared->has_work)) || atomic_load(&shared->reason) != GUARD_NO_REASON) {
         return;
     }
-    if (is_exiting) {
+    if (is_exiting || has_ended) {
         /* Store this before `reason`, because another process may act on `reason` at once. */
         atomic_store(&shared->had_exited, true);
     }
@@ -221,6 +232,33 @@ static bool inner_may_keep(const struct guard_shared *shared)
            WIFEXITED(atomic_load(&shared->status));
 }
 
+/* Records the background work that the last scan of /proc found. */
+static void inner_note_work(struct guard *guard, uint64_t now)
+{
+    struct guard_shared *shared = guard->shared;
+    bool has_work = tree_name_session(&guard->setup->tree, guard->session, shared->work, sizeof shared->work);
+    if (has_work || atomic_load(&shared->has_work)) {
+        atomic_store(&shared->worked_ns, now);
+    }
+    if (has_work || atomic_load(&shared->reason) == GUARD_NO_REASON) { /* work that was killed has not finished */
+        atomic_store(&shared->has_work, has_work);
+    }
+}
+
+/* Looks for background work. Tells the caller once if it outlasts JOB_LINGER_MS. */
+static void inner_watch_work(struct guard *guard, uint64_t now)
+{
+    struct guard_shared *shared = guard->shared;
+    (void)tree_count(&guard->setup->tree, getpid());
+    inner_note_work(guard, now);
+    if (atomic_load(&shared->has_work) && !atomic_load(&shared->is_announced) &&
+        now >= later(atomic_load(&shared->ended_ns), JOB_LINGER_MS)) {
+        memcpy(shared->first_work, shared->work, sizeof shared->work);
+        atomic_store(&shared->is_announced, true);
+        (void)send(guard->socket, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+    }
+}
+
 /* Returns the reason (enum job_end) to stop the job now. If there is none yet, returns GUARD_NO_REASON, and `*wake` is
  * the time at which to check again. */
 static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
@@ -235,11 +273,18 @@ static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
     if (atomic_load(&shared->stops) > 0 || guard->caller_died || getppid() != guard->outer) {
         return JOB_STOPPED;
     }
-    uint64_t end = ended_ns != 0                 ? later(ended_ns, inner_may_keep(shared) ? JOB_KEEP_MS : JOB_LINGER_MS)
-                   : options->max_runtime_ms > 0 ? later(atomic_load(&shared->started_ns), options->max_runtime_ms)
-                                                 : UINT64_MAX;
+    bool is_working = ended_ns == 0 || atomic_load(&shared->has_work);
+    uint64_t end = UINT64_MAX;
+    if (!is_working) {
+        uint64_t idle_ns = MAX(ended_ns, atomic_load(&shared->worked_ns));
+        end = later(idle_ns, inner_may_keep(shared) ? JOB_KEEP_MS : JOB_LINGER_MS);
+    } else if (options->max_runtime_ms > 0) {
+        end = later(atomic_load(&shared->started_ns), options->max_runtime_ms);
+    } else if (ended_ns != 0) {
+        end = later(ended_ns, options->wait_ms);
+    }
     *wake = MIN(*wake, end);
-    return now < end ? GUARD_NO_REASON : ended_ns != 0 ? JOB_EXITED : JOB_MAX_RUNTIME;
+    return now < end ? GUARD_NO_REASON : is_working ? JOB_MAX_RUNTIME : JOB_EXITED;
 }
 
 static void inner_pass_signals(struct guard_shared *shared)
@@ -259,6 +304,10 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
     inner_pass_signals(shared);
     if (guard->stopped_ns == 0) {
         uint64_t wake;
+        bool is_waiting = guard_awaits_work(shared, guard->setup->options.waits_after);
+        if (is_waiting) {
+            inner_watch_work(guard, now);
+        }
         int reason = inner_reason(guard, now, &wake);
         if (reason == JOB_EXITED && inner_may_keep(shared)) {
             atomic_store(&shared->kept, tree_count(tree, getpid()));
@@ -266,7 +315,7 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
             guard_end(guard);
         }
         if (reason == GUARD_NO_REASON) {
-            return wake;
+            return is_waiting ? MIN(wake, later(now, WORK_POLL_MS)) : wake;
         }
         /* Scan /proc before storing the reason. If the command exits by itself during the scan, `guard_give_reason`
          * then notices that, and the job's result is the command's own exit status. */
@@ -274,6 +323,8 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
         guard_give_reason(shared, (enum job_end)reason);
         if (atomic_load(&shared->ended_ns) != 0) {
             atomic_store(&shared->left_behind, count);
+        } else if (atomic_load(&shared->had_exited)) {
+            inner_note_work(guard, now); /* the exit code is not known yet, and may call for a wait */
         }
         tree_signal(tree, guard->setup->options.stop_signal);
         guard->stopped_ns = now;
@@ -286,6 +337,7 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
 static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
 {
     struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->inner_socket, .outer = outer};
+    guard.session = getsid(0);
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     /* If the outer guard dies, SIGHUP merely wakes this guard. `inner_reason` detects the death with getppid(). */
     (void)prctl(PR_SET_PDEATHSIG, SIGHUP);
@@ -308,6 +360,9 @@ static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
     guard_settle(&guard);
     while (guard_reap(&guard)) {
         guard_wait(&guard, inner_step(&guard, guard_now_ns()));
+    }
+    if (atomic_load(&setup->shared->has_work)) {
+        inner_note_work(&guard, guard_now_ns()); /* no process is left */
     }
     guard_end(&guard);
 }

@@ -23,8 +23,8 @@ struct guard_shared {
     _Atomic unsigned stops;   /* how many times `job_stop` was called */
     /* the job's state, mostly written by the guards */
     _Atomic int reason; /* why the job was ended (enum job_end); only the first reason is stored */
-    /* `had_exited` is true if the command had exited by itself, but was not reaped yet, when `reason` was set. The
-     * job's result is then the command's own status, and not `reason`. */
+    /* `had_exited` is true if the command had exited by itself, when `reason` was set. The job's result is then the
+     * command's own status, and not `reason`, unless background work was stopped. */
     _Atomic bool had_exited;
     _Atomic int inner;
     _Atomic int command;
@@ -37,6 +37,11 @@ struct guard_shared {
     _Atomic unsigned left_behind;
     _Atomic bool keeps_children; /* written by the caller */
     _Atomic unsigned kept;
+    _Atomic bool has_work;      /* background work is running, or was running when `reason` was set */
+    _Atomic uint64_t worked_ns; /* when background work was last seen */
+    char work[JOB_NAMES_BYTES]; /* its names at that time; read them only when the job is over */
+    _Atomic bool is_announced;  /* `first_work` is set, and won't change any more */
+    char first_work[JOB_NAMES_BYTES];
     _Atomic unsigned survivors;
     _Atomic bool over; /* no process of the job is left, or the rest are kept or can't be killed */
 };
@@ -75,6 +80,9 @@ void guard_set_timer(int timer, uint64_t at_ns); /* sets a CLOCK_BOOTTIME timerf
 
 /* Returns the time `ms` milliseconds before `ns`, or 0 if that would be negative. */
 uint64_t guard_earlier(uint64_t ns, uint64_t ms);
+
+/* Returns whether the command has exited with one of the codes in `waits_after`. */
+bool guard_awaits_work(const struct guard_shared *shared, const bool waits_after[JOB_EXIT_CODES]);
 
 void guard_give_reason(struct guard_shared *shared, enum job_end reason);
 

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -30,6 +31,7 @@ struct job {
     int events; /* an epoll set of the two sockets and the timer */
     struct guard_ending ending;
     uint64_t reap_ms;
+    bool waits_after[JOB_EXIT_CODES];
     uint64_t status_until_ns; /* when `job_awaits_status` stops waiting; 0: it has not begun to wait */
 };
 
@@ -150,6 +152,7 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     }
     job->outer_socket = job->inner_socket = job->timer = job->events = -1;
     cgroup_open(&job->cgroup);
+    memcpy(job->waits_after, options->waits_after, sizeof job->waits_after);
     setup.options.reap_ms = job->reap_ms = options->reap_ms > 0 ? options->reap_ms : JOB_REAP_MS;
     setup.options.stop_signal = options->stop_signal > 0 ? options->stop_signal : SIGTERM;
     bool started = job_open(job, &setup);
@@ -237,14 +240,20 @@ static void job_judge(const struct job *job, struct job_result *result)
     uint64_t ended_ns = atomic_load(&shared->ended_ns);
     int status = atomic_load(&shared->status);
     int reason = atomic_load(&shared->reason);
+    bool has_waited = guard_awaits_work(shared, job->waits_after);
+    uint64_t until_ns = ended_ns != 0 ? MAX(ended_ns, atomic_load(&shared->worked_ns)) : guard_now_ns();
     *result = (struct job_result){
+        .is_unfinished = has_waited && atomic_load(&shared->has_work),
         .left_behind = atomic_load(&shared->left_behind),
         .kept = atomic_load(&shared->kept),
         .survivors = atomic_load(&shared->survivors),
-        .duration_ms = ((ended_ns != 0 ? ended_ns : guard_now_ns()) - atomic_load(&shared->started_ns)) / NS_PER_MS,
+        .duration_ms = (until_ns - atomic_load(&shared->started_ns)) / NS_PER_MS,
         .exit_code = ended_ns != 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1,
         .signal = ended_ns != 0 && WIFSIGNALED(status) ? WTERMSIG(status) : 0,
     };
+    if (has_waited) {
+        memcpy(result->work, shared->work, sizeof result->work - 1);
+    }
     if (atomic_load(&shared->fork_error) != 0) {
         result->end = JOB_NO_PROCESS;
         result->error = atomic_load(&shared->fork_error);
@@ -258,6 +267,8 @@ static void job_judge(const struct job *job, struct job_result *result)
         result->end = (enum job_end)reason;
     } else if (!atomic_load(&shared->over)) {
         result->end = JOB_UNGUARDED;
+    } else if (result->is_unfinished) { /* without a reason, the inner guard was killed */
+        result->end = reason != GUARD_NO_REASON ? (enum job_end)reason : JOB_STOPPED;
     } else if (ended_ns == 0) { /* the inner guard was killed before the command's pid was stored */
         result->end = JOB_SIGNALLED;
         result->signal = SIGKILL;
@@ -339,6 +350,9 @@ bool job_poll(struct job *job, struct job_result *result)
         guard_set_timer(job->timer, job_last_ns(job));
     }
     if (!over) {
+        if (atomic_load(&job->shared->is_announced)) {
+            memcpy(result->work, job->shared->first_work, sizeof result->work);
+        }
         return false;
     }
     /* The guards have nothing left to do. Kill them rather than wait, because either may be suspended: by a signal from

@@ -19,7 +19,11 @@
  * if the caller or the outer guard dies. The outer guard ends it if the inner guard dies.
  *
  * The command stays in the caller's session and process group, as with `env` or `flock`, so the terminal, pipelines, ^C
- * and ^Z work as usual. Signals from the terminal reach the command directly, so the caller must not forward them. */
+ * and ^Z work as usual. Signals from the terminal reach the command directly, so the caller must not forward them.
+ *
+ * *Background work* means the processes that outlive the command and are still in that session. A daemon has left the
+ * session with setsid. While the job waits for background work, its daemons keep running, because the work may need
+ * them, as scp needs ssh's shared connection. */
 #ifndef BATON_RUN_JOB_JOB_H
 #define BATON_RUN_JOB_JOB_H
 
@@ -39,6 +43,8 @@ enum {
      * signal to the process group, such as ^C, may end the command before the caller has seen that signal. The delay
      * gives the caller time to call `job_keep_nothing`. */
     JOB_KEEP_MS = 100,
+    JOB_EXIT_CODES = 256,
+    JOB_NAMES_BYTES = 128,
     /* `struct job_heritage` tracks the descriptors below this number. */
     JOB_FILES = 1024,
 };
@@ -63,6 +69,8 @@ struct job_options {
     uint64_t reap_ms;                    /* the time from SIGKILL to the deadline; 0: JOB_REAP_MS */
     int stop_signal;                     /* 0: SIGTERM */
     bool keeps_children;                 /* if the command exits by itself, its descendants are left running */
+    bool waits_after[JOB_EXIT_CODES];    /* the exit codes after which the job waits for background work */
+    uint64_t wait_ms;                    /* the limit of that wait, if there is no `max_runtime_ms` */
     const int *output_fds;               /* two descriptors above 2, for stdout and stderr; NULL: the caller's */
     int input_fd;                        /* if above 2, the command's stdin; otherwise it gets the caller's */
     int held_fd;                         /* if above 2, a descriptor that the guards keep open until they exit */
@@ -74,7 +82,7 @@ enum job_end {
     JOB_EXITED,         /* the command exited by itself, with `exit_code` */
     JOB_SIGNALLED,      /* it was ended by `signal`, but not because this module was stopping it */
     JOB_DEADLINE,       /* it was stopped because of the deadline */
-    JOB_MAX_RUNTIME,    /* it was stopped after `max_runtime_ms` */
+    JOB_MAX_RUNTIME,    /* it was stopped after `max_runtime_ms` or `wait_ms` */
     JOB_STOPPED,        /* it was stopped by `job_stop`, or because the outer guard died */
     JOB_NOT_FOUND,      /* not started: the program was not found (127 in a shell); `error` is errno */
     JOB_NOT_EXECUTABLE, /* not started: the program can't be executed (126 in a shell); `error` is errno */
@@ -93,6 +101,8 @@ struct job_result {
     unsigned left_behind; /* processes that outlived the command and were stopped, normally after JOB_LINGER_MS */
     unsigned kept;        /* processes that were left running because of `keeps_children` */
     unsigned survivors; /* processes that couldn't be killed by the deadline: another user's, or stuck in the kernel */
+    bool is_unfinished; /* the command exited by itself, and `end` says why its background work was stopped */
+    char work[JOB_NAMES_BYTES]; /* the process names of the background work that was last seen; "": none */
 };
 
 struct job;
@@ -108,7 +118,8 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
 int job_fd(const struct job *job);
 
 /* Checks without blocking whether the job has ended. If so, fills `result`, frees `job` and returns true. The command
- * and all its descendants are then gone, unless `result` has JOB_UNGUARDED, `kept` or `survivors`. */
+ * and all its descendants are then gone, unless `result` has JOB_UNGUARDED, `kept` or `survivors`. If the job
+ * has not ended, this only sets `result->work`, once the job has waited for background work for JOB_LINGER_MS. */
 bool job_poll(struct job *job, struct job_result *result);
 
 /* Moves the deadline, to a later or an earlier time. Thread-safe. */

@@ -142,6 +142,7 @@ struct process_stat {
     char name[TREE_NAME_BYTES];
     long parent;
     long group;
+    long session;
     unsigned long flags;
     long threads; /* needed because a process whose main thread has ended looks like a zombie while others run */
 };
@@ -170,6 +171,7 @@ static struct process_stat stat_of(int directory)
         stat.state = number == 3 ? field[1] : stat.state;
         stat.parent = number == 4 ? strtol(field, NULL, 10) : stat.parent;
         stat.group = number == 5 ? strtol(field, NULL, 10) : stat.group;
+        stat.session = number == 6 ? strtol(field, NULL, 10) : stat.session;
         stat.flags = number == 9 ? strtoul(field, NULL, 10) : stat.flags;
         stat.threads = number == 20 ? strtol(field, NULL, 10) : stat.threads;
     }
@@ -199,10 +201,15 @@ static struct process_stat stat_by_number(pid_t pid)
     return stat;
 }
 
+static bool is_ending(const struct process_stat *stat)
+{
+    return has_ended(stat) || ((stat->flags & FLAG_EXITING) != 0 && stat->threads <= 1);
+}
+
 bool tree_is_exiting(pid_t pid)
 {
     struct process_stat stat = stat_by_number(pid);
-    return stat.state != 0 && (has_ended(&stat) || ((stat.flags & FLAG_EXITING) != 0 && stat.threads <= 1));
+    return stat.state != 0 && is_ending(&stat);
 }
 
 pid_t tree_group_of(pid_t pid)
@@ -291,6 +298,26 @@ unsigned tree_count(struct tree *tree, pid_t root)
         below += look->processes[i].below;
     }
     return below;
+}
+
+bool tree_name_session(const struct tree *tree, pid_t session, char *names, size_t size)
+{
+    bool any = false;
+    char *end = names;
+    for (size_t i = 0; i < tree->now.count && (size_t)(end - names) + sizeof ", " + TREE_NAME_BYTES <= size; i++) {
+        if (!tree->now.processes[i].below) {
+            continue;
+        }
+        struct process_stat stat = stat_by_number(tree->now.processes[i].pid);
+        if (!is_ending(&stat) && stat.session == session) {
+            for (char *at = stat.name; *at != 0; at++) {
+                *at = (unsigned char)*at < ' ' ? '?' : *at;
+            }
+            end = stpcpy(stpcpy(end, any ? ", " : ""), stat.name);
+            any = true;
+        }
+    }
+    return any;
 }
 
 /* ---- signals ---- */

@@ -43,6 +43,10 @@ unsigned tree_count(struct tree *tree, pid_t root);
  * suspended. */
 void tree_signal(const struct tree *tree, int number);
 
+/* Returns whether any descendant that the last `tree_count` found is in `session`. If so, writes their command names to
+ * `names`, separated by commas, and as many as fit into `size` bytes. Otherwise `names` is unchanged. */
+bool tree_name_session(const struct tree *tree, pid_t session, char *names, size_t size);
+
 /* Returns whether the process is exiting or has exited, but has not been reaped yet. */
 bool tree_is_exiting(pid_t pid);
 

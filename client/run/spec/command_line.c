@@ -106,6 +106,9 @@ void spec_add_arguments(const struct spec *spec, struct words *arguments)
         }
         if (key->type == KEY_SWITCH) {
             add_argument(arguments, key, *(const bool *)field ? key->words[1] : NULL);
+        } else if (key->type == KEY_MODE) {
+            unsigned mode = *(const unsigned *)field;
+            add_argument(arguments, key, mode != 0 ? key->words[mode] : NULL);
         } else if (key->type == KEY_DURATION || key->type == KEY_NUMBER) {
             uint64_t number = *(const uint64_t *)field;
             (void)snprintf(text, sizeof text, "%" PRIu64, number);

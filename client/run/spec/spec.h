@@ -12,6 +12,7 @@
 #include "run/spec/keys.h"
 
 enum overlap { OVERLAP_FORBID, OVERLAP_ALLOW, OVERLAP_SKIP };
+enum children { CHILDREN_WAIT, CHILDREN_STOP, CHILDREN_KEEP };
 
 /* If a key is not given and has no default, its field is zero. A list is NULL-terminated, and an empty list is stored
  * as a NULL pointer. */
@@ -39,7 +40,8 @@ struct spec {
     const char *user, *directory, *environment_file;
     uint64_t max_runtime_ms, kill_after_ms, drain_ms;
     uint64_t keep_output;
-    bool keeps_children, is_labelled, reports_output;
+    enum children children;
+    bool is_labelled, reports_output;
 
     /* the steps after the command has succeeded */
     char **verify, **reboot_if, **reboot_command;

@@ -10,13 +10,6 @@ static void expect_notes(const char *pattern)
     expect_json(http("GET /status"), format("{'problems': [], 'notes': %s}", pattern));
 }
 
-static void patch_with_check_exit(int code)
-{
-    program_install("a", "is-due", 100, code);
-    baton_ok("trigger patch");
-    advance_by(20 * SECOND_MS);
-}
-
 SCENARIO(a_missing_check_is_one_note_until_it_is_installed)
 {
     agent_start("a", "jobs:\n- {job: x, " MANUAL ", shell: work 1s, verify: [is-up]}\n"
@@ -36,36 +29,18 @@ SCENARIO(a_missing_command_is_a_note_until_it_is_a_problem)
     expect_json(http("GET /status"), "{'problems': [{'name': 'x'}], 'notes': []}");
 }
 
-SCENARIO(a_broken_reboot_check_is_a_note_until_it_works_or_is_edited)
+SCENARIO(a_reboot_check_that_exits_with_neither_0_nor_1_fails_the_turn)
 {
-    const char *note = "[{'code': 'agent_warning', 'host': 'a', 'jobs': ['patch']}]";
-    program_install("a", "reboot", 100, 0);
-    struct agent *a = agent_start("a", PATCH("is-due"));
-    patch_with_check_exit(2);
-    expect_notes(note);
-    agent_stop(a);
-    agent_launch(a);
-    expect_notes(note);
-    expect_contains(baton_ok("status"), "reboot_if exited with 2");
-    patch_with_check_exit(1);
-    expect_notes("[]");
-    patch_with_check_exit(125);
-    expect_notes(note);
-    agent_reload(a, PATCH("'false'"));
-    expect_notes("[]");
-    expect_int(execution_count("reboot"), 0);
-}
-
-SCENARIO(a_reboot_check_that_its_shell_reports_as_not_run_or_killed_fails_the_turn)
-{
-    const int codes[] = {126, 127, 128 + SIGKILL};
+    const int codes[] = {2, 125, 126, 127, 128 + SIGKILL, 255};
     agent_start("a", PATCH("is-due"));
     for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
         program_install("a", "is-due", 100, codes[i]);
         const char *firing = trigger_job("patch@a");
         advance_by(MINUTE_MS);
         expect_firing("patch@a", firing, "{'state': 'failed', 'reason': 'unverified'}");
+        expect_contains(output_of(baton("status patch")), format("reboot_if exited with %d", codes[i]));
     }
+    expect_contains(output_of(baton("status patch")), "|| exit 1");
 }
 
 SCENARIO(an_agent_logs_each_field_that_a_node_does_not_know)

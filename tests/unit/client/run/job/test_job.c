@@ -213,6 +213,45 @@ static void background_processes_end_with_the_job(void **state)
     assert_int_equal(result.left_behind, 0);
 }
 
+static void background_work_is_awaited_but_not_a_daemon_or_after_a_failure(void **state)
+{
+    (void)state;
+    struct scene scene = {.options = {.waits_after = {[3] = true}, .wait_ms = FOREVER_MS}};
+    scene_start(&scene, "setsid sleep 1000 & (sleep 1.5; echo 7 >&9) & exit 3");
+    struct job_result result = scene_finish(&scene);
+    assert_int_equal(scene_read_number(&scene), 7);
+    assert_int_equal(result.end, JOB_EXITED);
+    assert_false(result.is_unfinished);
+    assert_int_equal(result.left_behind, 1);
+    scene_wait_empty(&scene);
+    scene = (struct scene){.options = {.waits_after = {[3] = true}, .wait_ms = FOREVER_MS}};
+    scene_start(&scene, "sleep 1000 & exit 0");
+    assert_int_equal(scene_finish(&scene).end, JOB_EXITED);
+    scene_wait_empty(&scene);
+}
+
+static void background_work_that_is_cut_short_is_unfinished(void **state)
+{
+    (void)state;
+    const enum job_end ends[] = {JOB_MAX_RUNTIME, JOB_STOPPED, JOB_DEADLINE};
+    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+        struct scene scene = {
+            .options = {.waits_after = {true}, .wait_ms = ends[i] == JOB_MAX_RUNTIME ? 1000 : FOREVER_MS}};
+        scene_start(&scene, "(while kill -0 $$ 2>&-; do sleep 0.01; done; echo 1 >&9; exec sleep 1000) &");
+        assert_int_equal(scene_read_number(&scene), 1);
+        if (ends[i] == JOB_STOPPED) {
+            job_stop(scene.job);
+        } else if (ends[i] == JOB_DEADLINE) {
+            scene_set_left(&scene, 1500);
+        }
+        struct job_result result = scene_finish(&scene);
+        assert_int_equal(result.end, ends[i]);
+        assert_true(result.is_unfinished);
+        assert_string_not_equal(result.work, "");
+        scene_wait_empty(&scene);
+    }
+}
+
 static void a_storm_of_forks_ends(void **state)
 {
     (void)state;
@@ -243,6 +282,8 @@ int main(void)
         cmocka_unit_test(a_second_stop_kills),
         cmocka_unit_test(a_signal_reaches_the_command_alone),
         cmocka_unit_test(background_processes_end_with_the_job),
+        cmocka_unit_test(background_work_is_awaited_but_not_a_daemon_or_after_a_failure),
+        cmocka_unit_test(background_work_that_is_cut_short_is_unfinished),
         cmocka_unit_test(a_storm_of_forks_ends),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
