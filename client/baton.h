@@ -164,7 +164,8 @@ typedef void baton_log(void *context, enum baton_level level, const char *line);
 /* The settings of a client. A field that is zero or NULL gets its default. baton_open copies all strings. */
 struct baton_options {
     /* The URLs of the service's nodes, separated by commas; at most 32. Default: "http://127.0.0.1:7420". An entry
-     * without a scheme (HOST or HOST:PORT) uses http, and port 7420 unless it names another. */
+     * without a scheme (HOST or HOST:PORT) uses https if `ca_file` is set and otherwise http, and port 7420 unless it
+     * names another. */
     const char *endpoints;
     /* The name under which this client holds locks: printable ASCII without spaces, and different on each host.
      * Default: the host name. */

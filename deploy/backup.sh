@@ -24,8 +24,8 @@ header() {
 back_up_with_curl() {
     umask 077
     for node in $(printf %s "${BATON_ENDPOINT:-http://127.0.0.1:7420}" | tr , ' '); do
-        header | curl -sSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE" --capath /dev/null} -H @- \
-            -o "$new.part" "$node/cluster/backup" &&
+        header | curl -sSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--proto-default https --cacert "$BATON_CA_FILE" --capath /dev/null} \
+            -H @- -o "$new.part" "$node/cluster/backup" &&
             batond inspect "$new.part" >/dev/null && sync "$new.part" && mv "$new.part" "$new" && return
     done
     rm -f "$new.part"

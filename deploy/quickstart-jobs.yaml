@@ -2,7 +2,7 @@
 # The agents read a copy, build/quickstart/jobs.yaml, and reload it when you edit it.
 listen: off
 watch: true
-defaults: {output: labelled, report_output: true, window: 1h, ttl: 1m, kill_after: 2s}
+defaults: {output: labelled, window: 1h, ttl: 1m, kill_after: 2s}
 jobs:
   - job: backup
     description: Compress a copy of the orders
@@ -33,3 +33,4 @@ jobs:
     description: Hand the orders to accounting
     cron: "15 * * * *"
     shell: cp orders.csv exports/orders.csv
+    report_output: true # this job prints no secrets, so status may show its last lines

@@ -205,11 +205,13 @@ static bool file_load(struct client_file *file)
 
 /* ---- applying ---- */
 
-static bool file_lists_endpoints(struct client_file *file, const char *endpoints)
+static bool file_lists_endpoints(struct client_file *file, const struct baton_options *options)
 {
+    bool has_ca = options->ca_file != NULL || file->ca_file[0] != 0;
     struct baton own = {0};
     struct baton given = {0};
-    bool is_listed = endpoints_parse(&own, file->endpoints, NULL) && endpoints_parse(&given, endpoints, NULL);
+    bool is_listed = endpoints_parse(&own, file->endpoints, has_ca, NULL) &&
+                     endpoints_parse(&given, options->endpoints, has_ca, NULL);
     for (size_t i = 0; is_listed && i < given.n_endpoints; i++) {
         is_listed = endpoints_contain(&own, &given.endpoints[i]) ||
                     fail(file, "the token and CA of %.300s are not used, because %.200s is not one of its endpoints",
@@ -258,7 +260,7 @@ bool client_file_apply(struct client_file *file, struct baton_options *options)
         file->state = CLIENT_FILE_INVALID;
         return options->endpoints != NULL;
     }
-    if (options->endpoints != NULL && !file_lists_endpoints(file, options->endpoints)) {
+    if (options->endpoints != NULL && !file_lists_endpoints(file, options)) {
         file->state = CLIENT_FILE_FOREIGN;
         options->holder = holder_is_inherited(file, options->holder) ? NULL : options->holder;
         return true;

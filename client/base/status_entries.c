@@ -1,8 +1,10 @@
 /* Helpers for the response to GET /status. A "reason" is one finding in a node's response to GET /health. */
 #include "base/status_entries.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "base/run_defaults.h"
 #include "lib/result.h"
 
 void status_entries_add_cluster(json_t *entries, const char *node, const char *code, const char *text)
@@ -98,4 +100,23 @@ json_t *status_commands_for_people(const json_t *commands)
         (void)json_array_append_new(result, command_for_people(json_array_get(commands, i)));
     }
     return result;
+}
+
+bool status_message_has_output(const char *reason, const char *message)
+{
+    bool has_own_line = strcmp(reason, "exit_code") != 0 ||
+                        strncmp(message, RUN_CHILDREN_NOTE, strlen(RUN_CHILDREN_NOTE)) == 0 ||
+                        strncmp(message, RUN_SIGNAL_MESSAGE, strcspn(RUN_SIGNAL_MESSAGE, "%")) == 0;
+    return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
+}
+
+void status_locate_output(const char *host, const char *agent_job, char *text, size_t size)
+{
+    if (agent_job == NULL) {
+        (void)snprintf(text, size, "Any output is on %s.", host);
+        return;
+    }
+    (void)snprintf(text, size,
+                   "Any output is on %s. Read the agent's log there or, if the job has keep_output, run: baton logs %s",
+                   host, name_is_schedule(agent_job) ? agent_job : "JOB");
 }

@@ -31,4 +31,11 @@ bool status_cause_is_last_problem(const json_t *job);
  * job's status lacks. */
 json_t *status_commands_for_people(const json_t *commands);
 
+/* Whether the `message` of a run that has failed for `reason` contains any output of the job. baton puts a line of its
+ * own first if the job did not simply exit, for example if it was stopped or got a signal. That line doesn't count. */
+bool status_message_has_output(const char *reason, const char *message);
+
+/* Writes where to read the output of a run on `host`. `agent_job` is the job's name, or NULL if no agent runs it. */
+void status_locate_output(const char *host, const char *agent_job, char *text, size_t size);
+
 #endif

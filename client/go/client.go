@@ -78,8 +78,12 @@ func New(config Config) (*Client, error) {
 	if !isWord(client.holder, 256) {
 		return nil, invalid("holder %q must be 1 to 256 printable ASCII characters without spaces", client.holder)
 	}
+	caFile, scheme := setting(config.CAFile, "BATON_CA_FILE"), "http"
+	if caFile != "" {
+		scheme = "https"
+	}
 	var err error
-	if client.endpoints, err = parseEndpoints(config.Endpoints); err != nil {
+	if client.endpoints, err = parseEndpoints(config.Endpoints, scheme); err != nil {
 		return nil, err
 	}
 	if client.timeout, err = timeoutOf(config); err != nil {
@@ -88,7 +92,7 @@ func New(config Config) (*Client, error) {
 	if client.token, err = tokenOf(config); err != nil {
 		return nil, err
 	}
-	if client.roots, err = reloading("CA file", setting(config.CAFile, "BATON_CA_FILE"), parseCAs); err != nil {
+	if client.roots, err = reloading("CA file", caFile, parseCAs); err != nil {
 		return nil, err
 	}
 	return client, nil
@@ -119,7 +123,7 @@ func isWord(text string, limit int) bool {
 	return text != "" && len(text) <= limit && strings.IndexFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) < 0
 }
 
-func parseEndpoints(list []string) ([]string, error) {
+func parseEndpoints(list []string, scheme string) ([]string, error) {
 	joined := strings.Join(list, ",")
 	if len(list) == 0 {
 		if joined = setting("", "BATON_ENDPOINT"); joined == "" {
@@ -132,7 +136,7 @@ func parseEndpoints(list []string) ([]string, error) {
 	endpoints := strings.Split(joined, ",")
 	for i, text := range endpoints {
 		var ok bool
-		if endpoints[i], ok = parseEndpoint(strings.TrimSpace(text)); !ok {
+		if endpoints[i], ok = parseEndpoint(strings.TrimSpace(text), scheme); !ok {
 			shown, _, _ := strings.Cut(text, "?")
 			return nil, invalid("endpoint %q is not an http or https URL such as http://10.0.0.1:7420", shown)
 		}
@@ -145,14 +149,14 @@ var (
 	hostAndPort    = regexp.MustCompile(`^([\pL\pM\d_.-]+|\[.+\])(:(0*[1-9]\d*)?)?$`)
 )
 
-// parseEndpoint accepts a URL, or a host with an optional port.
-func parseEndpoint(text string) (string, bool) {
+// parseEndpoint accepts a URL, or a host with an optional port, which gets the given scheme.
+func parseEndpoint(text, scheme string) (string, bool) {
 	if mistypedScheme.MatchString(text) {
 		return "", false
 	}
 	hasScheme := strings.Contains(text, "://")
 	if !hasScheme {
-		text = "http://" + text
+		text = scheme + "://" + text
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !hostAndPort.MatchString(u.Host) || strings.ContainsAny(text, "?# ") {

@@ -99,7 +99,8 @@ static enum baton_status client_fill(struct baton *client, const struct baton_op
     if (client->timeout_ms > INT32_MAX) {
         return result_set(result, BATON_INVALID, "timeout_ms: at most %d", INT32_MAX);
     }
-    if (!endpoints_parse(client, endpoints, result) || set_holder(client, options->holder, result) != BATON_OK ||
+    if (!endpoints_parse(client, endpoints, options->ca_file != NULL, result) ||
+        set_holder(client, options->holder, result) != BATON_OK ||
         check_path(&token_option, options->token_file, result) != BATON_OK ||
         check_path(&ca_option, options->ca_file, result) != BATON_OK) {
         return BATON_INVALID;

@@ -100,8 +100,9 @@ bool client_start_thread(pthread_t *thread, void *(*run)(void *context), void *c
 void client_say(const struct baton *client, enum baton_level level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Parses a comma-separated list into the client's endpoints. If it returns false, `result` says what is wrong. */
-bool endpoints_parse(struct baton *client, const char *list, struct baton_result *result);
+/* Parses a comma-separated list into the client's endpoints. With `has_ca`, an entry without a scheme uses https. If it
+ * returns false, `result` says what is wrong. */
+bool endpoints_parse(struct baton *client, const char *list, bool has_ca, struct baton_result *result);
 void endpoints_close(struct baton *client);
 
 /* Whether the client has an endpoint with the same scheme, host, port and path as `endpoint`. The case of the host name

@@ -94,19 +94,19 @@ static bool endpoint_fill(struct endpoint *endpoint, const struct url_parts *par
 }
 
 /* Parses one endpoint. A URL with a scheme has the usual default port, 80 or 443. Without a scheme, the endpoint uses
- * http, and baton's port by default. */
-static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct baton_result *result)
+ * https if there is a CA file and otherwise http, and baton's port by default. */
+static bool endpoint_parse(struct endpoint *endpoint, const char *text, bool has_ca, struct baton_result *result)
 {
     bool has_scheme = strstr(text, "://") != NULL;
-    char whole[CLIENT_URL_MAX + sizeof "http://"];
-    (void)snprintf(whole, sizeof whole, "%s%s", has_scheme ? "" : "http://", text);
+    char whole[CLIENT_URL_MAX + sizeof "https://"];
+    (void)snprintf(whole, sizeof whole, "%s%s", has_scheme ? "" : has_ca ? "https://" : "http://", text);
     CURLU *url = curl_url();
     if (url == NULL) {
         (void)result_set(result, BATON_INVALID, "no memory for the endpoints");
         return false;
     }
     struct url_parts parts = {0};
-    /* With "http://" prepended, the typos "http:/host" and "http//host" would be parsed as a host named "http". */
+    /* With a scheme prepended, the typos "http:/host" and "http//host" would be parsed as a host named "http". */
     bool is_mistyped =
         !has_scheme && (strstr(text, ":/") != NULL || strncasecmp(text, "http//", strlen("http//")) == 0 ||
                         strncasecmp(text, "https//", strlen("https//")) == 0);
@@ -132,7 +132,7 @@ static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct b
     return complaint == NULL;
 }
 
-bool endpoints_parse(struct baton *client, const char *list, struct baton_result *result)
+bool endpoints_parse(struct baton *client, const char *list, bool has_ca, struct baton_result *result)
 {
     static const char blanks[] = " \t\r\n";
     for (const char *next = list;; next++) {
@@ -149,7 +149,7 @@ bool endpoints_parse(struct baton *client, const char *list, struct baton_result
             len--;
         }
         text[len] = 0;
-        if (!endpoint_parse(&client->endpoints[client->n_endpoints], text, result)) {
+        if (!endpoint_parse(&client->endpoints[client->n_endpoints], text, has_ca, result)) {
             return false;
         }
         client->n_endpoints++;

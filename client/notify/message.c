@@ -49,7 +49,8 @@ static bool begins_markup(const char *text, const char *at)
 {
     static const char *const groups[] = {"@channel", "@all", "@here", "@everyone"};
     for (size_t i = 0; i < sizeof groups / sizeof *groups; i++) {
-        if (strncasecmp(at, groups[i], strlen(groups[i])) == 0) {
+        size_t len = strlen(groups[i]);
+        if (strncasecmp(at, groups[i], len) == 0 && !isalnum((unsigned char)at[len])) {
             return true;
         }
     }
@@ -59,10 +60,12 @@ static bool begins_markup(const char *text, const char *at)
 }
 
 /* Writes one line of untrusted text. Escapes unprintable characters, and with `is_slack` also & < >, and breaks up
- * markup with a zero-width space. Inserts `wrap` after every QUOTE_LINE_BYTES. */
+ * markup with a zero-width space. In a baton command, which the reader may paste, it uses '' instead: the shell drops
+ * that, also within a quoted word. Inserts `wrap` after every QUOTE_LINE_BYTES. */
 static void write_harmless(FILE *out, const char *raw, bool is_slack, const char *wrap)
 {
     char *text = allocated(text_escape(raw));
+    const char *command = strstr(text, "baton ");
     long begin = ftell(out);
     for (const char *at = text; *at != 0; at++) {
         if (ftell(out) - begin > QUOTE_LINE_BYTES && ((unsigned char)*at & 0xc0) != 0x80) {
@@ -71,7 +74,9 @@ static void write_harmless(FILE *out, const char *raw, bool is_slack, const char
         }
         const char *entity = !is_slack ? NULL : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : NULL;
         (void)(entity != NULL ? fputs(entity, out) : fputc(*at, out));
-        (void)fputs(begins_markup(text, at) ? ZERO_WIDTH_SPACE : "", out);
+        if (begins_markup(text, at)) {
+            (void)fputs(command != NULL && at > command ? "''" : ZERO_WIDTH_SPACE, out);
+        }
     }
     free(text);
 }
@@ -260,18 +265,18 @@ static void write_facts(FILE *out, const json_t *details, bool is_slack)
     }
 }
 
-/* Writes `label` and up to AFFECTED_NAMES strings of the array as one line, and counts the rest. Writes nothing for an
- * empty array. */
+/* Writes `label` and up to AFFECTED_NAMES strings of the array as one line. The rest is counted on the next line, so
+ * that a line of commands can be pasted whole. Writes nothing for an empty array. */
 static void write_list(FILE *out, const char *label, const json_t *list, const char *separator, bool is_slack)
 {
     size_t count = json_array_size(list);
     for (size_t i = 0; i < MIN(count, AFFECTED_NAMES); i++) {
         const char *item = json_string_value(json_array_get(list, i));
-        (void)fputs(i == 0 ? label : separator, out);
+        write_harmless(out, i == 0 ? label : separator, is_slack, "");
         write_harmless(out, item != NULL ? item : "", is_slack, "");
     }
     if (count > AFFECTED_NAMES) {
-        (void)fprintf(out, " and %zu more", count - AFFECTED_NAMES);
+        (void)fprintf(out, "\n  and %zu more", count - AFFECTED_NAMES);
     }
     (void)fputs(count > 0 ? "\n" : "", out);
 }
@@ -332,10 +337,14 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     }
     if (json_object_get(details, "output") != NULL) {
         write_quote(out, result_string(details, "output"), is_slack, quote_bytes);
-    } else if (json_object_get(details, "exit_code") != NULL) {
+    }
+    if (json_object_get(details, "exit_code") != NULL &&
+        !status_message_has_output(result_string(details, "reason"), result_string(details, "output"))) {
         bool has_agent = json_object_get(details, "source") != NULL; /* every agent declares its jobs' `source` */
-        (void)fprintf(out, "Any output is on that host.%s\n",
-                      has_agent ? " The job printed nothing, or report_output is off." : "");
+        char hint[512];
+        status_locate_output("that host", has_agent ? change->key + 1 : NULL, hint, sizeof hint);
+        write_harmless(out, hint, is_slack, "");
+        (void)fputc('\n', out);
     }
     return text_finish(&text);
 }

@@ -74,9 +74,6 @@ spec:
                 # Each line that the command prints becomes a log record with time, schedule and stream.
                 - name: BATON_OUTPUT
                   value: labelled
-                # A failure sends its last lines to the service. Turn it off for a command that prints secrets.
-                - name: BATON_REPORT_OUTPUT
-                  value: "true"
                 # A token with the role `lock`.
                 - name: BATON_TOKEN_FILE
                   value: /etc/baton/token

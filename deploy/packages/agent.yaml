@@ -8,7 +8,7 @@
 defaults:
   drain: 10m            # after SIGTERM, the agent waits this long for a running command before it stops it
   output: labelled      # each line that a job prints becomes a log record with time, schedule and stream
-  report_output: true   # a failure sends its last lines to the service; turn it off for jobs that print secrets
+  keep_output: 10       # baton logs shows the output of each job's last 10 runs on this host
 jobs:
   - job: compaction
     cron: "0 3 * * *"

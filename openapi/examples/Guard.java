@@ -87,6 +87,10 @@ public final class Guard {
         return value == null || value.isEmpty() ? otherwise : value;
     }
 
+    static String withScheme(String endpoint) {
+        return endpoint.contains("://") ? endpoint : (setting("BATON_CA_FILE", null) == null ? "http://" : "https://") + endpoint;
+    }
+
     /** By a clock that nobody sets and that goes on while the machine sleeps; System.nanoTime() doesn't. */
     static long nowMs() {
         try {
@@ -121,7 +125,7 @@ public final class Guard {
             throws IOException, InterruptedException {
         for (long untilMs = nowMs() + patienceMs;; Thread.sleep(200)) {
             long sent = nowMs();
-            String url = ENDPOINTS[TURN.get() % ENDPOINTS.length] + path, why;
+            String url = withScheme(ENDPOINTS[TURN.get() % ENDPOINTS.length]) + path, why;
             var request = HttpRequest.newBuilder(URI.create(url))
                     .headers("Content-Type", "application/x-www-form-urlencoded", "Accept", "application/json")
                     .method(method, body == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));

@@ -145,8 +145,8 @@ ask() {
     sent_ms=$(now_ms)
     response=$(
         { [ -z "$token_file" ] || sed -n '1s/^/Authorization: Bearer /p' "$token_file"; } |
-            curl -q -gsS -m 3 ${is_loopback:+--noproxy '*'} ${ca_file:+--cacert "$ca_file" --capath /dev/null} -H @- -H 'Accept: application/json' \
-                -X "$method" -w ' %{http_code}' "$@" --url "$url" 2>&1
+            curl -q -gsS -m 3 ${is_loopback:+--noproxy '*'} ${ca_file:+--proto-default https --cacert "$ca_file" --capath /dev/null} \
+                -H @- -H 'Accept: application/json' -X "$method" -w ' %{http_code}' "$@" --url "$url" 2>&1
     ) || response="${response% *} 000" # a response that is cut off has a status, but can't be used
     status=${response##* }
     response=${response% *}

@@ -291,6 +291,7 @@ def test_tls_and_tokens(driver):
     calls = [driver.start(node.url, "app-job", **good)]
     calls[0].finish()
     equal(outcomes(node, "app-job"), ["succeeded"], "runs")
+    driver.start(node.url.replace("https://", ""), "app-bare", **good).finish()  # the CA file implies https
     for name, change in (("app-job", {"token_file": write(wrong)}), ("other-job", {})):
         calls.append(driver.start(node.url, name, **{**good, **change}))
         rejected(calls[-1], "denied", "token")

@@ -41,7 +41,7 @@ def test_status_names_problems_with_their_output() -> None:
     backup, quiet, paused, fine = (row for row in rows if row[0] == "job")
     equal((*backup[1:3], *backup[5:]), (prefix + "backup", "failing", "connecting\\n\\x1b[2Jdisk full", f"baton firings {prefix}backup"), "backup")
     check("db-1" in backup[4], f"the cause in {backup}")
-    check("on db-1" in quiet[5] and "report_output" not in quiet[5], f"the hint in {quiet}")
+    check("on db-1" in quiet[5] and "baton logs" not in quiet[5], f"the hint in {quiet}")
     equal((paused[2], paused[6], fine[2]), ("paused", "-", "new"), "the other jobs")
     shown = without_colour(client.on_terminal("status", "--prefix", prefix, codes=(REFUSED,)))
     check("\n  | connecting\n  | \\x1b[2Jdisk full\n" in shown and "\x1b" not in shown, f"on a terminal: {shown!r}")

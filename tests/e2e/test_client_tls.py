@@ -56,6 +56,10 @@ def test_a_ca_file_replaces_the_systems_cas():
             environment = {"PATH": path, "BATON_ENDPOINT": impostor.url, **ca_file}
             done = subprocess.run([*system, *command], env=environment, capture_output=True, timeout=60, check=False)
             equal(done.returncode == 0, is_trusted, f"whether {command[0]} with {ca_file} trusts it ({done.stderr})")
+    bare = {"PATH": path, "BATON_ENDPOINT": impostor.url.replace("https://", ""), "BATON_CA_FILE": str(public.certificate)}
+    for command in ([harness.BATON, "health"], [guard[0], "bare", *guard[2:]]):
+        done = subprocess.run(command, env=bare, capture_output=True, timeout=60, check=False)
+        equal(done.returncode, 0, f"{command[0]} with a CA file and no scheme ({done.stderr})")
     joiner = bare_node("n2", "--join", impostor.url, "--join-ca", ours.certificate).start(wrapper=system)
     wait_for(lambda: "unknown CA" in joiner.log, "--join-ca rejects it", nodes=[joiner])
     equal(len(impostor.request("GET", "/cluster").json["nodes"]), 1, "members")

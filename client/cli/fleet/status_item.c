@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/format/phrase.h"
-#include "base/run_defaults.h"
 #include "base/status_entries.h"
 #include "cli/fleet/advice.h"
 #include "cli/fleet/lookup.h"
@@ -105,18 +104,6 @@ bool status_item_is_problem(const json_t *job)
            result_has_string(job, "state", "no_host");
 }
 
-/* Whether the message of `problem` contains any output of the job. baton puts a line of its own first if the job did
- * not simply exit, for example if it was stopped, got a signal or left processes behind. That line doesn't count as
- * output. */
-static bool status_item_has_output(const json_t *problem)
-{
-    const char *message = result_string(problem, "message");
-    bool has_own_line = !result_has_string(problem, "reason", "exit_code") ||
-                        strncmp(message, RUN_CHILDREN_NOTE, strlen(RUN_CHILDREN_NOTE)) == 0 ||
-                        strncmp(message, RUN_SIGNAL_MESSAGE, strcspn(RUN_SIGNAL_MESSAGE, "%")) == 0;
-    return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
-}
-
 static void source_describe(struct status_item *item, const json_t *job)
 {
     const char *source = result_string(job, "source");
@@ -187,13 +174,9 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
     }
     item->output = result_string(problem, "message");
     if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&
-        !status_item_has_output(problem)) {
-        (void)snprintf(item->hint, sizeof item->hint, "Any output is on %s.%s", result_string(problem, "holder"),
-                       field_flag(job, "agentless") || result_has_string(problem, "reason", "holder_lost") ||
-                               result_has_string(problem, "reason", "stopped") ||
-                               result_has_string(problem, "reason", "unverified")
-                           ? ""
-                           : " The job printed nothing, or report_output is off.");
+        !status_message_has_output(result_string(problem, "reason"), item->output)) {
+        status_locate_output(result_string(problem, "holder"), field_flag(job, "agentless") ? NULL : item->name,
+                             item->hint, sizeof item->hint);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "base/format/phrase.h"
+#include "base/status_entries.h"
 #include "cli/api/rolling.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/status_item.h"
@@ -189,9 +190,12 @@ static void error_report(struct request *request, const json_t *firing, const js
     if (is_given_up(firing)) {
         command_complain("the job could not start, and the trigger stays open: see baton status %s",
                          request->arguments.list[0]);
-    } else if (message[0] == 0 && result_string(firing, "holder")[0] != 0) {
-        command_complain("any output is on %s%s", result_string(firing, "holder"),
-                         field_flag(job, "agentless") ? "" : "; the job printed nothing, or report_output is off");
+    } else if (!status_message_has_output(result_string(firing, "reason"), message) &&
+               result_string(firing, "holder")[0] != 0) {
+        char hint[PROGRESS_BYTES];
+        status_locate_output(result_string(firing, "holder"),
+                             field_flag(job, "agentless") ? NULL : result_string(job, "id"), hint, sizeof hint);
+        command_complain("%s", hint);
     }
     while (*message != 0) {
         char line[PROGRESS_BYTES];

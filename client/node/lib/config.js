@@ -52,12 +52,15 @@ function variable(name) {
     return process.env[name]?.trim() || undefined;
 }
 
-/** @param {string} text a URL, or a host with an optional port */
-function parseEndpoint(text) {
+/**
+ * @param {string} text a URL, or a host with an optional port
+ * @param {string} scheme for a text that has none
+ */
+function parseEndpoint(text, scheme) {
     if (text.includes("@")) {
         throw new InvalidError("an endpoint must not contain credentials; use token or tokenFile");
     }
-    const whole = text.includes("://") ? text : `http://${text.replace(/^(\[.*\]|[^:/]+)(?=\/|$)/, "$1:7420")}`;
+    const whole = text.includes("://") ? text : `${scheme}://${text.replace(/^(\[.*\]|[^:/]+)(?=\/|$)/, "$1:7420")}`;
     if (/^https?:\/\/[^/\s?#][^\s?#]*$/i.test(whole) && !MISTYPED_SCHEME.test(text)) {
         try {
             const url = new URL(whole);
@@ -179,15 +182,16 @@ function configure(options) {
     const timeoutMs = options.timeoutMs ?? parseTimeout(variable("BATON_TIMEOUT"));
     checkInteger("timeoutMs", timeoutMs, 1, 86_400_000);
     const endpoints = String(options.endpoints ?? variable("BATON_ENDPOINT") ?? "http://127.0.0.1:7420");
+    const caFile = options.caFile ?? variable("BATON_CA_FILE");
     return {
-        endpoints: endpoints.split(",").map((text) => parseEndpoint(text.trim())),
+        endpoints: endpoints.split(",").map((text) => parseEndpoint(text.trim(), caFile ? "https" : "http")),
         /** Index of the endpoint that responded last. */
         preferred: 0,
         hasReachedService: false,
         holder,
         timeoutMs,
         token: tokenSource(options),
-        ca: reloading(options.caFile ?? variable("BATON_CA_FILE"), readCa),
+        ca: reloading(caFile, readCa),
         log: safeLog(options.logger ?? defaultLogger),
     };
 }

@@ -57,13 +57,13 @@ class Endpoint:
         return f"{self.scheme}://{host}:{self.port}{self.path}"
 
     @classmethod
-    def parse(cls, text: str) -> Endpoint:
-        """A URL has its scheme's default port. A bare host means http on port 7420."""
+    def parse(cls, text: str, has_ca: bool = False) -> Endpoint:
+        """A URL has its scheme's default port. A bare host means port 7420, and https if there is a CA file."""
         if "@" in text:
             raise InvalidArgument("endpoint: a URL must not contain credentials; use token or token_file")
         wrong = InvalidArgument(f"endpoint {text.partition('?')[0]!r}: expected a URL such as http://10.0.0.1:7420, without a query")
         try:
-            url = urlsplit(text if "://" in text else f"http://{text}")
+            url = urlsplit(text if "://" in text else f"{'https' if has_ca else 'http'}://{text}")
             port, host = url.port, (url.hostname or "").encode("idna").decode()
         except ValueError:
             raise wrong from None
@@ -127,10 +127,11 @@ class Config:
         ca_file: str | os.PathLike[str] | None,
         timeout: float | timedelta | None,
     ) -> None:
+        self._ca_file = _path(ca_file, "BATON_CA_FILE")
         if endpoints is None:
-            endpoints = _variable("BATON_ENDPOINT") or "127.0.0.1"
+            endpoints = _variable("BATON_ENDPOINT") or "http://127.0.0.1:7420"
         texts = endpoints.split(",") if isinstance(endpoints, str) else endpoints
-        self.endpoints = [Endpoint.parse(text.strip()) for text in texts or [""]]
+        self.endpoints = [Endpoint.parse(text.strip(), self._ca_file is not None) for text in texts or [""]]
         self.preferred = 0  # the index of the endpoint that responded last
         self.has_reached_service = False
 
@@ -151,7 +152,6 @@ class Config:
             if stat.S_ISFIFO(os.stat(self._token_file).st_mode):
                 self._token_file = None  # a pipe can be read only once
 
-        self._ca_file = _path(ca_file, "BATON_CA_FILE")
         if self._ca_file is not None:
             self.tls_context()
 

@@ -15,7 +15,6 @@ static const char agent_yaml[] =
     "defaults:\n"
     "  drain: 10m            # a stopping agent waits this long for a running job\n"
     "  output: labelled      # each line that a job prints becomes a log record\n"
-    "  report_output: true   # a failure sends its last lines to the cluster; turn it off for jobs that print secrets\n"
     "  keep_output: 10       # baton logs shows the output of each job's last 10 runs on this host\n"
     "jobs:\n"
     "#  - job: hello\n"

@@ -104,7 +104,7 @@ agent:
   enabled: false
   # The agent's file (docs/reference/agent.md). An edit restarts no pod.
   jobs: []
-  defaults: {} # added to {report_output: true, keep_output: 10}; set false and 0 for jobs that print secrets
+  defaults: {} # added to {keep_output: 10}
   config: {} # other top-level keys: {forget_after: 10m, limits: {heavy: 1}}
   secretName: baton-agent # Its key: token, of the role `lock`. Empty: no token
   endpoint: "" # URLs of a cluster outside this release, separated by commas

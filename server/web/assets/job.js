@@ -132,7 +132,7 @@ function lastError(job) {
         el("p", {}, `${moment(problem.at)}: ${text}.`, isOver && el("span", { class: "good" }, " The job has succeeded since.")),
         problem.message && el("pre", { class: "output" }, problem.message),
         !errorOf(problem) && problem.state === "failed" && problem.holder && el("p", { class: "quiet" },
-            `Any output is on ${problem.holder}.`, !job.agentless && [" The job printed nothing, or lacks ", el("code", {}, "report_output: true"), "."]));
+            `Any output is on ${problem.holder}.`, !job.agentless && [" Read the agent's log there or, if the job has keep_output, run ", el("code", {}, `baton logs ${job.id}`), "."]));
 }
 
 /** @param {Job} job */

@@ -116,8 +116,8 @@ user_is_left_to_the_platform() {
 }
 
 output_can_be_turned_off() {
-    render --set agent.enabled=true,agent.defaults.report_output=false,agent.defaults.keep_output=0 >"$out/quiet.yaml" &&
-        has quiet 'report_output: false' 'keep_output: 0'
+    render --set agent.enabled=true,agent.defaults.keep_output=0 >"$out/quiet.yaml" &&
+        has quiet 'keep_output: 0'
 }
 
 # Flux appends build metadata to the chart's version. The second version would be cut off just after its dot.
@@ -166,7 +166,8 @@ check 'the network policy admits the agents' has everything 'values: .baton-agen
 check 'without the server there are only agents' only_agents_are_rendered
 check 'on request an agent reaches its node, and keeps its state there' host_is_reached
 check 'on request no pod names a user or a group' user_is_left_to_the_platform
-check 'agents report and keep output' has agents 'report_output: true' 'keep_output: 10'
+check 'agents keep output' has agents 'keep_output: 10'
+check 'agents report no output' test "$(grep -c report_output "$out/agents.yaml")" = 0
 check 'that can be turned off' output_can_be_turned_off
 check 'a version with build metadata gives valid labels' versions_are_valid_labels
 check 'large numbers have no exponent' large_numbers_are_written_out

@@ -95,7 +95,7 @@ END
 
 # The exit code says that a job is failing.
 status_shows_failure() {
-    counted admin 'baton status' | tee /dev/stderr | grep -q 'broken.*failing.*disk full'
+    counted admin 'baton status' | tee /dev/stderr | grep -q 'broken.*failing.*baton logs broken'
 }
 
 few_commands() {

@@ -219,7 +219,8 @@ job_is_added() {
         echo 2 >/etc/baton/stage' && on db-1 'echo 1 >/etc/baton/stage' || return 1
     case $(date -u +%u%H) in 6* | 70*) set_default 'timezone: Etc/GMT+12' || return 1 ;; esac
     for host in $hosts; do
-        recipe patch.yaml pg_isready shop-ready 'pause: ' '#pause: ' >>"$scratch/$host/etc/baton/agent.yaml" &&
+        recipe patch.yaml pg_isready shop-ready 'pause: ' '#pause: ' 'retry: 10' 'retry: 10
+    report_output: true' >>"$scratch/$host/etc/baton/agent.yaml" &&
             echo '  - {job: tidy, cron: "* * * * *", hosts: each, shell: "true"}' >>"$scratch/$host/etc/baton/agent.yaml" &&
             on "$host" 'baton agent --config /etc/baton/agent.yaml --check --strict' && within 60 job_says "$host, up" || return 1
     done

@@ -114,7 +114,7 @@ SCENARIO(a_failed_script_is_retried_by_a_trigger_and_the_script)
     release("backup", acquire("backup", FIRING), "outcome=failed&exit_code=3", 200);
     const char *shown = output_of(baton("status"));
     expect_contains(shown, "run baton trigger, and then its script");
-    expect_lacks(shown, "report_output");
+    expect_lacks(shown, "baton logs");
     expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup']}");
 
     advance_to("09:00");
@@ -201,13 +201,13 @@ SCENARIO(the_trigger_of_a_scripted_parent_is_not_waited_for)
     expect_json(http("GET /status"), "{'problems': [{'next': ['baton trigger backup', 'baton trigger upload']}]}");
 }
 
-SCENARIO(only_the_job_of_an_agent_is_told_about_report_output)
+SCENARIO(only_the_job_of_an_agent_points_to_baton_logs)
 {
     baton_start("ops", "notify --webhook-file webhook");
     agent_start("c", "jobs: [{job: upload, " NIGHTLY ", shell: fail 1m}]");
     advance_to("03:05");
-    expect_contains(output_of(baton("status")), "report_output");
-    expect_contains(json_text(webhook_message("upload", "failing"), "text"), "report_output");
+    expect_contains(output_of(baton("status")), "baton logs upload");
+    expect_contains(json_text(webhook_message("upload", "failing"), "text"), "baton logs upload");
 }
 
 SCENARIO(an_unplanned_expiry_advises_a_release)

@@ -9,8 +9,8 @@
 {{- $config := merge (dict "jobs" ($agent.jobs | default list)) ($agent.config | default dict) }}
 {{- /* `baton logs` finds the pod by this name. */}}
 {{- $config = merge $config (dict "watch" true "name" (printf "%s.%s" $name .Release.Namespace)) }}
-{{- /* Not in values.yaml, which --reuse-values ignores, and not with `merge`, which overwrites false and 0. */}}
-{{- $_ := set $config "defaults" (dict "report_output" true "keep_output" 10) }}
+{{- /* Not in values.yaml, which --reuse-values ignores, and not with `merge`, which overwrites 0. */}}
+{{- $_ := set $config "defaults" (dict "keep_output" 10) }}
 {{- range $key, $value := $agent.defaults }}
 {{- $_ := set $config.defaults $key $value }}
 {{- end }}

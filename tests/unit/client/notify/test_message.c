@@ -54,7 +54,7 @@ static void test_a_message_names_job_firing_host_and_reason(void **state)
                                       "> disk full\n> ~!id\n> .\n> Bcc: a@example.org\\x1b[2J\n");
     message_close(&message);
     message = failures(1, NULL, FORMAT(BODY_MAIL));
-    assert_non_null(strstr(message.body, "Any output is on that host.\n")); /* no agent, so no report_output */
+    assert_non_null(strstr(message.body, "Any output is on that host.\n")); /* no agent, so no baton logs */
     message_close(&message);
 }
 
@@ -89,6 +89,23 @@ static void test_output_has_no_markup(void **state)
             assert_null(strstr(message.body, markup[i]));
             message_close(&message);
         }
+    }
+}
+
+static void test_a_command_can_be_pasted_and_mentions_nobody(void **state)
+{
+    (void)state;
+    const char *const commands[][2] = {{"baton trigger patch@alloy-1", "baton trigger patch@alloy-1\n"},
+                                       {"baton trigger patch@all-1", "baton trigger patch@''all-1\n"},
+                                       {"baton hosts '<@here>'", "baton hosts '<''@''here>'\n"}};
+    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+        struct observation observation = {.now_ms = 1800000000000};
+        observation_add(&observation, SUBJECT_JOB, "patch", (struct subject){.problem = PROBLEM_FAILING},
+                        json_pack("{s:[s]}", "next", commands[i][0]));
+        observation_sort(&observation);
+        struct message message = first_message(&observation, FORMAT(BODY_MAIL));
+        assert_non_null(strstr(message.body, commands[i][1]));
+        message_close(&message);
     }
 }
 
@@ -240,6 +257,7 @@ int main(void)
         cmocka_unit_test(test_a_message_names_job_firing_host_and_reason),
         cmocka_unit_test(test_a_host_that_is_down_has_the_text_and_advice_of_its_problem),
         cmocka_unit_test(test_output_has_no_markup),
+        cmocka_unit_test(test_a_command_can_be_pasted_and_mentions_nobody),
         cmocka_unit_test(test_size_limits),
         cmocka_unit_test(test_each_format_has_its_body_and_limit),
         cmocka_unit_test(test_only_discords_old_api_counts_retry_after_in_milliseconds),
