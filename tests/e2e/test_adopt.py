@@ -293,7 +293,9 @@ def test_sync_follows_a_renamed_file_and_gets_past_an_invalid_one() -> None:
 @marks.root
 def test_a_host_local_line_can_move_once_it_sets_hosts() -> None:
     listing = rows(adopt(make_host({"etc/cron.d/db": "0 3 * * * root nodetool repair\n# baton: hosts=each\n0 4 * * * root nodetool compact\n",
-                                    "etc/cron.d/es": "ES=http://localhost:9200\n0 3 * * * root curl $ES/_flush\n"})))
+                                    "etc/cron.d/es": "ES=http://localhost:9200\n0 3 * * * root curl $ES/_flush\n",
+                                    SPOOL: "# baton: hosts=each\n0 3 * * * tidy\n"})))
+    check(listing[f"/{SPOOL}:2"].startswith("stays") and "isn't copied" in listing[f"/{SPOOL}:2"], str(listing))
     check("hosts=each" in listing["/etc/cron.d/es:2"], str(listing))
     check(listing["/etc/cron.d/db:1"].startswith("stays") and "hosts=each" in listing["/etc/cron.d/db:1"], str(listing))
     check(listing["/etc/cron.d/db:3"].startswith("share"), str(listing))

@@ -105,6 +105,36 @@ def test_errors_cost_only_their_file_or_line() -> None:
         wait_for(ran.exists, "a run of the old job")
 
 
+def test_a_misnamed_crontab_is_a_problem_until_it_is_renamed() -> None:
+    site = Site()
+    for name in (".hidden", "a.bak", "a~", "a.dpkg-old", "a.off", "a.disabled"):
+        write(site.root / name, yearly("ignored"))
+    write(site.root / "README.md", "* this list has no job in it\n@ops owns these files\n")
+    (site.root / "linked").symlink_to(write(site.root / "linked.cron", yearly("linked")))
+    paths = site.root, write(site.root / "named.cron", yearly("named"))
+    arguments = ["agent", "--check", *(f"--crontab={path}" for path in paths)]
+    baton(*arguments)
+    tab = write(site.root / "shop.crontab", "a typo\n" + yearly("shop"))
+    check("rename it to shop-crontab," in baton(*arguments, code=78).stderr, "the advice")
+    with site.agent(*paths) as host:
+        site.wait_status("file_rejected", f"{tab}: its jobs don't run")
+        site.wait_jobs("linked", "named")
+        write(tab, yearly("shop")).rename(site.root / "shop-crontab")
+        host.reload()
+        site.wait_jobs("linked", "named", "shop")
+        check("file_rejected" not in site.status(), "the problem is gone")
+
+
+def test_dropped_settings_are_a_problem_but_stop_no_job() -> None:
+    site = Site()
+    write(site.root / "a", "# baton: log_level=info\n" + yearly("a") + "# baton: attempts=2\n")
+    write(site.root / "b", "# baton: log_level=debug\n" + yearly("b"))
+    baton("agent", f"--crontab={site.root}", "--check", code=78)
+    with site.agent(site.root):
+        site.wait_status("/a:4: no job follows", "/b:1: the agent already has another value")
+        site.wait_jobs("a", "b")
+
+
 def test_an_invalid_file_is_a_problem_until_it_is_corrected() -> None:
     site = Site()
     tab = write(site.root / "shop", "61 * * * * true\n")
@@ -206,20 +236,38 @@ def test_state_follows_its_agent_and_no_other() -> None:
 
 
 @marks.root
-def test_a_named_crontab_may_have_any_owner_or_be_a_device() -> None:
+def test_a_named_crontab_may_have_an_owner_without_an_account_or_be_a_device() -> None:
     root = pathlib.Path(harness.ROOT, unique("checkout"))
     text = "# baton: listen=off user=root\n@daily root true\n"
+    tab, link = write(root / "tab", text, STRANGER, 0o664), root / "link"
+    link.symlink_to(tab)
+    os.lchown(link, STRANGER, -1)
     for options in (["--check"], ["--check", "--system"]):
         command = [harness.BATON, "agent", "--crontab", "/dev/stdin", *options]
         expected = subprocess.run(command, input=text, capture_output=True, text=True, env=environment(None), timeout=60, check=True).stdout
-        for uid in (NOBODY, STRANGER):
-            tab, link = write(root / "tab", text, uid, 0o664), root / unique("link")
-            link.symlink_to(tab)
-            os.lchown(link, uid, -1)
-            done = baton("agent", "--crontab", str(link), *options)
-            equal(done.stdout.split()[0], expected.split()[0], "the id")
-            check(f"uid {uid}, can run commands as root" in done.stderr, done.stderr)
+        done = baton("agent", "--crontab", str(link), *options)
+        equal(done.stdout.split()[0], expected.split()[0], "the id")
+        check(f"uid {STRANGER}, can run commands as root" in done.stderr, done.stderr)
     equal(baton("agent", "--crontab", "/dev/null", "--check").stdout, "", "the jobs of /dev/null")
+
+
+@marks.root
+def test_a_root_agent_refuses_a_crontab_that_a_user_controls() -> None:
+    site = Site()
+    users, roots = write(site.root / "users", yearly("users"), NOBODY), write(site.root / "roots", yearly("roots"))
+    for name, target, uid in (("to-users", users, 0), ("to-roots", roots, NOBODY), ("chain", "to-roots", 0)):
+        (site.root / name).symlink_to(target)
+        os.lchown(site.root / name, uid, -1)
+    write(site.root / "open", yearly("open"), mode=0o666)
+    for name, advice in (("users", "chown root"), ("to-users", "chown root"), ("to-roots", "chown -h root"), ("chain", "chown -h root"), ("open", "chmod o-w")):
+        check(advice in baton("agent", f"--crontab={site.root / name}", "--check", code=78).stderr, name)
+        baton("agent", f"--crontab={site.root / name}", "--check", "--portable")
+    with site.agent(roots) as host:
+        site.wait_jobs("roots")
+        users.rename(roots)
+        host.process.send_signal(signal.SIGHUP)
+        site.wait_status(f'{roots}: it belongs to "nobody"')
+        equal(site.jobs(), {"roots"}, "the jobs")
 
 
 @marks.root

@@ -14,11 +14,10 @@
 #include "shared/system/system.h"
 #include "shared/time/zone.h"
 
-#define ADOPT_MARK            "#moved-to-baton# "
-#define ADOPT_BACKUPS         "/var/backups/baton-adopt"
-#define ADOPT_LOCK            "/run/baton-adopt.lock"
-#define ADOPT_UNIT            "baton-cron.service"
-#define ADOPT_NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
+#define ADOPT_MARK    "#moved-to-baton# "
+#define ADOPT_BACKUPS "/var/backups/baton-adopt"
+#define ADOPT_LOCK    "/run/baton-adopt.lock"
+#define ADOPT_UNIT    "baton-cron.service"
 
 enum daemon_kind { DAEMON_UNKNOWN, DAEMON_DEBIAN, DAEMON_CRONIE };
 

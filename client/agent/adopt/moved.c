@@ -100,7 +100,7 @@ struct moved_file *moved_read(void)
         const char *name = basename(path);
         struct stat status;
         char target[PATH_MAX];
-        bool is_read_by_agent = name[strspn(name, ADOPT_NAME_CHARACTERS)] == 0 && realpath(path, target) != NULL;
+        bool is_read_by_agent = name[strspn(name, CRONTAB_NAME_CHARACTERS)] == 0 && realpath(path, target) != NULL;
         char *text = is_read_by_agent ? system_read(target, &status) : NULL;
         if (text != NULL) {
             struct moved_file *file = system_require(malloc(sizeof *file));

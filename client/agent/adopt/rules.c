@@ -36,7 +36,7 @@ static bool has_readable_name(const struct daemon *cron, const char *name)
     if (daemon_has_flag(cron, 'l')) {
         return matches(name, "^[a-z0-9][a-z0-9-]*$|^_?([a-z0-9_.]+-)+[a-z0-9]+$") && !matches(name, "dpkg-(old|dist)$");
     }
-    return name[strspn(name, ADOPT_NAME_CHARACTERS)] == 0;
+    return name[strspn(name, CRONTAB_NAME_CHARACTERS)] == 0;
 }
 
 static bool has_readable_mode(const struct daemon *cron, const struct source *source)
@@ -199,12 +199,24 @@ static bool looks_host_local(const struct source *source, const struct crontab_i
     return is_local;
 }
 
+/* Whether a comment asks for more than one host, but would be lost in the move because it is in a user's crontab. */
+static bool loses_hosts(const struct source *source, const struct crontab_item *job)
+{
+    struct source as_system_file = *source;
+    as_system_file.owner = NULL;
+    const char *hosts = source_setting(&as_system_file, job, "hosts");
+    return hosts != NULL && strcmp(hosts, "one") != 0;
+}
+
 /* Returns why the line looks host-local, or NULL. A line that is already moved or has an explicit `hosts` setting
  * passes, because the operator has made a choice. */
 static const char *check_host_local(const struct source *source, const struct source_line *line, bool is_of_package)
 {
     if (line->is_moved || source_setting(source, line->job, "hosts") != NULL) {
         return NULL;
+    }
+    if (loses_hosts(source, line->job)) {
+        return "hosts= isn't copied from a user's crontab, so only one host would run it: move it to /etc/cron.d first";
     }
     return is_of_package ? "host-local: file of a package"
            : looks_host_local(source, line->job)

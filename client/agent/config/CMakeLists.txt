@@ -14,6 +14,7 @@ add_library(baton_agent_config STATIC
     keys.c
     limits.c
     loader.c
+    misnamed.c
     parents.c
     program.c
     reboot.c

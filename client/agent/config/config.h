@@ -41,8 +41,8 @@ struct config_file {
      * such a file only that user's rights. find_owner in files.c decides which files count. */
     const char *owner;
     uid_t unknown_uid; /* the file's uid, if the file was refused and no account was found for that uid; else 0 */
-    /* The file's uid, if the file belongs to a user but a root agent runs it with root's rights, only because the
-     * command line names it. Otherwise 0. */
+    /* The file's uid, if the file belongs to a user but a root agent runs it with root's rights, because that
+     * uid has no account. Otherwise 0. */
     uid_t foreign_uid;
     const char *refusal; /* why the file was not read; reset to NULL once the load has recorded it as `error` */
     const char *error;   /* the error message, which may quote the file and so stays on this host; NULL: none */

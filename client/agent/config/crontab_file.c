@@ -511,7 +511,7 @@ static void drop_settings(struct reader *reader)
 {
     if (reader->settings.first != NULL) {
         loader_warn(reader->loader, reader->settings.first->place,
-                    "these settings are ignored: the next job is missing or doesn't run");
+                    "these settings are ignored: the next job doesn't run");
     }
     reader->settings = (struct value){0};
 }
@@ -576,7 +576,11 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
         crontab.items[i].is_verbatim = loader->options->has_seconds;
         is_valid = read_item(&reader, &crontab.items[i]);
     }
-    drop_settings(&reader);
+    if (is_valid && reader.settings.first != NULL) {
+        is_valid =
+            crontabs_report_dropped(loader, reader.settings.first->place,
+                                    "no job follows these settings: put them above the job's line, or delete them", "");
+    }
     free(crontab.items);
     return is_valid && job_keys_check_defaults(loader, &reader.defaults);
 }

@@ -1,5 +1,6 @@
 /* The agent's own keys in crontabs, such as `endpoints`: which crontabs may set them, and how the keys of several files
  * are merged. */
+#include <stdio.h>
 #include <string.h>
 
 #include "agent/config/loader.h"
@@ -19,12 +20,13 @@ static const char *first_text(const struct value *value)
     return value->first != NULL ? value->first->text : value->text;
 }
 
-/* Moves the entries of `own`, one crontab's agent keys, into `all`. If a key is already set, the earlier value wins.
- * The entries of `limits` are combined. A different `prefix` gets no warning, because each file's jobs use their
- * own. */
-static void merge(struct loader *loader, struct value *all, const struct value *own)
+/* Moves the entries of `own`, one crontab's agent keys, into `all`. If a key is already set, the earlier value wins,
+ * and a different one is reported. The entries of `limits` are combined. A different `prefix` is no error, because
+ * each file's jobs use their own. */
+static bool merge(struct loader *loader, struct value *all, const struct value *own)
 {
-    for (struct value *value = own->first, *next; value != NULL; value = next) {
+    bool is_valid = true;
+    for (struct value *value = own->first, *next; is_valid && value != NULL; value = next) {
         struct value *first = value_get(all, value->key);
         next = value->next;
         if (first == NULL) {
@@ -33,18 +35,21 @@ static void merge(struct loader *loader, struct value *all, const struct value *
             all->last = value;
             all->count++;
         } else if (value->kind == VALUE_MAPPING) {
-            merge(loader, first, value);
+            is_valid = merge(loader, first, value);
         } else if (strcmp(value->key, "prefix") != 0 && !text_is_same(first_text(first), first_text(value))) {
-            loader_warn(loader, value->place, "%s is ignored: %s has already set it", value->key, first->place.file);
+            char detail[CONFIG_WHY_BYTES];
+            (void)snprintf(detail, sizeof detail, " (%.100s in %.400s)", value->key, first->place.file);
+            is_valid = crontabs_report_dropped(
+                loader, value->place, "the agent already has another value for this setting: keep only one", detail);
         }
     }
+    return is_valid;
 }
 
 bool crontabs_add_settings(struct loader *loader, const struct value *agent)
 {
     if (loader->settings != NULL) {
-        merge(loader, loader->settings, agent);
-        return true;
+        return merge(loader, loader->settings, agent);
     }
     return identity_read_prefix(loader, value_get(agent, "prefix"));
 }

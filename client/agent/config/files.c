@@ -7,18 +7,21 @@
 #include <glob.h>
 #include <jansson.h>
 #include <limits.h>
+#include <linux/magic.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "agent/config/loader.h"
+#include "agent/crontab/crontab.h"
 
 #define SPOOL "/var/spool/cron/"
 
-enum { STAMP_BYTES = 96 };
+enum { STAMP_BYTES = 96, LINKS_MAX = 40 };
 
 typedef bool file_visitor(void *context, const char *path, bool is_in_directory);
 
@@ -33,7 +36,7 @@ static bool has_crontab_name(const char *path)
 {
     char real[PATH_MAX];
     const char *name = basename(path);
-    return name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-")] == 0 ||
+    return name[strspn(name, CRONTAB_NAME_CHARACTERS)] == 0 ||
            (name[0] != '.' && is_in_spool(path, real) && getpwnam(name) != NULL);
 }
 
@@ -41,25 +44,6 @@ static bool is_directory(const char *path)
 {
     struct stat status;
     return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
-}
-
-static bool files_visit(const struct config_options *options, file_visitor *visit, void *context)
-{
-    bool goes_on = true;
-    for (const char *const *given = options->paths; goes_on && *given != NULL; given++) {
-        struct dirent **entries = NULL;
-        int count = options->format != CONFIG_YAML ? scandir(*given, &entries, NULL, alphasort) : -1;
-        goes_on = count >= 0 || visit(context, *given, false);
-        for (int i = 0; i < count; i++) {
-            char path[PATH_MAX + NAME_MAX + 1];
-            (void)snprintf(path, sizeof path, "%s%s%s", *given, basename(*given)[0] != 0 ? "/" : "",
-                           entries[i]->d_name);
-            goes_on = goes_on && (!has_crontab_name(path) || is_directory(path) || visit(context, path, true));
-            free(entries[i]);
-        }
-        free((void *)entries);
-    }
-    return goes_on;
 }
 
 /* Whether the file is a backup or temporary file of an editor or a package manager. Names that begin with a dot need no
@@ -74,6 +58,41 @@ static bool is_leftover(const char *path)
         }
     }
     return false;
+}
+
+/* Whether `directory` is one of cron's own. Cron skips names with a dot there too, and people rely on that. */
+static bool is_crons_directory(const char *directory)
+{
+    char real[PATH_MAX];
+    return is_in_spool(directory, real) || (realpath(directory, real) != NULL &&
+                                            (strcmp(real, "/etc/cron.d") == 0 || strcmp(real, "/var/spool/cron") == 0));
+}
+
+/* Calls `visit` for each file that the command line names, directly or by its directory, and `visit_misnamed` for each
+ * misnamed crontab (see misnamed.c). */
+static bool files_visit(const struct config_options *options, file_visitor *visit, file_visitor *visit_misnamed,
+                        void *context)
+{
+    bool goes_on = true;
+    for (const char *const *given = options->paths; goes_on && *given != NULL; given++) {
+        struct dirent **entries = NULL;
+        int count = options->format != CONFIG_YAML ? scandir(*given, &entries, NULL, alphasort) : -1;
+        goes_on = count >= 0 || visit(context, *given, false);
+        for (int i = 0; i < count; i++) {
+            char path[PATH_MAX + NAME_MAX + 1];
+            (void)snprintf(path, sizeof path, "%s%s%s", *given, basename(*given)[0] != 0 ? "/" : "",
+                           entries[i]->d_name);
+            if (has_crontab_name(path)) {
+                goes_on = goes_on && (is_directory(path) || visit(context, path, true));
+            } else if (!is_leftover(path) && !is_crons_directory(*given) &&
+                       misnamed_is_crontab(path, options->has_seconds)) {
+                goes_on = goes_on && visit_misnamed(context, path, true);
+            }
+            free(entries[i]);
+        }
+        free((void *)entries);
+    }
+    return goes_on;
 }
 
 static bool pattern_visit(const char *pattern, file_visitor *visit, void *context)
@@ -130,7 +149,7 @@ static bool stamp_add(void *stamps, const char *path, bool is_in_directory)
 json_t *config_stamps(const struct config_options *options, const struct config *config)
 {
     json_t *stamps = json_object();
-    (void)files_visit(options, stamp_add, stamps);
+    (void)files_visit(options, stamp_add, stamp_add, stamps);
     char *const *patterns = config != NULL ? config->files.patterns : NULL;
     for (; patterns != NULL && *patterns != NULL; patterns++) {
         (void)pattern_visit(*patterns, stamp_add, stamps);
@@ -169,6 +188,17 @@ static const char *check_entry(const struct stat *status, bool may_be_users)
     return is_trusted(status->st_uid) || may_be_users ? NULL : "wrong owner: give it to root or the agent's user";
 }
 
+static const char *refuse_users_file(struct config_files *files, const char *user)
+{
+    char text[CONFIG_CAUSE_BYTES];
+    (void)snprintf(
+        text, sizeof text,
+        "it belongs to \"%.40s\", who could run commands as root: run chown root on it, or run the agent as that user",
+        user);
+    const char *copy = client_arena_copy(&files->arena, text);
+    return copy != NULL ? copy : "out of memory";
+}
+
 /* For a root agent: decides whether the file, which belongs to `uid`, is a *user's own crontab*, whose jobs get only
  * that user's rights. If so, sets file->owner. Returns why the file is refused, or NULL. The first matching rule
  * applies:
@@ -176,9 +206,9 @@ static const char *check_entry(const struct stat *status, bool may_be_users)
  * - A file that is named after its owner is that user's own crontab. So is a file of root in the spool, which counts
  *   for the user that it is named after.
  * - The file is refused if the lookup of its owner times out, or if it is in the spool or was found in a directory.
- * - One of several paths on the command line is its owner's own crontab, if the owner has an account.
- * - Any other file runs with root's rights. The operator vouches for the file by naming it on the command line, and
- *   checkouts and bind mounts rarely belong to root. */
+ * - A file whose owner has no account runs with root's rights. That is usual for a bind mount in a container.
+ * - One of several paths on the command line is its owner's own crontab.
+ * - The only path is refused. Its lines may need root's rights, so they can't just run as the owner. */
 static const char *find_owner(struct config_files *files, struct config_file *file, uid_t uid)
 {
     char real[PATH_MAX];
@@ -199,9 +229,12 @@ static const char *find_owner(struct config_files *files, struct config_file *fi
             file->unknown_uid = account == NULL ? uid : 0;
             return "wrong owner: give it to root, or to the user whose name it has";
         }
-        if (files->is_single || account == NULL) {
+        if (account == NULL) {
             file->foreign_uid = uid;
             return NULL;
+        }
+        if (files->is_single) {
+            return refuse_users_file(files, account->pw_name);
         }
         name = account->pw_name;
     }
@@ -239,25 +272,68 @@ static const char *read_text(struct config_files *files, struct config_file *fil
     return "it is larger than 16 MiB";
 }
 
-/* Opens a file without blocking, and follows a symbolic link only if root or the agent's user owns the link. Otherwise
- * it fails with EPERM. The link's owner and target are read from one descriptor, so the link cannot be swapped between
- * the two reads. */
-static int open_entry(const char *path)
+/* Whether `uid` is an untrusted user with an account. A lookup that times out counts as an account. */
+static bool is_other_user(uid_t uid)
 {
-    const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY;
-    int fd = open(path, flags | O_NOFOLLOW);
-    if (fd >= 0 || errno != ELOOP || (fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC)) < 0) {
-        return fd;
+    errno = 0;
+    return !is_trusted(uid) && (getpwuid(uid) != NULL || errno == ETIMEDOUT);
+}
+
+static bool is_on_file_system(int fd, unsigned type)
+{
+    struct statfs system;
+    return fstatfs(fd, &system) == 0 && (unsigned)system.f_type == type;
+}
+
+/* Opens a file, and sets *has_users_link if another user owns one of the symbolic links that lead from `path` to it. A
+ * link's owner and target are read from one descriptor, so the link cannot be swapped between the two reads.
+ *
+ * With `is_guarded`, the call doesn't block, and fails with EPERM if `path` itself is an untrusted owner's link. */
+static int open_through_links(const char *path, bool is_guarded, bool *has_users_link)
+{
+    const int flags = O_RDONLY | O_CLOEXEC | O_NOCTTY | (is_guarded ? O_NONBLOCK : 0);
+    char current[2 * PATH_MAX];
+    (void)snprintf(current, sizeof current, "%s", path);
+    for (int count = 0; count < LINKS_MAX; count++) {
+        int fd = open(current, flags | O_NOFOLLOW);
+        if (fd >= 0 || errno != ELOOP || (fd = open(current, O_PATH | O_NOFOLLOW | O_CLOEXEC)) < 0) {
+            return fd;
+        }
+        struct stat status;
+        char target[PATH_MAX] = "";
+        bool is_read = fstat(fd, &status) == 0 && readlinkat(fd, "", target, sizeof target - 1) > 0;
+        bool is_descriptor = is_on_file_system(fd, PROC_SUPER_MAGIC); /* as behind /dev/stdin; its target is no path */
+        (void)close(fd);
+        if (!is_read || (is_guarded && count == 0 && !is_trusted(status.st_uid))) {
+            errno = EPERM;
+            return -1;
+        }
+        *has_users_link = *has_users_link || is_other_user(status.st_uid);
+        if (is_descriptor) {
+            return open(current, flags);
+        }
+        size_t kept = target[0] == '/' ? 0 : (size_t)(basename(current) - current);
+        (void)snprintf(current + kept, sizeof current - kept, "%s", target);
     }
-    struct stat status;
-    char target[PATH_MAX] = "";
-    char joined[2 * PATH_MAX];
-    bool is_safe =
-        fstat(fd, &status) == 0 && is_trusted(status.st_uid) && readlinkat(fd, "", target, sizeof target - 1) > 0;
-    (void)close(fd);
-    (void)snprintf(joined, sizeof joined, "%.*s%s", target[0] == '/' ? 0 : (int)(basename(path) - path), path, target);
-    errno = EPERM;
-    return is_safe ? open(joined, flags) : -1;
+    errno = ELOOP;
+    return -1;
+}
+
+/* For a root agent: checks that no user decides what the open crontab `fd` runs as root. Returns why the file is
+ * refused, or NULL. A pipe without a name is always accepted, because whoever started the agent has passed it on. */
+static const char *check_rights(struct config_files *files, struct config_file *file, int fd, const struct stat *status,
+                                bool has_users_link)
+{
+    if (S_ISFIFO(status->st_mode) && !is_on_file_system(fd, PIPEFS_MAGIC) && is_other_user(status->st_uid)) {
+        return "a user owns this pipe, and could run commands as root: run chown root on it, or run the agent as that "
+               "user";
+    }
+    const char *why = S_ISREG(status->st_mode) ? find_owner(files, file, status->st_uid) : NULL;
+    if (why == NULL && file->owner == NULL && has_users_link) {
+        return "a user owns a symbolic link to it, and could run commands as root: run chown -h root on the link, or "
+               "run the agent as that user";
+    }
+    return why;
 }
 
 /* Whether the file's directory belongs to a user other than root and the agent's user. That user could replace the file
@@ -270,6 +346,12 @@ static bool is_in_users_directory(const char *path)
     return stat(directory, &status) == 0 && !is_trusted(status.st_uid);
 }
 
+/* A file without a name, such as a memfd, is out of other users' reach whatever its mode. */
+static bool is_open_to_all(const struct stat *status)
+{
+    return S_ISREG(status->st_mode) && status->st_nlink > 0 && (status->st_mode & S_IWOTH) != 0;
+}
+
 /* Opens, checks and reads one file. Returns why the file is refused, or NULL. `is_portable` skips the checks of owner
  * and mode, because a file in a source checkout has a different owner and mode than it will have on a host. */
 static const char *file_read(struct config_files *files, struct config_file *file, bool is_portable)
@@ -280,7 +362,9 @@ static const char *file_read(struct config_files *files, struct config_file *fil
     errno = 0;
     bool is_guarded = is_entry || (switches_user && (getpwnam(basename(file->path)) != NULL || errno == ETIMEDOUT));
     is_guarded |= switches_user && !files->is_single && is_in_users_directory(file->path);
-    int fd = is_guarded ? open_entry(file->path) : open(file->path, O_RDONLY | O_CLOEXEC);
+    bool has_users_link = false;
+    int fd = is_guarded || switches_user ? open_through_links(file->path, is_guarded, &has_users_link)
+                                         : open(file->path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         file->is_absent = errno == ENOENT && !file->is_in_directory;
         return errno == EPERM ? "wrong owner of the symbolic link: give it to root" : describe_errno(files);
@@ -289,8 +373,11 @@ static const char *file_read(struct config_files *files, struct config_file *fil
     if (why == NULL && (is_entry || (is_guarded && !S_ISREG(status.st_mode)))) {
         why = check_entry(&status, switches_user && files->format == CONFIG_CRONTAB);
     }
-    if (why == NULL && switches_user && S_ISREG(status.st_mode)) {
-        why = find_owner(files, file, status.st_uid);
+    if (why == NULL && !is_portable && files->format != CONFIG_YAML && is_open_to_all(&status)) {
+        why = "everybody may write it, and so run commands: run chmod o-w on it";
+    }
+    if (why == NULL && switches_user) {
+        why = check_rights(files, file, fd, &status, has_users_link);
     }
     why = why != NULL ? why : read_text(files, file, fd);
     (void)close(fd);
@@ -305,6 +392,22 @@ const struct config_file *files_find(const struct config_files *files, const cha
         }
     }
     return NULL;
+}
+
+/* Whether `path` is one of `files`. It compares inodes, because two patterns can spell one path differently, and a link
+ * can give one file two names. */
+static bool is_listed(const struct config_files *files, const char *path)
+{
+    struct stat wanted;
+    struct stat listed;
+    bool exists = stat(path, &wanted) == 0;
+    for (int i = 0; exists && i < files->count; i++) {
+        if (stat(files->list[i].path, &listed) == 0 && listed.st_dev == wanted.st_dev &&
+            listed.st_ino == wanted.st_ino) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old)
@@ -331,11 +434,12 @@ static bool file_keep(struct config_files *files, struct config_file *file, cons
 struct reading {
     const struct config_options *options;
     struct config_files *files;
+    json_t *misnamed; /* an array of the paths of misnamed crontabs */
 };
 
-static bool file_add(void *context, const char *path, bool is_in_directory)
+/* Adds a file to the list, unless it is there already. The file is not read if `refusal` is set. */
+static bool file_append(const struct reading *reading, const char *path, bool is_in_directory, const char *refusal)
 {
-    const struct reading *reading = context;
     const json_t *changing = reading->options->changing;
     struct config_files *files = reading->files;
     char absolute[PATH_MAX];
@@ -363,19 +467,44 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
         char stamp[STAMP_BYTES];
         stamp_render(path, is_in_directory, stamp);
         file.stamp = client_arena_copy(&files->arena, stamp);
-        file.refusal = file_read(files, &file, reading->options->is_portable);
+        file.refusal = refusal != NULL ? refusal : file_read(files, &file, reading->options->is_portable);
     }
     files->list = list;
     list[files->count++] = file;
     return !is_kept || file_keep(files, &list[files->count - 1], old);
 }
 
+static bool file_add(void *reading, const char *path, bool is_in_directory)
+{
+    return file_append(reading, path, is_in_directory, NULL);
+}
+
+static bool misnamed_note(void *context, const char *path, bool is_in_directory)
+{
+    (void)is_in_directory;
+    const struct reading *reading = context;
+    return json_array_append_new(reading->misnamed, json_string_nocheck(path)) == 0;
+}
+
+/* Adds a misnamed crontab as a refused file, unless it runs after all: a link or another --crontab may name it. */
+static bool misnamed_refuse(const struct reading *reading, const char *path)
+{
+    char why[CONFIG_WHY_BYTES];
+    misnamed_describe(path, why);
+    const char *refusal = client_arena_copy(&reading->files->arena, why);
+    return refusal != NULL && (is_listed(reading->files, path) || file_append(reading, path, true, refusal));
+}
+
 bool files_read(const struct config_options *options, struct config_files *files)
 {
     *files = (struct config_files){.format = options->format,
                                    .is_single = options->paths[1] == NULL && !is_directory(options->paths[0])};
-    struct reading reading = {options, files};
-    bool is_read = files_visit(options, file_add, &reading);
+    struct reading reading = {options, files, json_array()};
+    bool is_read = files_visit(options, file_add, misnamed_note, &reading);
+    for (size_t i = 0; is_read && i < json_array_size(reading.misnamed); i++) {
+        is_read = misnamed_refuse(&reading, json_string_value(json_array_get(reading.misnamed, i)));
+    }
+    json_decref(reading.misnamed);
     /* `changing` lists the files that are still being written. Such a file stays in the list even if it is missing from
      * its directory, because it has only just disappeared, and may be about to return. */
     for (int i = 0; is_read && options->changing != NULL && i < options->previous->files.count; i++) {
@@ -432,7 +561,7 @@ bool files_include(const struct config_options *options, struct config_files *fi
     while (patterns[count] != NULL) {
         count++;
     }
-    struct reading reading = {options, files};
+    struct reading reading = {.options = options, .files = files};
     files->patterns = (char **)client_arena_alloc(&files->arena, (count + 1) * sizeof(char *));
     bool is_read = files->patterns != NULL;
     for (size_t i = 0; is_read && i < count; i++) {
@@ -441,22 +570,6 @@ bool files_include(const struct config_options *options, struct config_files *fi
                   (!pattern_is_unreadable(pattern) || pattern_refuse(&reading, pattern));
     }
     return is_read;
-}
-
-/* Whether `path` is one of `files`. It compares inodes, because two patterns can spell one path differently, and a link
- * can give one file both a .yml and a .yaml name. */
-static bool is_listed(const struct config_files *files, const char *path)
-{
-    struct stat wanted;
-    struct stat listed;
-    bool exists = stat(path, &wanted) == 0;
-    for (int i = 0; exists && i < files->count; i++) {
-        if (stat(files->list[i].path, &listed) == 0 && listed.st_dev == wanted.st_dev &&
-            listed.st_ino == wanted.st_ino) {
-            return true;
-        }
-    }
-    return false;
 }
 
 struct omission_search {

@@ -203,7 +203,7 @@ bool job_is_defined(const struct loader *loader, const char *id);            /* 
 void identity_make_absolute(const char *path, char *absolute);               /* `absolute` has PATH_MAX bytes */
 bool identity_read_prefix(struct loader *loader, const struct value *value); /* if `value` is NULL, uses BATON_PREFIX */
 
-/* ---- files.c, crontabs.c, crontab_parts.c ---- */
+/* ---- files.c, misnamed.c, crontabs.c, crontab_parts.c ---- */
 
 /* Finds and reads the files that the command line names. Call files_close afterwards, even on failure. */
 bool files_read(const struct config_options *options, struct config_files *files);
@@ -222,6 +222,14 @@ const struct config_file *files_blame(const struct config *previous, const struc
                                       const struct config_file *b);
 void files_close(struct config_files *files);
 
+/* For a file whose name is not allowed in a directory of crontabs: whether it has a job line, and no name such as *.off
+ * that shows that it isn't meant to run. */
+bool misnamed_is_crontab(const char *path, bool has_seconds);
+void misnamed_describe(const char *path, char why[CONFIG_WHY_BYTES]); /* the error, with a name that is free */
+
+/* Reports a setting that has no effect. In a load with `is_tolerant`, that is an error which stops no job, and the
+ * function returns true. Otherwise it fails. `cause` must not quote the file, and `detail` is only for the log. */
+bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail);
 bool crontabs_read(struct loader *loader, const struct config_files *files);
 /* Takes the agent's keys from one crontab. Crontabs are read in two passes: the first collects these keys in
  * loader->settings, and the second applies the file's `prefix` to its jobs. */

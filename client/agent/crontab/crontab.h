@@ -14,6 +14,9 @@
 
 enum { CRONTAB_ID_BYTES = 64, CRONTAB_WHY_BYTES = 256, CRONTAB_SPLIT_EXTRA_BYTES = 2 };
 
+/* The characters that a file's name may have in a directory of crontabs. */
+#define CRONTAB_NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
+
 enum crontab_kind {
     CRONTAB_VARIABLE, /* NAME=value; sets `name` and `value` */
     CRONTAB_SETTING,  /* one KEY=VALUE of a `# baton:` comment; sets `name` and `value` */

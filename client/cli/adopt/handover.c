@@ -87,7 +87,7 @@ static void job_path(const char *directory, const struct source *source, const s
     char id[CRONTAB_ID_BYTES];
     source_job_id(source, job, id);
     (void)snprintf(path, JOB_PATH_BYTES, "%s/%.100s-%s", directory, source->label, id + strlen("cron."));
-    for (char *at = path + strlen(directory) + 1; *(at += strspn(at, ADOPT_NAME_CHARACTERS)) != 0;) {
+    for (char *at = path + strlen(directory) + 1; *(at += strspn(at, CRONTAB_NAME_CHARACTERS)) != 0;) {
         *at = '_';
     }
 }
