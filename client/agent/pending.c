@@ -48,10 +48,10 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     /* Keep `has_constraints` set even if an edit has removed the constraints, because the service enforces them until
      * it gets the new declaration. */
     firing->rules.has_constraints |= had_constraints;
-    /* If an earlier run is still under way, a trigger waits for that run instead of being skipped. An operator has
+    /* A blocked trigger waits until its window ends, even with `if_blocked: skip` or `overlap: skip`. An operator has
      * asked for the trigger, and no later firing would make up for it. */
     if (pending->is_trigger) {
-        firing->rules.wait_ms = FIRING_TRIGGER_WAIT_MS;
+        firing->rules.wait_ms = MAX(job->spec.window_ms, PENDING_TRIGGER_WINDOW_MS);
         firing->rules.jitter_ms = 0;
         firing->rules.skips_overlap = false;
     }
@@ -187,8 +187,8 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
  * window's full length. There are three exceptions:
  * - A rolling job ignores the window, since a dead host would keep its slot for the whole round.
  * - A job with several attempts and no `ttl` ignores it too, since another host needs time to take over.
- * - For a crontab line without `ttl`, the TTL normally ends at the next firing, which a dead host's lock would
- *   otherwise block. */
+ * - Without `ttl`, the TTL ends no later than the next firing, which a dead host's lock would otherwise block. It is
+ *   still as long as the job needs. */
 struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms)
 {
     if (job->spec.window_ms == 0 || job->spec.is_rolling || (job->spec.ttl_ms == 0 && job->spec.attempts > 1)) {
@@ -197,9 +197,9 @@ struct ttl pending_ttl(const struct pending *pending, const struct config_job *j
     int64_t late_ms = wall_ms - pending->firing.early_ms - pending->firing.planned_ms;
     uint64_t left_ms =
         late_ms > 0 ? job->spec.window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->spec.window_ms;
-    int64_t now_s = (wall_ms - pending->firing.early_ms) / SECOND_MS;
+    int64_t now_s = (pending->firing.planned_ms + MAX(late_ms, 0)) / SECOND_MS;
     int64_t next_s;
-    if (job->spec.ttl_ms != 0 || !job->is_crontab_line || !timetable_next(&job->timetable, now_s, &next_s)) {
+    if (job->spec.ttl_ms != 0 || !timetable_next(&job->timetable, now_s, &next_s)) {
         return (struct ttl){.ms = job->spec.ttl_ms != 0 ? MIN(job->spec.ttl_ms, left_ms) : left_ms};
     }
     uint64_t least_ms = MAX(job->needs_ms, job->spec.estimate_ms == 0 ? RUN_TTL_MS : 0);

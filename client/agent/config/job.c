@@ -11,8 +11,6 @@
 #include "shared/time/duration.h"
 #include "shared/time/week_step.h"
 
-enum { YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
-
 static int compare_texts(const void *a, const void *b)
 {
     return strcmp(((const struct value *)a)->text, ((const struct value *)b)->text);
@@ -223,32 +221,6 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
     return true;
 }
 
-/* Warns if the window is longer than a gap between two firings. With one attempt, the default TTL is the rest of the
- * window, so the lock of a dead host would block the next firing. The gaps are measured in UTC, so that the warning
- * does not come and go with daylight saving time. */
-static void warn_of_long_ttl(struct loader *loader, const struct value *window, const struct config_job *job)
-{
-    struct zone utc;
-    struct timetable timetable = job->timetable;
-    char why[256];
-    int64_t at_s;
-    timetable.zone = &utc;
-    if (!zone_make(&utc, "UTC", loader->now_s, why, sizeof why) || !timetable_next(&timetable, loader->now_s, &at_s)) {
-        return;
-    }
-    utc.end_s = at_s + YEAR_S; /* bounds the search for rare firings */
-    for (int64_t i = 0, next_s; i < GAPS_CHECKED && timetable_next(&timetable, at_s, &next_s); i++, at_s = next_s) {
-        uint64_t gap_ms = (uint64_t)(next_s - at_s) * 1000;
-        if (gap_ms < job->spec.window_ms) {
-            loader_warn(loader, window->place,
-                        "job \"%.60s\": the lock's TTL defaults to the window of %s, but the next firing can follow "
-                        "after %s, so a dead host's lock would block later firings: set ttl",
-                        job->spec.id, DURATION_TEXT(job->spec.window_ms), DURATION_TEXT(gap_ms));
-            return;
-        }
-    }
-}
-
 /* Warns that the job fires when either of its two day fields matches. If the expression has one weekday and seven
  * consecutive days, as in 8-14 * sun, the warning suggests the exact replacement (sun#2). Otherwise it gives an
  * example. */
@@ -301,10 +273,6 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
         (job_has_timetable(&job) && !job_check_times(loader, &job)) ||
         !command_read(loader, mapping, defaults, crontab_command, &job)) {
         return NULL;
-    }
-    if (job_has_timetable(&job) && !job.is_crontab_line && !job.spec.is_rolling && job.spec.attempts == 1 &&
-        job.spec.window_ms != 0 && job.spec.ttl_ms == 0) {
-        warn_of_long_ttl(loader, value_or_default(mapping, defaults, "window"), &job);
     }
     const struct value *cron = value_get(mapping, "cron");
     if (cron != NULL) {

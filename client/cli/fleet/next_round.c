@@ -154,7 +154,7 @@ static struct firing_rules turn_infer_rules(const struct turn *turn, const json_
                                  .stands_by = turn->has_agent || field_number(timetable, "max_attempts") > 1,
                                  .is_participant = true,
                                  .has_constraints = true,
-                                 .wait_ms = is_trigger && turn->has_agent ? FIRING_TRIGGER_WAIT_MS : delays_ms,
+                                 .wait_ms = is_trigger && turn->has_agent ? WAIT_FOREVER : delays_ms,
                                  .pause_wait_ms = delays_ms};
 }
 

@@ -174,10 +174,15 @@ static bool decline_explain(const struct request *request, const json_t *firing,
                         field_instant_new(planned_s + (window_ms > 0 ? window_ms : DEFAULT_WINDOW_MS) / 1000));
     char end[64];
     (void)show_value(&request->output, &end_field, timetable, end, sizeof end);
+    bool waits_in_window = window_ms > 0 && field_number(timetable, "last_request_within_ms") == 0;
     json_decref(timetable);
-    bool checks_again = window_ms > 0 || result_has_string(json_object_get(job, "constraints"), "hosts", "each");
-    command_complain("%s", checks_again ? "a host that declined checks again every 30 s"
-                                        : "the job has no window, so only a host that has not declined can run it");
+    bool checks_again = waits_in_window || result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+    if (checks_again) {
+        command_complain("a host that declined checks again every 30 s");
+    } else {
+        command_complain("the job has %s, so only a host that has not declined can run it",
+                         window_ms > 0 ? "if_blocked: skip" : "no window");
+    }
     command_complain("the trigger stays open until %s, also after Ctrl-C", end);
     return true;
 }

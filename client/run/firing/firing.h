@@ -60,9 +60,8 @@ enum {
     /* How long a host stands by during another host's last attempt, in case that host never confirms its grant. A
      * provisional grant lapses within half of this time. */
     FIRING_LAST_ATTEMPT_MS = 10000,
-    FIRING_RECHECK_MS = 30000,        /* the usual time from a decline until the next check */
-    FIRING_WAIT_MOST_MS = 3600000,    /* the longest time for which one request waits in the queue */
-    FIRING_TRIGGER_WAIT_MS = 3600000, /* the `wait` that an agent uses for a triggered firing */
+    FIRING_RECHECK_MS = 30000,     /* the usual time from a decline until the next check */
+    FIRING_WAIT_MOST_MS = 3600000, /* the longest time for which one request waits in the queue */
 };
 
 enum firing_state {

@@ -145,25 +145,6 @@ static int64_t firing_find_wait_limit(const struct firing *firing, struct spans 
     return applies && spans_find_end(hold, began_ms) >= limit_ms ? limit_ms : NEVER;
 }
 
-/* A trigger has a `wait` of an hour. With `if_blocked: skip` its window can be longer, and after that hour a host gives
- * up at the obstacles that it doesn't otherwise wait for. Returns when that may happen, or NEVER. Excuse: no-window. */
-static int64_t trigger_find_wait_limit(const struct firing *firing, const struct spans holds[HOLD_COUNT])
-{
-    const struct job_spec *spec = firing->spec;
-    if (firing->id.trigger == 0 || !spec->skips_if_blocked) {
-        return NEVER;
-    }
-    const int64_t limit_ms = firing->due_ms + HOUR_MS - NOTICE_MS;
-    unsigned limited = spec->stage_key == STAGE_KEY_NONE ? HOLD_BIT(HOLD_MIN_HOLD) : 0;
-    if (spec->is_rolling) { /* a pause or drain that begins during the round only delays the turn */
-        limited |= spans_cover(holds[HOLD_PAUSE], firing->due_ms, limit_ms) ? HOLD_BIT(HOLD_PAUSE) : 0;
-        limited |= spans_cover(holds[HOLD_DRAIN], firing->due_ms, limit_ms) ? HOLD_BIT(HOLD_DRAIN) : 0;
-    } else {
-        limited |= HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_OWN_RUN);
-    }
-    return holds_find_first(holds, limited, limit_ms);
-}
-
 /* Returns when a machine of the host first possibly skips its turn in the round. Clones share one turn, so either can
  * skip it. Excuse: left-out. */
 static int64_t round_find_skip(const struct history *history, const struct firing *firing, int host)
@@ -197,7 +178,6 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
     int64_t until_ms = time_min(listed_until_ms, time_max(awake_until_ms, firing_find_catch_up(history, firing)));
     until_ms = time_min(until_ms, firing_find_wait_limit(firing, holds[HOLD_DRAIN]));
     until_ms = time_min(until_ms, firing_find_wait_limit(firing, holds[HOLD_OWN_REBOOT]));
-    until_ms = time_min(until_ms, trigger_find_wait_limit(firing, holds));
     until_ms = time_min(until_ms, round_find_skip(history, firing, history->machines[machine].host));
     return time_min(until_ms, holds_find_first(holds, firing_find_final_holds(firing), from_ms));
 }

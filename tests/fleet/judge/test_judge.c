@@ -433,8 +433,8 @@ static void blocked_firing_is_skipped(struct builder *builder, bool is_broken)
     add_action(builder, 50, VERB_PAUSE, JOB, NONE)->until_ms = minute(70);
 }
 
-/* With `if_blocked: skip`, a trigger waits for an hour although its window is longer. Only host b is not drained for
- * good. The planned firing is skipped. */
+/* A trigger waits for its whole window, even with `if_blocked: skip`. Only host b is not drained for good. The planned
+ * firing is skipped. */
 static void add_blocked_trigger(struct builder *builder, enum verb verb, bool ends_in_time)
 {
     builder->job->window_ms = 3 * HOUR_MS;
@@ -442,7 +442,7 @@ static void add_blocked_trigger(struct builder *builder, enum verb verb, bool en
     add_action(builder, 5, VERB_DRAIN, NONE, A);
     add_action(builder, 5, VERB_DRAIN, NONE, C);
     add_action(builder, 50, verb, verb == VERB_PAUSE ? JOB : NONE, verb == VERB_PAUSE ? NONE : B)->until_ms =
-        minute(ends_in_time ? 355 : 365);
+        minute(ends_in_time ? 365 : 485);
     add_action(builder, 300, VERB_TRIGGER, JOB, NONE)->trigger = 1;
 }
 

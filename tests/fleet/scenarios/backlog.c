@@ -129,6 +129,20 @@ SCENARIO(if_blocked_skip_does_not_wait_in_the_window)
     expect_runs("waits 03:00 on a at 03:10");
 }
 
+SCENARIO(a_trigger_waits_for_its_whole_window_despite_if_blocked_skip)
+{
+    agent_start("a", "defaults: {window: 5h, if_blocked: skip, shell: work 1m}\n"
+                     "jobs: [{job: one, cron: '@manual'}, {job: each, cron: '@manual', hosts: each}]");
+    baton_ok("drain a");
+    const char *one = trigger_job("one");
+    const char *each = trigger_job("each");
+    advance_by(70 * MINUTE_MS);
+    baton_ok("undrain a");
+    advance_by(5 * MINUTE_MS);
+    expect_firing("one", one, "{'state': 'succeeded'}");
+    expect_firing("each@a", each, "{'state': 'succeeded'}");
+}
+
 SCENARIO(with_attempts_an_earlier_firings_lock_does_not_cost_this_one)
 {
     json_int_t token = peer_acquire("backup", format("'occurrence': '%s'", occurrence_of("03:00-1d")));

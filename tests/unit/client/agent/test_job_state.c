@@ -542,7 +542,7 @@ static void test_a_trigger_starts_once_and_waits_for_the_lock(void **state)
     job_state_trigger(&scene.job_state, "trigger-7", 0, false, &scene.now);
     assert_true(step(&scene, &action));
     assert_string_equal(scene.firing->firing.name, "trigger-7");
-    assert_int_equal(scene.firing->firing.rules.wait_ms, 3600000);
+    assert_int_equal(scene.firing->firing.rules.wait_ms, scene.job.spec.window_ms);
     run_ends(&scene, RUN_FAILED);
     job_state_trigger(&scene.job_state, "trigger-7", 0, false, &scene.now);
     expect(&scene, "", 0);
@@ -631,7 +631,7 @@ static void test_new_zone_rules_neither_repeat_nor_lose_a_local_time(void **stat
     }
 }
 
-static void test_a_crontab_cuts_the_default_ttl_to_the_next_firing(void **state)
+static void test_the_default_ttl_ends_at_the_next_firing(void **state)
 {
     (void)state;
     static const struct {
@@ -647,8 +647,6 @@ static void test_a_crontab_cuts_the_default_ttl_to_the_next_firing(void **state)
         scene.job.needs_ms = cases[i].estimate_ms + 30000;
         scene_begin(&scene);
         expect(&scene, "start", 0);
-        assert_int_equal(ttl_ms(&scene), 4 * 3600000);
-        scene.job.is_crontab_line = true;
         assert_int_equal(ttl_ms(&scene), cases[i].wanted_ms);
         scene.now.wall_ms += 200000;
         scene.firing->firing.early_ms = 200000;
@@ -824,7 +822,7 @@ int main(void)
         cmocka_unit_test(test_a_new_id_catches_up_on_nothing),
         cmocka_unit_test(test_a_new_id_fires_after_the_clock_is_set_back),
         cmocka_unit_test(test_new_zone_rules_neither_repeat_nor_lose_a_local_time),
-        cmocka_unit_test(test_a_crontab_cuts_the_default_ttl_to_the_next_firing),
+        cmocka_unit_test(test_the_default_ttl_ends_at_the_next_firing),
         cmocka_unit_test(test_a_fast_clock_does_not_win_most_runs),
         cmocka_unit_test(test_a_job_that_another_host_ran_keeps_its_handicap),
         cmocka_unit_test(test_a_trigger_keeps_an_edited_line_only_until_its_next_instant),
