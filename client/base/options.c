@@ -62,6 +62,15 @@ static bool list_parse(const char *text, struct words *list)
     }
 }
 
+static void empty_set(const struct option_entry *entry)
+{
+    if (entry->text != NULL) {
+        *entry->text = "";
+    } else {
+        *(entry->number != NULL ? entry->number : entry->duration_ms) = OPTION_EMPTY;
+    }
+}
+
 /* Parses `value` and stores it for `entry`, or prints an error and returns false. `from` names the value's source in
  * that error, such as "--ttl" or "BATON_TTL". */
 static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
@@ -70,7 +79,9 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
     if (entry->as_typed != NULL) {
         *entry->as_typed = value;
     }
-    if (entry->text != NULL) {
+    if (entry->may_be_empty && value[0] == 0) {
+        empty_set(entry);
+    } else if (entry->text != NULL) {
         int at = 0;
         while (at < entry->repeats_max && entry->text[at] != NULL) {
             at++;

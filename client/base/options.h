@@ -27,7 +27,8 @@
 struct common; /* global_options.h */
 struct words;  /* words.h */
 
-#define OPTION_ABSENT UINT64_MAX /* initial value of a number or duration, to tell "not given" from 0 */
+#define OPTION_ABSENT UINT64_MAX       /* initial value of a number or duration, to tell "not given" from 0 */
+#define OPTION_EMPTY  (UINT64_MAX - 1) /* a number or duration that was given as "" (see `may_be_empty`) */
 
 enum { OPTIONS_GO_ON = -1, OPTIONS_ARGUMENTS = 128 };
 
@@ -44,6 +45,7 @@ struct option_entry {
     uint64_t *duration_ms; /* in the syntax of shared/time/duration.h */
     uint64_t *number;      /* decimal, below 2^53 */
     bool *flag;
+    bool may_be_empty;     /* with `text`, `duration_ms` or `number`: accepts an empty value */
     const char **as_typed; /* optional with `duration_ms`: also gets the text, to distinguish 1d from 24h */
     int repeats_max;       /* with `text`: the option may be repeated, and fills a zeroed array of this length */
     struct words *list;    /* comma-separated, and the option may be repeated; the caller closes it */

@@ -124,8 +124,7 @@ def test_refusals_say_what_to_do():
     client.done("group", "set", group, "--slots", "0")
     client.done("schedule", "set", schedule, "--group", group)
     check(group in client.refused("acquire", schedule, "--ttl", "1m"), "a full group")
-    said = f"baton: warning: options that were not given are reset: --group (was {group})\n"
-    equal(client.run("schedule", "set", schedule, "--min-hold", "1h")[::2], (OK, said), "the group is dropped")
+    client.done("schedule", "set", schedule, "--min-hold", "1h", "--group", "")
     token = client.done("acquire", schedule, "--ttl", "1m", "--occurrence", "1").strip()
     client.done("release", schedule, token, "--outcome", "failed")
     check("try again in 59m" in client.refused("acquire", schedule, "--ttl", "1m"), "it cools down")

@@ -1,6 +1,6 @@
 """baton firings, trigger, schedule, release and watch with timetables, and against a server that has none."""
 
-import json
+import shlex
 import subprocess
 
 import marks
@@ -103,18 +103,51 @@ def test_policy_and_timetable_are_set_independently():
 
     client.done("schedule", "set", schedule, "--slots", "2")
     equal(timetable(leader, schedule).json, stored, "a policy leaves the timetable alone")
-    reset = "baton: warning: options that were not given are reset: "
-    lost = "--timezone (was Europe/Berlin), --window (was 2h), --attempts (was 3), --retry-delay (was 90s), --enforced (was yes)\n"
-    equal(client.run("schedule", "set", schedule, "--every", "365d")[::2], (0, reset + lost), "what is reset")
+    client.done("schedule", "set", schedule, "--window", "3h")
+    equal(client.json("schedule", "get", schedule)["slots"], 2, "and the reverse")
+
+
+def test_schedule_set_changes_only_what_it_names():
+    leader, _ = leader_and_follower()
+    client, schedule = Client(leader), unique("keep")
+    hour = 3600000
+    policy = {"safety_margin_ms": 30000, "slots": 1, "max_attempts": 1, "expected_every_ms": None, "description": None}
+    times = {"cron": "0 3 1 1 *", "every_ms": None, "timezone": "UTC", "window_ms": None, "max_attempts": 1, "enforced": False}
+    client.done("schedule", "set", schedule, "--slots", "1", "--cron", times["cron"])
+    for command, in_policy, in_times in (
+        ("--expected-every 1h --description 0 --margin 0", {"expected_every_ms": hour, "description": "0", "safety_margin_ms": 0}, {}),
+        ("--max-attempts 3 --slots 2", {"max_attempts": 3, "slots": 2}, {}),
+        ("--timezone Europe/Berlin --window 2h", {}, {"timezone": "Europe/Berlin", "window_ms": 2 * hour}),
+        ("--enforced", {}, {"enforced": True, "max_attempts": 3}),
+        ("--cron '0 4 1 1 *'", {}, {"cron": "0 4 1 1 *"}),
+        ("--max-attempts 2", {"max_attempts": 2}, {"max_attempts": 2}),
+        ("--cron 'CRON_TZ=Asia/Tokyo 0 5 1 1 *'", {}, {"cron": "0 5 1 1 *", "timezone": "Asia/Tokyo"}),
+        ("--every 365d", {}, {"cron": None, "every_ms": 365 * 24 * hour, "timezone": "UTC"}),
+        ("--window 0 --attempts ''", {}, {"window_ms": None, "max_attempts": 1}),
+        ("--cron '0 3 1 1 *' --timezone Asia/Tokyo", {}, {"cron": "0 3 1 1 *", "every_ms": None, "timezone": "Asia/Tokyo"}),
+        ("--timezone '' --description '' --margin ''", {"description": None, "safety_margin_ms": 30000}, {"timezone": "UTC"}),
+        ("--slots 0 --expected-every 0", {"slots": 1, "expected_every_ms": None}, {}),
+    ):
+        equal(client.run("schedule", "set", schedule, *shlex.split(command))[::2], (0, ""), command)
+        policy, times = policy | in_policy, times | in_times
+        got = client.json("schedule", "get", schedule)
+        equal(({key: got[key] for key in policy}, {key: got["timetable"][key] for key in times}), (policy, times), command)
+    check("give a setting" in client.refused("schedule", "set", schedule, code=USAGE), "no option")
+    code, _, error = client.run("schedule", "rm", schedule)
+    check(code == 0 and "no longer enforced" in error, error)
     got = client.json("schedule", "get", schedule)
-    equal((got["slots"], got["timetable"]["every_ms"], got["timetable"]["enforced"]), (2, 365 * 86400000, False), "and the reverse")
-    code, out, error = client.run("schedule", "set", schedule, "--max-attempts", "4", "--every", "365d", "--enforced", "--json")
-    equal((code, error), (0, reset + "--slots (was 2)\n"), "what is reset")
-    got = json.loads(out)
-    equal((got["slots"], got["max_attempts"], got["timetable"]["max_attempts"]), (1, 4, 4), "both at once")
-    equal(client.run("schedule", "set", schedule)[::2], (0, reset + "--max-attempts (was 4)\n"), "what is reset")
-    got = client.json("schedule", "get", schedule)
-    equal((got["max_attempts"], got["timetable"]["max_attempts"]), (1, 4), "no option resets only the policy")
+    equal(("slots" in got, {key: got["timetable"][key] for key in times}), (False, times | {"enforced": False}), "after rm")
+
+
+def test_a_rolling_job_is_enforced_with_the_timetable_of_its_hosts():
+    leader, _ = leader_and_follower()
+    client, job = Client(leader), unique("enforce")
+    declare(leader, f"{job}@a", cron="0 3 1 1 *", timezone="Asia/Tokyo", holder="a", constraints={"job": job})
+    client.done("schedule", "set", job, "--cron", "0 4 1 1 *", "--enforced")
+    copy = timetable(leader, f"{job}@a").json
+    equal((copy["cron"], copy["timezone"], copy["enforced"]), ("0 4 1 1 *", "Asia/Tokyo", True), "the host's copy")
+    equal(client.run("schedule", "rm", job)[0], 0, "rm without a policy")
+    equal((timetable(leader, job).status, timetable(leader, f"{job}@a").json["enforced"]), (404, False), "after rm")
 
 
 def test_an_invalid_timetable_changes_nothing():
@@ -129,9 +162,9 @@ def test_an_invalid_timetable_changes_nothing():
         (["--every", "1h", "--timezone", "Asia/Tokyo"], "requires --cron"),
         (["--every", "1h", "--cron", "@daily"], "either --cron or --every"),
         (["--enforced"], "either --cron or --every"),
-        (["--every", "1h", "--attempts", "0"], "--attempts"),
+        (["--cron", ""], "schedule rm JOB --timetable"),
         (["--every", "1h", "--window", "10m", "--estimate", "10m"], "--window 10m30s or more"),
-        (["--every", "1h", "--max-attempts", "0"], "max_attempts"),
+        (["--every", "1h", "--max-ttl", "8d"], "max_ttl_ms"),
     ):
         said = client.refused("schedule", "set", schedule, "--slots", "2", *options, code=USAGE)
         check(wanted in said, f"{options}: {said}")

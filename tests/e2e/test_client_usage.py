@@ -31,7 +31,7 @@ COMMANDS = {
     "history": ["x"],
     "report": [],
     "watch": [],
-    "schedule set": ["x"],
+    "schedule set": ["x", "--slots", "1"],
     "schedule get": ["x"],
     "schedule list": [],
     "schedule rm": ["x"],

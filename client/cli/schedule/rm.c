@@ -54,6 +54,51 @@ static void remove_from_all_hosts(struct request *request, const char *job, cons
     json_decref(response);
 }
 
+/* Gives an enforced timetable back to the job's hosts. The hosts of a rolling job each have a copy, so the job's own
+ * timetable, which no host would serve, is removed. Returns the service's response, or NULL after an error. */
+static json_t *enforcement_end(struct request *request, const char *job, const json_t *timetable)
+{
+    json_t *participants = rolling_participants(request, job);
+    json_t *body = json_array_size(participants) == 0 ? schedule_timetable_body(timetable, NULL) : NULL;
+    json_t *response = NULL;
+    (void)json_object_del(body, "enforced");
+    if (request->code == 0) {
+        response = request_fetch(request, body != NULL ? "PUT" : "DELETE",
+                                 request_path("/schedules/", job, "/timetable"), body);
+    }
+    if (response != NULL) {
+        command_complain("the timetable of %s is no longer enforced: its hosts can change it again", job);
+    }
+    json_decref(body);
+    json_decref(participants);
+    return response;
+}
+
+/* Whether an admin has enforced this very timetable. That of one host of a rolling job is only a copy, and that of a
+ * FleetLock group has no effect. */
+static bool is_enforced_by_admin(const json_t *timetable)
+{
+    return json_is_true(json_object_get(timetable, "enforced")) &&
+           !json_is_true(json_object_get(timetable, "fleetlock")) &&
+           !json_is_string(json_object_get(json_object_get(timetable, "constraints"), "job"));
+}
+
+/* Removes the job's policy, and ends the enforcement of its timetable. Having one of the two is enough. */
+static void remove_rules(struct request *request, const char *job)
+{
+    json_t *timetable = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
+    if (is_enforced_by_admin(timetable)) {
+        json_t *policy = request_try(request, "DELETE", request_path("/schedules/", job, ""));
+        json_t *ended = request->code == 0 ? enforcement_end(request, job, timetable) : NULL;
+        request_print(request, request->code == 0 ? json_incref(policy != NULL ? policy : ended) : NULL, NULL);
+        json_decref(ended);
+        json_decref(policy);
+    } else if (request->code == 0) {
+        request_record(request, "DELETE", request_path("/schedules/", job, ""), NULL, NULL);
+    }
+    json_decref(timetable);
+}
+
 static void remove_part(struct request *request, const char *job, const struct removal *removal)
 {
     request->names_job = true;
@@ -68,7 +113,7 @@ static void remove_part(struct request *request, const char *job, const struct r
         request_record(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE), NULL, NULL);
     } else {
         request->what = "policy for schedule";
-        request_record(request, "DELETE", request_path("/schedules/", job, ""), NULL, NULL);
+        remove_rules(request, job);
     }
 }
 
@@ -106,8 +151,8 @@ int schedule_rm(int argc, char **argv)
         .name = "schedule rm",
         .records_actor = true,
         .arguments = "JOB",
-        .about = "Removes the policy of a job, so that the defaults apply. Locks, runs and the timetable remain.\n"
-                 "It also ends the note about a job that was removed from all hosts.\n"
+        .about = "Removes the policy of a job, so that the defaults apply, and ends --enforced. Locks, runs and the\n"
+                 "timetable remain. It also ends the note about a job that was removed from all hosts.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.\n"
                  "\n"
                  "With --purge, JOB can be 'PREFIX*'. The jobs that begin with PREFIX are then purged one by one,\n"

@@ -15,6 +15,10 @@ int schedule_rm(int argc, char **argv);
 /* baton schedule rm 'PREFIX*' --purge. `prefix` is the text before the `*`, and must not be empty. */
 void schedule_purge_prefix(struct request *request, const char *prefix);
 
+/* Returns a new body for PUT /schedules/ID/timetable, with the settings of the timetable `stored` and the fields of
+ * `changes`. A null field resets its setting. Either argument may be NULL. */
+json_t *schedule_timetable_body(const json_t *stored, const json_t *changes);
+
 /* Prints a schedule as one record or JSON object. Either `policy` or `timetable` may be NULL. Releases both
  * references. */
 void schedule_print(struct request *request, json_t *policy, json_t *timetable);

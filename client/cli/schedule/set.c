@@ -1,9 +1,14 @@
-/* baton schedule set: replaces a job's policy, its timetable, or both. */
+/* baton schedule set: changes settings of a job's policy, its timetable, or both. A PUT replaces the whole policy or
+ * timetable, so the command reads the stored one and sends it back with the changes. */
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/run_defaults.h"
+#include "cli/api/rolling.h"
 #include "cli/schedule/schedule.h"
+#include "lib/result.h"
 #include "shared/system/errors.h"
+#include "shared/system/text.h"
 #include "shared/time/duration.h"
 #include "shared/time/timetable.h"
 
@@ -22,32 +27,69 @@ struct timetable_options {
     bool enforced;
 };
 
-/* ---- request bodies: an option that is not given is left out, and gets the service's default ---- */
+/* The policy or the timetable. */
+struct part {
+    json_t *changes; /* the fields that the options name; null resets a field to the service's default */
+    json_t *stored;  /* NULL if the job has no such part, or if it was not needed */
+    json_t *body;    /* the stored settings with the changes */
+};
 
-/* Sets the field `key`, unless `text` is NULL. Returns false if the text is not UTF-8. */
-static bool text_set(json_t *body, const char *key, const char *text)
+/* ---- from options to changes ---- */
+
+/* Returns false if `text` is not UTF-8. */
+static bool text_change(json_t *changes, const char *key, const char *text)
 {
-    return text == NULL || json_object_set_new(body, key, json_string(text)) == 0;
+    return text == NULL || json_object_set_new(changes, key, text[0] != 0 ? json_string(text) : json_null()) == 0;
 }
 
-/* Adds the given policy options to `body`. Returns false after reporting an error. */
-static bool policy_fill(json_t *body, const struct policy_options *policy)
+static void number_change(json_t *changes, const char *key, uint64_t number)
 {
-    if (!text_set(body, "group", policy->group) || !text_set(body, "description", policy->description)) {
+    if (number == 0 || number == OPTION_EMPTY) {
+        json_object_set_new(changes, key, json_null());
+    } else {
+        request_set_number(changes, key, number);
+    }
+}
+
+/* Returns false after reporting an error. */
+static bool policy_fill(json_t *changes, const struct policy_options *policy)
+{
+    if (!text_change(changes, "group", policy->group) || !text_change(changes, "description", policy->description)) {
         command_complain("--group and --description must be UTF-8");
         return false;
     }
-    request_set_number(body, "estimated_duration_ms", policy->estimate_ms);
-    request_set_number(body, "safety_margin_ms", policy->margin_ms);
-    request_set_number(body, "max_ttl_ms", policy->max_ttl_ms);
-    request_set_number(body, "min_hold_ms", policy->min_hold_ms);
-    request_set_number(body, "slots", policy->slots);
-    request_set_number(body, "max_attempts", policy->attempts);
-    request_set_number(body, "expected_every_ms", policy->expected_every_ms);
+    number_change(changes, "estimated_duration_ms", policy->estimate_ms);
+    number_change(changes, "safety_margin_ms", policy->margin_ms);
+    if (policy->margin_ms == 0) { /* the only setting for which 0 is valid and differs from the default */
+        request_set_number(changes, "safety_margin_ms", 0);
+    }
+    number_change(changes, "max_ttl_ms", policy->max_ttl_ms);
+    number_change(changes, "min_hold_ms", policy->min_hold_ms);
+    number_change(changes, "slots", policy->slots);
+    number_change(changes, "max_attempts", policy->attempts);
+    number_change(changes, "expected_every_ms", policy->expected_every_ms);
     return true;
 }
 
-static bool every_fill(json_t *body, const char *every)
+/* A zone in the expression replaces the stored zone. */
+static bool cron_fill(json_t *changes, const char *cron)
+{
+    struct timetable parsed;
+    char zone[ZONE_NAME_BYTES];
+    char why[512];
+    if (!timetable_parse(cron, &parsed, zone, why, sizeof why)) {
+        command_complain("--cron: %s", why);
+        return false;
+    }
+    if (zone[0] != 0 && json_object_get(changes, "timezone") == NULL) {
+        json_object_set_new(changes, "timezone", json_null());
+    }
+    json_object_set_new(changes, "every_ms", json_null());
+    return true;
+}
+
+/* A period with "from" is stored as a cron expression. Any other period has no zone. */
+static bool every_fill(json_t *changes, const char *every)
 {
     struct timetable parsed;
     char why[256];
@@ -57,39 +99,138 @@ static bool every_fill(json_t *body, const char *every)
     }
     if (timetable_has_start(&parsed)) {
         char text[CRON_SPELLED_BYTES];
-        return text_set(body, "cron", cron_spell(&parsed.cron, text));
+        json_object_set_new(changes, "every_ms", json_null());
+        return text_change(changes, "cron", cron_spell(&parsed.cron, text));
     }
-    request_set_number(body, "every_ms", (uint64_t)parsed.every_s * 1000);
+    request_set_number(changes, "every_ms", (uint64_t)parsed.every_s * 1000);
+    json_object_set_new(changes, "cron", json_null());
+    if (json_object_get(changes, "timezone") == NULL) {
+        json_object_set_new(changes, "timezone", json_null());
+    }
     return true;
 }
 
-/* Adds the given timetable options to `body`, which stays empty if there are none. Returns false after reporting an
- * error. */
-static bool timetable_fill(json_t *body, const struct timetable_options *timetable)
+/* Returns false after reporting an error. */
+static bool timetable_fill(json_t *changes, const struct timetable_options *timetable)
 {
-    if (!text_set(body, "cron", timetable->cron) || !text_set(body, "timezone", timetable->timezone)) {
+    const char *times = timetable->cron != NULL ? timetable->cron : timetable->every;
+    if (timetable->cron != NULL && timetable->every != NULL) {
+        command_complain("give either --cron or --every, not both");
+        return false;
+    }
+    if (text_is_same(times, "") || text_is_same(times, "0")) {
+        command_complain("--cron and --every have no default: to remove the timetable, run baton schedule rm JOB "
+                         "--timetable");
+        return false;
+    }
+    if (!text_change(changes, "cron", timetable->cron) || !text_change(changes, "timezone", timetable->timezone)) {
         command_complain("--cron and --timezone must be UTF-8");
         return false;
     }
-    if (timetable->every != NULL && !every_fill(body, timetable->every)) {
-        return false;
-    }
-    request_set_number(body, "window_ms", timetable->window_ms);
-    request_set_number(body, "retry_delay_ms", timetable->retry_delay_ms);
-    request_set_number(body, "max_attempts", timetable->attempts);
+    number_change(changes, "window_ms", timetable->window_ms);
+    number_change(changes, "retry_delay_ms", timetable->retry_delay_ms);
+    number_change(changes, "max_attempts", timetable->attempts);
     if (timetable->enforced) {
-        json_object_set_new(body, "enforced", json_true());
+        json_object_set_new(changes, "enforced", json_true());
     }
-    if (json_object_size(body) > 0 && (timetable->cron != NULL) == (timetable->every != NULL)) {
-        command_complain("a timetable requires either --cron or --every (see baton schedule set --help)");
-        return false;
+    return times == NULL || (timetable->cron != NULL ? cron_fill(changes, times) : every_fill(changes, times));
+}
+
+/* ---- from changes to request bodies ---- */
+
+static bool part_is_changed(const struct part *part)
+{
+    return json_object_size(part->changes) > 0;
+}
+
+static bool part_changes(const struct part *part, const char *key)
+{
+    return json_object_get(part->changes, key) != NULL;
+}
+
+static uint64_t part_number(const struct part *part, const char *key, uint64_t otherwise)
+{
+    uint64_t number;
+    return result_number(part->body, key, &number) ? number : otherwise;
+}
+
+/* Returns a new object with the `keys` of `changes`, or else of `stored`, except those that are null. */
+static json_t *body_make(const char *const *keys, const json_t *stored, const json_t *changes)
+{
+    json_t *body = json_object();
+    for (; *keys != NULL; keys++) {
+        json_t *value = json_object_get(json_object_get(changes, *keys) != NULL ? changes : stored, *keys);
+        if (value != NULL && !json_is_null(value)) {
+            json_object_set(body, *keys, value);
+        }
     }
-    return true;
+    return body;
+}
+
+static json_t *policy_body(const json_t *stored, const json_t *changes)
+{
+    static const char *const keys[] = {
+        "estimated_duration_ms", "safety_margin_ms",  "max_ttl_ms",  "min_hold_ms", "slots", "group",
+        "max_attempts",          "expected_every_ms", "description", NULL};
+    return body_make(keys, stored, changes);
+}
+
+json_t *schedule_timetable_body(const json_t *stored, const json_t *changes)
+{
+    static const char *const keys[] = {"cron",         "every_ms",       "timezone", "window_ms",
+                                       "max_attempts", "retry_delay_ms", "enforced", NULL};
+    return body_make(keys, stored, changes);
+}
+
+/* A rolling job has no timetable of its own until an admin sets one. --enforced then starts from that of its first
+ * host, which is also the one that `baton schedule get` shows. */
+static json_t *timetable_read(struct request *request, const struct part *timetable)
+{
+    const char *job = request->arguments.list[0];
+    json_t *stored = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
+    if (stored == NULL && request->code == 0 && part_changes(timetable, "enforced")) {
+        json_t *participants = rolling_participants(request, job);
+        stored = json_incref(json_array_get(participants, 0));
+        json_decref(participants);
+    }
+    return stored;
+}
+
+/* An enforced timetable's number of attempts overrides the policy's. So unless --attempts is given, the timetable
+ * follows --max-attempts, and a timetable that becomes enforced gets the number that applied before: the larger one. */
+static void attempts_follow_policy(struct part *timetable, const struct part *policy)
+{
+    if (!json_is_true(json_object_get(timetable->body, "enforced")) || part_changes(timetable, "max_attempts")) {
+        return;
+    }
+    uint64_t attempts = part_number(policy, "max_attempts", 1);
+    if (!part_changes(policy, "max_attempts")) {
+        if (json_is_true(json_object_get(timetable->stored, "enforced"))) {
+            return;
+        }
+        attempts = MAX(attempts, part_number(timetable, "max_attempts", 1));
+    }
+    request_set_number(timetable->changes, "max_attempts", attempts);
+    request_set_number(timetable->body, "max_attempts", attempts);
+}
+
+/* Returns false after reporting an error. */
+static bool parts_read(struct request *request, struct part *policy, struct part *timetable)
+{
+    policy->stored = request_try(request, "GET", request_path("/schedules/", request->arguments.list[0], ""));
+    if (part_is_changed(timetable) || part_changes(policy, "max_attempts")) {
+        timetable->stored = timetable_read(request, timetable);
+    }
+    policy->body = policy_body(policy->stored, policy->changes);
+    timetable->body = schedule_timetable_body(timetable->stored, timetable->changes);
+    attempts_follow_policy(timetable, policy);
+    return request->code == 0;
 }
 
 /* ---- timetable checks: done before any write, so that an invalid timetable leaves the policy unchanged ---- */
 
-static bool cron_check(const struct timetable_options *options, const char *cron)
+/* `option` is the option that an error about the expression names. `timezone` may be NULL. */
+static bool cron_check(const char *option, const char *cron, const char *timezone)
 {
     struct timetable timetable;
     struct zone zone;
@@ -97,21 +238,23 @@ static bool cron_check(const struct timetable_options *options, const char *cron
     char why[512];
     int64_t now_s = time(NULL);
     if (!timetable_parse(cron, &timetable, prefix, why, sizeof why)) {
-        command_complain("--cron: %s", why);
+        command_complain("%s: %s", option, why);
         return false;
     }
-    if (prefix[0] != 0 && options->timezone != NULL) {
-        command_complain("--cron already names the time zone %s: omit --timezone", prefix);
+    if (prefix[0] != 0 && timezone != NULL) {
+        command_complain("the cron expression already names the time zone %s: omit --timezone, or give --cron without "
+                         "a zone",
+                         prefix);
         return false;
     }
-    const char *name = options->timezone != NULL ? options->timezone : prefix[0] != 0 ? prefix : "UTC";
+    const char *name = timezone != NULL ? timezone : prefix[0] != 0 ? prefix : "UTC";
     if (!zone_make(&zone, name, now_s, why, sizeof why)) {
         command_complain("%s: %s", prefix[0] != 0 ? "--cron" : "--timezone", why);
         return false;
     }
     timetable.zone = &zone;
     if (timetable_never_fires(&timetable, now_s)) {
-        command_complain("%s: \"%.200s\" never fires: %s", options->every != NULL ? "--every" : "--cron", cron,
+        command_complain("%s: \"%.200s\" never fires: %s", option, cron,
                          timetable_has_start(&timetable) ? "it is more than 12 years ahead" : "no date matches it");
         return false;
     }
@@ -121,105 +264,53 @@ static bool cron_check(const struct timetable_options *options, const char *cron
     return true;
 }
 
-static bool window_check(uint64_t window_ms, const struct policy_options *policy)
+static bool window_check(const struct part *timetable, const struct part *policy)
 {
-    bool has_estimate = policy->estimate_ms != OPTION_ABSENT && policy->estimate_ms != 0;
-    uint64_t margin_ms = policy->margin_ms != OPTION_ABSENT ? policy->margin_ms : RUN_MARGIN_MS;
-    if (!has_estimate || window_ms == OPTION_ABSENT || window_ms >= policy->estimate_ms + margin_ms) {
+    bool is_affected = part_changes(timetable, "window_ms") || part_changes(policy, "estimated_duration_ms") ||
+                       part_changes(policy, "safety_margin_ms");
+    uint64_t estimate_ms = part_number(policy, "estimated_duration_ms", 0);
+    uint64_t least_ms = estimate_ms + part_number(policy, "safety_margin_ms", RUN_MARGIN_MS);
+    if (!is_affected || estimate_ms == 0 || part_number(timetable, "window_ms", UINT64_MAX) >= least_ms) {
         return true;
     }
     command_complain("--window is shorter than the estimate plus the margin: give --window %s or more",
-                     DURATION_TEXT(policy->estimate_ms + margin_ms));
+                     DURATION_TEXT(least_ms));
     return false;
 }
 
-static bool timetable_check(const json_t *body, const struct timetable_options *timetable,
-                            const struct policy_options *policy)
+static bool timetable_check(const struct part *timetable, const struct part *policy,
+                            const struct timetable_options *options)
 {
-    const char *cron = json_string_value(json_object_get(body, "cron"));
-    if (timetable->window_ms == 0 || timetable->attempts == 0) {
-        command_complain("%s must be greater than 0", timetable->window_ms == 0 ? "--window" : "--attempts");
+    const char *cron = json_string_value(json_object_get(timetable->body, "cron"));
+    const char *timezone = json_string_value(json_object_get(timetable->body, "timezone"));
+    if (cron == NULL && json_object_get(timetable->body, "every_ms") == NULL) {
+        command_complain("a new timetable requires either --cron or --every (see baton schedule set --help)");
         return false;
     }
-    if (cron == NULL && timetable->timezone != NULL) {
+    if (cron == NULL && json_is_string(json_object_get(timetable->changes, "timezone"))) {
         command_complain("--timezone requires --cron: --every is counted from the Unix epoch, unless it has \"from\"");
         return false;
     }
-    return window_check(timetable->window_ms, policy) && (cron == NULL || cron_check(timetable, cron));
+    bool moves_cron = cron != NULL && (part_changes(timetable, "cron") || part_changes(timetable, "timezone"));
+    return window_check(timetable, policy) &&
+           (!moves_cron || cron_check(options->every != NULL ? "--every" : "--cron", cron, timezone));
 }
 
 /* ---- writing ---- */
 
-static const struct show_field policy_resets[] = {
-    {"--estimate", "estimated_duration_ms", SHOW_DURATION, false},
-    {"--margin", "safety_margin_ms", SHOW_DURATION, false},
-    {"--max-ttl", "max_ttl_ms", SHOW_DURATION, false},
-    {"--min-hold", "min_hold_ms", SHOW_DURATION, false},
-    {"--slots", "slots", SHOW_NUMBER, false},
-    {"--group", "group", SHOW_TEXT, false},
-    {"--max-attempts", "max_attempts", SHOW_NUMBER, false},
-    {"--expected-every", "expected_every_ms", SHOW_DURATION, false},
-    {"--description", "description", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
-};
-
-static const struct show_field timetable_resets[] = {
-    {"--timezone", "timezone", SHOW_TEXT, false},       {"--window", "window_ms", SHOW_DURATION, false},
-    {"--attempts", "max_attempts", SHOW_NUMBER, false}, {"--retry-delay", "retry_delay_ms", SHOW_DURATION, false},
-    {"--enforced", "enforced", SHOW_FLAG, false},       {NULL, NULL, SHOW_TEXT, false},
-};
-
-/* Warns about settings that the PUT has reset: those that `body` omits, and whose value differs between `before` and
- * `after`. */
-static void resets_warn(const struct output *output, const struct show_field *options, const json_t *body,
-                        const json_t *before, const json_t *after)
+/* Returns the new policy or timetable, as `route` selects. Returns NULL if it has no changes, or after an error. */
+static json_t *part_write(struct request *request, const char *route, const struct part *part)
 {
-    char list[4096] = "";
-    size_t len = 0;
-    for (; options->title != NULL; options++) {
-        char old[256];
-        (void)show_value(output, options, before, old, sizeof old);
-        if (old[0] != 0 && json_object_get(body, options->key) == NULL &&
-            !json_equal(json_object_get(before, options->key), json_object_get(after, options->key))) {
-            len += (size_t)snprintf(list + len, sizeof list - len, "%s%s (was %s)", len > 0 ? ", " : "", options->title,
-                                    old);
-        }
+    if (request->code != 0 || !part_is_changed(part)) {
+        return NULL;
     }
-    if (len > 0) {
-        command_complain("warning: options that were not given are reset: %s", list);
-    }
+    return request_fetch(request, "PUT", request_path("/schedules/", request->arguments.list[0], route), part->body);
 }
 
-/* Replaces the policy or the timetable, as `route` selects, with `body`. Returns the new one, or NULL after reporting
- * an error. */
-static json_t *part_replace(struct request *request, const char *route, const json_t *body,
-                            const struct show_field *options)
+static void parts_write(struct request *request, const struct part *policy, const struct part *timetable)
 {
-    const char *schedule = request->arguments.list[0];
-    json_t *before = request_try(request, "GET", request_path("/schedules/", schedule, route));
-    json_t *after =
-        request->code == 0 ? request_fetch(request, "PUT", request_path("/schedules/", schedule, route), body) : NULL;
-    if (after != NULL) {
-        resets_warn(&request->output, options, body, before, after);
-    }
-    json_decref(before);
-    return after;
-}
-
-/* Writes the policy and then the timetable, each only if its body is not empty. If both are empty, the policy is reset
- * to the defaults. */
-static void write_parts(struct request *request, const json_t *policy, const json_t *timetable)
-{
-    bool sets_timetable = json_object_size(timetable) > 0;
-    bool sets_policy = json_object_size(policy) > 0 || !sets_timetable;
-    json_t *new_policy = NULL;
-    json_t *new_timetable = NULL;
-    if (sets_policy) {
-        new_policy = part_replace(request, "", policy, policy_resets);
-    }
-    if (sets_timetable && request->code == 0) {
-        new_timetable = part_replace(request, "/timetable", timetable, timetable_resets);
-    }
+    json_t *new_policy = part_write(request, "", policy);
+    json_t *new_timetable = part_write(request, "/timetable", timetable);
     if (request->code == 0) {
         schedule_print(request, new_policy, new_timetable);
     } else if (new_policy != NULL) {
@@ -228,23 +319,32 @@ static void write_parts(struct request *request, const json_t *policy, const jso
     }
 }
 
-static void set(struct request *request, const struct policy_options *policy, const struct timetable_options *timetable)
+static void part_close(struct part *part)
 {
-    json_t *policy_body = json_object();
-    json_t *timetable_body = json_object();
-    if (policy_fill(policy_body, policy) && timetable_fill(timetable_body, timetable) &&
-        timetable_check(timetable_body, timetable, policy)) {
-        /* With --enforced, the timetable's number of attempts overrides the policy's, and defaults to 1. So unless
-         * --attempts was given, copy --max-attempts into the timetable, or it would have no effect. */
-        if (timetable->enforced && timetable->attempts == OPTION_ABSENT) {
-            request_set_number(timetable_body, "max_attempts", policy->attempts);
-        }
-        write_parts(request, policy_body, timetable_body);
-    } else {
+    json_decref(part->changes);
+    json_decref(part->stored);
+    json_decref(part->body);
+}
+
+static void set(struct request *request, const struct policy_options *policy_options,
+                const struct timetable_options *timetable_options)
+{
+    struct part policy = {.changes = json_object()};
+    struct part timetable = {.changes = json_object()};
+    if (!policy_fill(policy.changes, policy_options) || !timetable_fill(timetable.changes, timetable_options)) {
         request_fail(request, EXIT_USAGE);
+    } else if (!part_is_changed(&policy) && !part_is_changed(&timetable)) {
+        command_complain("give a setting to change (see baton schedule set --help); baton schedule rm resets them all");
+        request_fail(request, EXIT_USAGE);
+    } else if (parts_read(request, &policy, &timetable)) {
+        if (part_is_changed(&timetable) && !timetable_check(&timetable, &policy, timetable_options)) {
+            request_fail(request, EXIT_USAGE);
+        } else {
+            parts_write(request, &policy, &timetable);
+        }
     }
-    json_decref(timetable_body);
-    json_decref(policy_body);
+    part_close(&timetable);
+    part_close(&policy);
 }
 
 int schedule_set(int argc, char **argv)
@@ -255,30 +355,35 @@ int schedule_set(int argc, char **argv)
     struct timetable_options timetable = {
         .window_ms = OPTION_ABSENT, .retry_delay_ms = OPTION_ABSENT, .attempts = OPTION_ABSENT};
     const struct option_entry options[] = {
-        {"estimate", 0, "DUR", "policy: expected run time (default: 0)", .duration_ms = &policy.estimate_ms},
+        {"estimate", 0, "DUR", "policy: expected run time (default: 0)", .duration_ms = &policy.estimate_ms,
+         .may_be_empty = true},
         {"margin", 0, "DUR", "policy: how much a TTL must exceed the estimate (default: 30s)",
-         .duration_ms = &policy.margin_ms},
-        {"max-ttl", 0, "DUR", "policy: longest TTL (default and maximum: 7d)", .duration_ms = &policy.max_ttl_ms},
+         .duration_ms = &policy.margin_ms, .may_be_empty = true},
+        {"max-ttl", 0, "DUR", "policy: longest TTL (default and maximum: 7d)", .duration_ms = &policy.max_ttl_ms,
+         .may_be_empty = true},
         {"min-hold", 0, "DUR", "policy: minimum time between two grants (default: 0)",
-         .duration_ms = &policy.min_hold_ms},
-        {"slots", 0, "N", "policy: number of concurrent runs (default: 1)", .number = &policy.slots},
-        {"group", 0, "NAME", "policy: concurrency group (default: none)", .text = &policy.group},
-        {"max-attempts", 0, "N", "policy: attempts per occurrence (default: 1)", .number = &policy.attempts},
+         .duration_ms = &policy.min_hold_ms, .may_be_empty = true},
+        {"slots", 0, "N", "policy: number of concurrent runs (default: 1)", .number = &policy.slots,
+         .may_be_empty = true},
+        {"group", 0, "NAME", "policy: concurrency group (default: none)", .text = &policy.group, .may_be_empty = true},
+        {"max-attempts", 0, "N", "policy: attempts per occurrence (default: 1)", .number = &policy.attempts,
+         .may_be_empty = true},
         {"expected-every", 0, "DUR", "policy: overdue after this long without a success (default: never)",
-         .duration_ms = &policy.expected_every_ms},
-        {"description", 0, "TEXT", "policy: free text", .text = &policy.description},
-        {"cron", 0, "EXPR", "timetable: a cron expression, @manual, or '@at 2027-01-08 02:00'",
-         .text = &timetable.cron},
+         .duration_ms = &policy.expected_every_ms, .may_be_empty = true},
+        {"description", 0, "TEXT", "policy: free text", .text = &policy.description, .may_be_empty = true},
+        {"cron", 0, "EXPR", "timetable: a cron expression, @manual, or '@at 2027-01-08 02:00'", .text = &timetable.cron,
+         .may_be_empty = true},
         {"every", 0, "DUR", "timetable: a period, aligned to the Unix epoch, or '2w from 2027-01-03 01:00'",
-         .text = &timetable.every},
-        {"timezone", 0, "ZONE", "timetable: IANA time zone of --cron (default: UTC)", .text = &timetable.timezone},
+         .text = &timetable.every, .may_be_empty = true},
+        {"timezone", 0, "ZONE", "timetable: IANA time zone of --cron (default: UTC)", .text = &timetable.timezone,
+         .may_be_empty = true},
         {"window", 0, "DUR", "timetable: how late a firing may start (default: until the next one)",
-         .duration_ms = &timetable.window_ms},
+         .duration_ms = &timetable.window_ms, .may_be_empty = true},
         {"attempts", 0, "N",
          "timetable: attempts per firing (default: 1); the larger of this and\nthe policy's applies, unless --enforced",
-         .number = &timetable.attempts},
+         .number = &timetable.attempts, .may_be_empty = true},
         {"retry-delay", 0, "DUR", "timetable: minimum time between two attempts (default: 0)",
-         .duration_ms = &timetable.retry_delay_ms},
+         .duration_ms = &timetable.retry_delay_ms, .may_be_empty = true},
         {"enforced", 0, NULL,
          "timetable: only admins can change it, and every acquire without an\noccurrence counts as the current firing",
          .flag = &timetable.enforced},
@@ -289,9 +394,12 @@ int schedule_set(int argc, char **argv)
         .records_actor = true,
         .arguments = "JOB",
         .about =
-            "Sets the policy of a job, its timetable, or both. Each is replaced completely if one of its options\n"
-            "is given, and is left alone otherwise; without any option, the policy is reset to the defaults. Held\n"
-            "locks keep their terms. A timetable only records when a job is due: the hosts run it.",
+            "Changes the policy of a job, its timetable, or both. Settings that you don't name keep their values.\n"
+            "Held locks keep their terms. A timetable only records when a job is due: the hosts run it.\n"
+            "\n"
+            "To reset a setting to its default, give it an empty value, as in --group ''. For a number or duration, 0\n"
+            "does the same, except that --margin 0 means no margin. baton schedule rm resets the whole policy, and\n"
+            "ends --enforced.",
         .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 1d\n"
                    "baton schedule set nightly --cron '0 3 * * *' --timezone Europe/Berlin --window 2h --enforced",
         .options = options};

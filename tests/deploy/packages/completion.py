@@ -166,7 +166,7 @@ def main():
     threading.Thread(target=hostile.serve_forever, daemon=True).start()
     shells = []
     try:
-        commands = ("schedule set compaction", "schedule set team:alpha@1", "group set backups --slots 2", "acquire held-only --ttl 1h", "drain db-1")
+        commands = ("schedule set compaction --slots 1", "schedule set team:alpha@1 --slots 1", "group set backups --slots 2", "acquire held-only --ttl 1h", "drain db-1")
         for command in commands:
             subprocess.run([BATON, *command.split()], env=environment, check=True, stdout=subprocess.DEVNULL)
         shells.append(Shell(environment))
