@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
+#include "agent/process.h"
 #include "lib/result.h"
 #include "run/handover.h"
 
@@ -28,10 +29,13 @@ bool child_start(struct agent *agent, struct pending *pending, json_t *turn)
     *child =
         (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = turn == NULL, .is_resumed = turn != NULL};
     if (!launch_start(agent, pending, turn)) {
-        struct outcome failure = {.skip = SKIP_UNAVAILABLE};
-        (void)snprintf(failure.text, sizeof failure.text, "baton run can't be started: %s", strerror(errno));
+        struct outcome failure;
+        outcome_of_failed_start(errno, &failure);
         firing_record_refusal(agent, pending, &failure);
         return false;
+    }
+    if (turn == NULL) {
+        (void)result_number(pending->request.item.reply.response, "token", &child->attempt.token);
     }
     child->next = agent->children;
     agent->children = pending;
@@ -217,9 +221,26 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
     return is_final || attempt->attempts_left == 0 ? FIRING_FINISHED : FIRING_ERROR;
 }
 
+/* Handles a process that could not execute `baton run`. Returns as `handle_crash` does. */
+static enum firing_event handle_failed_exec(struct agent *agent, struct pending *pending, int error)
+{
+    struct outcome failure;
+    outcome_of_failed_start(error, &failure);
+    if (!failure.has_run || pending->child.is_resumed) {
+        firing_record_refusal(agent, pending, &failure);
+        return FIRING_ERROR;
+    }
+    failure.token = pending->child.attempt.token;
+    end_attempt(agent, pending, &failure, &(int){-1});
+    sync_report_failed_start(agent->sync, pending->job_state->schedule, pending->config->holder, failure.token,
+                             failure.text);
+    return FIRING_FINISHED;
+}
+
 enum firing_event child_end(struct agent *agent, struct pending *pending, int wait_status)
 {
     const struct child *child = &pending->child;
+    int exec_error = process_take_error(child->pid);
     read_channel(agent, pending);
     child_forget(agent, pending);
     if (child->is_unreported) {
@@ -232,8 +253,9 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
         sync_find_orphans(agent->sync);
         return FIRING_FINISHED;
     }
-    enum firing_event event =
-        child->last_event != FIRING_NOTHING ? child->last_event : handle_crash(agent, pending, wait_status);
+    enum firing_event event = exec_error != 0                       ? handle_failed_exec(agent, pending, exec_error)
+                              : child->last_event != FIRING_NOTHING ? child->last_event
+                                                                    : handle_crash(agent, pending, wait_status);
     bool is_unstarted = child->attempt.has_run ? child->attempt.run == RUN_ABANDONED
                                                : child->lacks_user || pending->job_state->cannot_start;
     if (event == FIRING_FINISHED && is_unstarted) {

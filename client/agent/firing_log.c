@@ -43,6 +43,7 @@ static bool is_decline(enum outcome_skip reason)
 void firing_log_drop(struct agent *agent, const struct pending *pending, enum outcome_skip reason, const char *text)
 {
     bool is_error = reason == SKIP_DENIED || reason == SKIP_INVALID;
+    reason = reason == SKIP_UNAVAILABLE && pending->refusal.is_local ? SKIP_OTHER : reason;
     log_skip(agent,
              is_error             ? LOG_ERROR
              : is_decline(reason) ? LOG_DEBUG
@@ -58,16 +59,19 @@ void firing_log_miss(struct agent *agent, const struct job_state *job_state, con
              miss->reason, miss->text);
 }
 
-/* Logs that the service is unavailable, and sets `lacks_service`, which makes /health report "degraded". */
+/* Logs that the service is unavailable or `baton run` has failed, and sets `lacks_service`, which makes /health report
+ * "degraded". */
 static void log_outage(struct agent *agent, const struct pending *pending, const struct outcome *outage, bool is_new)
 {
     struct job_state *job_state = pending->job_state;
     job_state->lacks_service = true;
     (void)snprintf(job_state->why, sizeof job_state->why, "%s", outage->text);
-    bool is_outage = outage->endpoint_error[0] == 0;
+    bool is_outage = outage->endpoint_error[0] == 0 && !outage->is_local;
     if (is_new || strcmp(outage->endpoint_error, pending->refusal.endpoint_error) != 0) {
         log_event(&agent->log, is_outage ? LOG_INFO : LOG_ERROR,
-                  is_outage ? "lock service unavailable, retrying" : "invalid endpoint, the job keeps trying",
+                  outage->is_local ? "job not started, retrying"
+                  : is_outage      ? "lock service unavailable, retrying"
+                                   : "invalid endpoint, the job keeps trying",
                   "schedule", job_state->schedule, "occurrence", pending->firing.name, "reason", outage->text,
                   "endpoint_error", result_nonempty(outage->endpoint_error), NULL);
     }
@@ -76,7 +80,8 @@ static void log_outage(struct agent *agent, const struct pending *pending, const
 void firing_record_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal)
 {
     struct job_state *job_state = pending->job_state;
-    bool is_new = !pending->was_refused || pending->refusal.skip != refusal->skip;
+    bool is_new = !pending->was_refused || pending->refusal.skip != refusal->skip ||
+                  pending->refusal.is_local != refusal->is_local;
     if (refusal->skip == SKIP_UNAVAILABLE) {
         log_outage(agent, pending, refusal, is_new);
     } else {

@@ -202,12 +202,14 @@ void hook_start(struct agent *agent, const struct pending *pending, const struct
 
 static void report(struct agent *agent, const struct hook *hook, int wait_status)
 {
-    char why[64];
+    char why[128];
+    int error = process_take_error(hook->pid);
     int code = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
-    (void)snprintf(why, sizeof why, "exit code %d%s", code,
+    (void)snprintf(why, sizeof why, "exit code %d%s%s%s", code,
                    code == PROCESS_NOT_FOUND        ? ": not found"
                    : code == PROCESS_NOT_EXECUTABLE ? ": not executable"
-                                                    : "");
+                                                    : "",
+                   error != 0 ? ": " : "", error != 0 ? strerror(error) : "");
     if (code != 0) {
         warn(agent, hook->schedule, hook->occurrence, hook->was_killed ? "killed after its time limit" : why);
     }

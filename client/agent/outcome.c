@@ -1,5 +1,6 @@
 #include "agent/outcome.h"
 
+#include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
@@ -100,8 +101,12 @@ void outcome_of_result(const struct baton_result *result, struct outcome *outcom
 
 void outcome_of_crash(int wait_status, struct outcome *outcome)
 {
-    *outcome = (struct outcome){
-        .run = RUN_UNKNOWN, .skip = SKIP_UNAVAILABLE, .reason = "holder_lost", .exit_code = -1, .attempts_left = -1};
+    *outcome = (struct outcome){.run = RUN_UNKNOWN,
+                                .skip = SKIP_UNAVAILABLE,
+                                .is_local = true,
+                                .reason = "holder_lost",
+                                .exit_code = -1,
+                                .attempts_left = -1};
     if (WIFSIGNALED(wait_status)) {
         (void)snprintf(outcome->text, sizeof outcome->text, "baton run was killed by signal %d", WTERMSIG(wait_status));
     } else if (WEXITSTATUS(wait_status) == EXIT_USAGE) {
@@ -111,6 +116,21 @@ void outcome_of_crash(int wait_status, struct outcome *outcome)
         (void)snprintf(outcome->text, sizeof outcome->text, "baton run exited with %d and without a result",
                        WEXITSTATUS(wait_status));
     }
+}
+
+void outcome_of_failed_start(int error, struct outcome *outcome)
+{
+    bool may_pass = error == EAGAIN || error == ENOMEM || error == ENOBUFS || error == EMFILE || error == ENFILE;
+    *outcome = (struct outcome){.has_run = !may_pass,
+                                .run = RUN_ABANDONED,
+                                .skip = SKIP_UNAVAILABLE,
+                                .is_local = true,
+                                .reason = "could_not_start",
+                                .exit_code = -1,
+                                .attempt = -1,
+                                .attempts_left = -1};
+    (void)snprintf(outcome->text, sizeof outcome->text, "baton run can't be started: %s",
+                   error == E2BIG ? "the job's command and environment are too large" : strerror(error));
 }
 
 bool outcome_is_dropped(const struct outcome *skip)

@@ -69,8 +69,9 @@ struct outcome {
     int64_t attempt;       /* the attempt's number within the firing, counted over all hosts; -1: unknown */
     int64_t attempts_left; /* -1: unknown */
 
-    bool is_drained;          /* refused because an operator has drained this host */
-    bool is_conditional;      /* refused by a check, a `limit`, a parent or `overlap: skip`; the next firing may pass */
+    bool is_local;       /* SKIP_UNAVAILABLE because `baton run` failed on this host; the service is not at fault */
+    bool is_drained;     /* refused because an operator has drained this host */
+    bool is_conditional; /* refused by a check, a `limit`, a parent or `overlap: skip`; the next firing may pass */
     bool is_other_occurrence; /* refused because another firing of the job holds the lock */
     bool is_held_here;        /* that other firing is running on this host */
 };
@@ -82,6 +83,10 @@ void outcome_of_result(const struct baton_result *result, struct outcome *outcom
 
 /* Fills `outcome` for a `baton run` that ended without sending its final event. `wait_status` is from waitpid. */
 void outcome_of_crash(int wait_status, struct outcome *outcome);
+
+/* Fills `outcome` for a `baton run` that could not be started because of the errno `error`. If that is no passing
+ * shortage, the outcome is an abandoned run, as for a command that can't be executed. */
+void outcome_of_failed_start(int error, struct outcome *outcome);
 
 /* Whether a firing that was skipped here is at risk of running on no host at all. Returns false if the skip shows that
  * another host is running the firing or has run it. */

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -57,6 +58,39 @@ static bool arrange_files(const struct process *process)
     return is_arranged && (inherited_files.rlim_max == 0 || setrlimit(RLIMIT_NOFILE, &inherited_files) == 0);
 }
 
+/* A child that can't execute its program leaves the cause in memory that it shares with the agent, in the entry for its
+ * pid. An exit code has no room for it, and the agent must not wait for the exec. */
+enum { FAILURES = 512 };
+static volatile struct failure {
+    pid_t pid;
+    int error;
+} * failures;
+
+static bool map_failures(void)
+{
+    if (failures == NULL) {
+        void *memory =
+            mmap(NULL, FAILURES * sizeof *failures, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        failures = memory != MAP_FAILED ? memory : NULL;
+    }
+    return failures != NULL;
+}
+
+static _Noreturn void fail(void)
+{
+    failures[getpid() % FAILURES] = (struct failure){getpid(), errno};
+    _exit(errno == ENOENT ? PROCESS_NOT_FOUND : PROCESS_NOT_EXECUTABLE);
+}
+
+int process_take_error(pid_t pid)
+{
+    if (failures == NULL || failures[pid % FAILURES].pid != pid) {
+        return 0;
+    }
+    failures[pid % FAILURES].pid = 0;
+    return failures[pid % FAILURES].error;
+}
+
 /* Runs in the child between fork and exec. The agent has other threads, so nothing here may allocate memory or take a
  * lock. */
 static _Noreturn void become(const struct process *process)
@@ -69,18 +103,18 @@ static _Noreturn void become(const struct process *process)
     }
     if (!arrange_files(process) || (process->user != NULL && !user_become(process->user)) ||
         (process->directory != NULL && chdir(process->directory) != 0 && chdir("/") != 0)) {
-        _exit(PROCESS_NOT_EXECUTABLE);
+        fail();
     }
     environ = process->environment->list != NULL ? process->environment->list : nothing;
     (void)sigemptyset(&none);
     (void)sigprocmask(SIG_SETMASK, &none, NULL);
     (void)execvp(process->program, process->arguments->list);
-    _exit(errno == ENOENT ? PROCESS_NOT_FOUND : PROCESS_NOT_EXECUTABLE);
+    fail();
 }
 
 pid_t process_start(const struct process *process)
 {
-    if (process->arguments->is_broken || process->environment->is_broken) {
+    if (process->arguments->is_broken || process->environment->is_broken || !map_failures()) {
         errno = ENOMEM;
         return -1;
     }

@@ -36,6 +36,9 @@ void process_raise_file_limit(void);
  * descriptors. Doesn't wait for the exec, which may hang on a mount. Returns the pid, or -1 with errno set. */
 pid_t process_start(const struct process *process);
 
+/* For a process that has been reaped: returns the errno that kept it from executing its program, or 0. Call it once. */
+int process_take_error(pid_t pid);
+
 /* Reaps one child that has ended, without waiting, and returns its id; 0 or -1: there is none. Call it on the main
  * thread, which also inherits the children of threads that have ended, and all orphans if the agent is a container's
  * first process. The children of a running thread are left alone, because that thread needs their exit status. */

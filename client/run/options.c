@@ -125,6 +125,9 @@ static bool settle_command(struct run_options *options, struct spec_reader *read
     } else if (spec->command[0] == NULL) {
         command_complain("no command given: baton run %s -- COMMAND, or -c 'LINE' (see baton run --help)",
                          options->schedule);
+    } else if (spec_find_shell_operator(spec->command) != NULL) {
+        command_complain("%.100s would get \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
+                         spec->command[0], spec_find_shell_operator(spec->command));
     } else {
         return true;
     }
@@ -202,7 +205,8 @@ static bool check_naming(const struct run_options *options)
 static bool settle_firing(struct run_options *options)
 {
     prefer_command_line(options);
-    if (!check_naming(options)) {
+    /* The agent passes on a name that the service has already granted. */
+    if (!check_naming(options) || (!options->is_agents && !occurrence_check(options->occurrence))) {
         return false;
     }
     struct spec *spec = &options->spec;

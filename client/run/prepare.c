@@ -9,7 +9,6 @@
 #include "lib/call.h"
 #include "lib/result.h"
 #include "run/firing/times.h"
-#include "run/occurrence/occurrence.h"
 #include "run/run.h"
 #include "shared/system/errors.h"
 #include "shared/time/duration.h"
@@ -96,11 +95,11 @@ static bool fit_window(struct run *run)
     return true;
 }
 
-/* Returns the first argument that looks like a shell operator, or NULL. In systemd's ExecStart and Kubernetes' args, no
+/* Returns the first argument that looks like a redirection, or NULL. In systemd's ExecStart and Kubernetes' args, no
  * shell interprets these. */
-static const char *find_shell_syntax(char *const *command)
+static const char *find_redirection(char *const *command)
 {
-    static const char *const words[] = {"&&", "||", "2>&1", ">/dev/null", "2>/dev/null"};
+    static const char *const words[] = {"2>&1", ">/dev/null", "2>/dev/null"};
     for (; *command != NULL; command++) {
         for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
             if (strcmp(*command, words[i]) == 0) {
@@ -113,14 +112,10 @@ static const char *find_shell_syntax(char *const *command)
 
 static void warn_of_mistakes(struct run *run)
 {
-    char warning[OCCURRENCE_WARNING_BYTES];
     const struct run_options *options = &run->options;
-    if (occurrence_is_suspect(options->occurrence, warning)) {
-        run_warn(run, "%s", warning);
-    }
-    if (find_shell_syntax(options->spec.command) != NULL) {
+    if (find_redirection(options->spec.command) != NULL) {
         run_warn(run, "%s gets \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
-                 options->spec.command[0], find_shell_syntax(options->spec.command));
+                 options->spec.command[0], find_redirection(options->spec.command));
     }
     if (run->naming.declaration.cron != NULL && run->naming.timetable.cron.may_be_quartz) {
         run_warn(run, "--cron \"%.200s\": Sunday is 0 or 7 here, but 1 in Quartz. Use weekday names",

@@ -4,7 +4,9 @@ import contextlib
 import os
 import re
 import resource
+import shutil
 
+import harness
 from client_setups import Balancer
 from harness import check, equal, wait_for
 from test_client_agent import Agent, fresh, nodes
@@ -64,6 +66,36 @@ def test_a_grant_is_found_again_after_a_failed_start():
         wait_state(schedule, "succeeded", occurrence)
         equal(len(batches(proxy)), 2, "the number of keys for two firings")
         stop(agent)
+
+
+def test_a_failed_exec_ends_the_firing_with_its_cause():
+    schedule = fresh()
+    binary = shutil.copy(harness.BATON, os.path.join(harness.ROOT, harness.unique("baton")))
+    agent = Agent([nightly(schedule)], at=ON_TIME, binary=binary)
+    wait_state(schedule, "succeeded")
+    os.chmod(binary, 0o600)
+    trigger(schedule)
+    cause = "baton run can't be started: Permission denied"
+    agent.wait_log(cause)
+    wait_for(lambda: cause in str(nodes()[0].request("GET", f"/schedules/{schedule}/runs").json), "the run has the cause")
+    check("service unavailable" not in agent.log, "the service isn't blamed")
+    stop(agent)
+
+
+def test_a_job_that_cannot_run_as_written_is_refused_alone():
+    large = "a" * 140000
+    keys = [
+        ({"shell": "true", "environment": {"BUNDLE": large}}, "BUNDLE: a variable is too large"),
+        ({"command": ["true", "&&", "false"]}, "command: && and ||"),
+        ({"shell": "true", "skip_if": ["false", "||", "true"]}, "skip_if: && and ||"),
+    ]
+    good, refused = fresh(), [{"job": fresh(), "cron": "0 3 * * *", **key} for key, _ in keys]
+    agent = Agent([*refused, nightly(good)])
+    wait_state(good, "succeeded", trigger(good))
+    for job, (_, cause) in zip(refused, keys, strict=True):
+        agent.wait_log(cause)
+        equal(nodes()[0].request("GET", f"/schedules/{job['job']}/runs").json.get("runs", []), [], cause)
+    stop(agent)
 
 
 def test_standbys_leave_descriptors_for_won_locks():

@@ -102,6 +102,8 @@ def test_bad_input_is_named_and_changes_nothing():
         (["--every", "1h", "--occurrence", "@day"], {}, "remove --occurrence"),
         (["--every", "1h", "--estimate", "10m", "--window", "10m"], {}, "--window 10m is too short"),
         (["--every", "1h", "--attempts", "0"], {}, "--attempts"),
+        (["--ttl", "1m", "--occurrence", "day"], {}, "did you mean @day?"),
+        (["--ttl", "1m"], {"BATON_OCCURRENCE": "$(date)"}, "placeholder"),
         (["--ttl", "1m", "--attempts", "3"], {}, "--attempts needs"),
         (["--ttl", "1m", "--window", "1h"], {}, "--window needs a timetable"),
         (["--ttl", "1m", "--progress-fd", "9"], {}, "--progress-fd 9"),
@@ -114,11 +116,15 @@ def test_bad_input_is_named_and_changes_nothing():
     equal(node().request("GET", f"/schedules/{schedule}").json.get("timetable"), None, "timetable")
 
 
+def test_a_shell_operator_is_refused_unless_ssh_gets_it():
+    for command, code in [(["true", "&&", "false"], 64), (["true", "||", "ssh"], 64), (["true", "/bin/ssh", "db-1", "&&"], 0)]:
+        run = Run(node(), fresh(), *command, options=["--ttl", "1m"])
+        equal((run.wait(), "use -c" in run.err), (code, code == 64), f"{command}: {run.err}")
+
+
 def test_likely_mistakes_are_warned_of():
     for options, command, text in [
-        (["--occurrence", "day"], ["true"], "did you mean @day?"),
-        (["--occurrence", "$(date)"], ["true"], "placeholder"),
-        ([], ["true", "&&", "false"], "use -c"),
+        ([], ["true", "2>&1"], "use -c"),
         (["--occurrence", "2026-01-01T00:00:00Z", "--attempts", "3"], ["true"], "--attempts is 3, but the service allows 1"),
     ]:
         run = Run(node(), fresh(), *command, options=["--ttl", "1m", *options])

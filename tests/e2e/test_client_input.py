@@ -43,6 +43,7 @@ def test_acquire_expands_words_for_occurrences():
     baton, before = client(), today()
     occurrence = baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@day")["occurrence"]
     check(occurrence.startswith((before, today())), f"@day became {occurrence}")
+    equal(baton.run("acquire", unique("day"), "--ttl", "1m", "--occurrence", "daily")[0], 64, "a word that would run the job once")
     code, _, error = baton.run("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@daily")
     check(code == USAGE and "@day" in error, f"an unknown word is refused: {code} {error!r}")
 

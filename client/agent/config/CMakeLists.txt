@@ -7,6 +7,7 @@ add_library(baton_agent_config STATIC
     crontab_parts.c
     crontabs.c
     definition.c
+    exec.c
     files.c
     identity.c
     job.c

@@ -68,7 +68,7 @@ struct config_job {
     struct spec spec; /* `spec.cron` may be inherited from an `after` job, or have CRON_DST_MARKER added */
     const struct config_file *file;
     const char *prefix; /* the id prefix that applies to the job's file; NULL: none */
-    /* `problem` and `error` are set only if one of the job's commands begins with a YAML tag (see tags.c). Such a job
+    /* `problem` and `error` are set only if the job can't run as it is written (see loader_refuse_job). Such a job
      * never starts. `error` is the message for this host's log. The service gets only `problem`, which does not quote
      * the file. */
     const char *problem, *error;

@@ -271,7 +271,8 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
         !limits_read_job(loader, value_or_default(mapping, defaults, "limit"), &job) ||
         !read_timetable(loader, mapping, defaults, &job) ||
         (job_has_timetable(&job) && !job_check_times(loader, &job)) ||
-        !command_read(loader, mapping, defaults, crontab_command, &job)) {
+        !command_read(loader, mapping, defaults, crontab_command, &job) ||
+        !exec_check_job(loader, mapping, defaults, &job)) {
         return NULL;
     }
     const struct value *cron = value_get(mapping, "cron");

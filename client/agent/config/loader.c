@@ -1,6 +1,7 @@
 /* The loader's helpers: error messages, warnings, and the tree of `struct value`. */
 #include "agent/config/loader.h"
 
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -110,4 +111,24 @@ bool value_is_null(const struct value *value)
 bool value_is_off(const struct value *value)
 {
     return value == NULL || (value->text != NULL && (value->text[0] == 0 || value_is_null(value)));
+}
+
+/* The message for the cluster shows only the last PATH_SHOWN_BYTES of a file's path. The agent sends that message in
+ * its heartbeat, where the length is limited, and the cause must fit too. */
+enum { PATH_SHOWN_BYTES = 120 };
+
+bool loader_refuse_job(struct loader *loader, struct config_job *job, const char *key, const char *cause)
+{
+    if (!loader->options->is_tolerant) {
+        return rejection_explain(loader, cause);
+    }
+    char problem[CONFIG_WHY_BYTES];
+    char absolute[PATH_MAX];
+    identity_make_absolute(loader->failed.file, absolute);
+    const char *path = absolute;
+    path += strlen(path) > PATH_SHOWN_BYTES ? strlen(path) - PATH_SHOWN_BYTES : 0;
+    (void)snprintf(problem, sizeof problem, "%s:%d: %s: %s", path, loader->failed.line, key, cause);
+    job->problem = client_arena_copy(&loader->config->arena, problem);
+    job->error = client_arena_copy(&loader->config->arena, loader->why);
+    return job->problem != NULL && job->error != NULL;
 }

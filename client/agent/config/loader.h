@@ -70,6 +70,7 @@ struct account {
 struct config_variable {
     const struct config_variable *previous;
     int index;                /* the number of older entries */
+    size_t bytes;             /* the size of this and all older entries' texts */
     bool is_from_file;        /* set by the YAML file or crontab, and not taken from the host */
     const char *shell, *path; /* the newest SHELL and PATH among this and older entries; NULL: not set */
     const char *value;        /* points into `text` */
@@ -77,6 +78,10 @@ struct config_variable {
 };
 
 /* ---- loader.c ---- */
+
+/* Call after `loader_fail`. Keeps only `job` from running, by setting its `problem` and `error`. `key` and `cause` go to
+ * the service, so they must not quote the file. In a load without `is_tolerant`, the function fails instead. */
+bool loader_refuse_job(struct loader *loader, struct config_job *job, const char *key, const char *cause);
 
 /* Makes room for one more item in a malloc'd array that only this function grows. Returns the array, which may have
  * moved, or NULL if out of memory. `array` is then unchanged. */
@@ -111,6 +116,12 @@ bool rejection_explain(struct loader *loader, const char *cause);
  * `mapping` that identify the agent and its service. If parsing failed at `lost_line`, `mapping` may lack the entries
  * from that line on. `lost_line` is 0 if the whole file was parsed. */
 bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line);
+
+/* ---- exec.c ---- */
+
+/* Calls `loader_refuse_job` if a command or variable of the job is too large, or a list has the word && or ||. */
+bool exec_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                    struct config_job *job);
 
 /* ---- tags.c ---- */
 

@@ -1,14 +1,8 @@
 /* Handles YAML tags in the values of jobs. YAML reads the ! in `shell: ! test -e FILE` as a tag, and drops it. The
  * remaining command would do the opposite of what was written, so such a job is never run. */
-#include <limits.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/config/loader.h"
-
-/* The message for the cluster shows only the last PATH_SHOWN_BYTES of a file's path. The agent sends that message in
- * its heartbeat, where the length is limited, and the cause must fit too. */
-enum { PATH_SHOWN_BYTES = 120 };
 
 static bool is_command(const struct key *key)
 {
@@ -58,18 +52,7 @@ static bool refuse_job(struct loader *loader, const struct value *value, struct 
             ? "YAML drops a leading !: put the word in quotes"
             : "YAML drops a leading !, which would invert the check: put the whole shell line in quotes";
     (void)loader_fail(loader, value->place, "%s", cause);
-    if (!loader->options->is_tolerant) {
-        return rejection_explain(loader, cause);
-    }
-    char problem[CONFIG_WHY_BYTES];
-    char absolute[PATH_MAX];
-    identity_make_absolute(value->place.file, absolute);
-    const char *path = absolute;
-    path += strlen(path) > PATH_SHOWN_BYTES ? strlen(path) - PATH_SHOWN_BYTES : 0;
-    (void)snprintf(problem, sizeof problem, "%s:%d: %s: %s", path, value->place.line, value->key, cause);
-    job->problem = client_arena_copy(&loader->config->arena, problem);
-    job->error = client_arena_copy(&loader->config->arena, loader->why);
-    return job->problem != NULL && job->error != NULL;
+    return loader_refuse_job(loader, job, value->key, cause);
 }
 
 bool tags_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,

@@ -20,6 +20,7 @@ static bool add(struct loader *loader, const struct config_variable **list, cons
     }
     added->is_from_file = is_from_file;
     added->value = memcpy(stpcpy(stpcpy(added->text, name), "="), value, strlen(value));
+    added->bytes = (previous != NULL ? previous->bytes : 0) + strlen(added->text) + 1;
     added->shell = strcmp(name, "SHELL") == 0 ? added->value : added->shell;
     added->path = strcmp(name, "PATH") == 0 ? added->value : added->path;
     *list = added;

@@ -10,6 +10,7 @@
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -134,17 +135,37 @@ static bool report_success(struct sync *sync, const struct record_lock *lock, in
     return !refusal_may_pass(result);
 }
 
-/* Reports the successes that the loop has queued. Returns false if some remain to be tried again. */
-static bool report_successes(struct sync *sync, struct baton_result *result)
+/* Releases a lock whose job never started, if the service still has that grant. Returns false if that must be tried
+ * again. */
+static bool report_failed_start(struct sync *sync, const struct record_lock *lock, const char *cause,
+                                struct baton_result *result)
 {
-    for (const json_t *success; (success = json_array_get(sync->successes, 0)) != NULL;) {
-        struct record_lock lock = {.token = (uint64_t)json_integer_value(json_array_get(success, 2))};
-        result_clean(lock.schedule, sizeof lock.schedule, json_string_value(json_array_get(success, 0)));
-        result_clean(lock.holder, sizeof lock.holder, json_string_value(json_array_get(success, 1)));
-        if (!report_success(sync, &lock, (int)json_integer_value(json_array_get(success, 3)), result)) {
+    json_t *status = get_lock(sync, lock->schedule, result);
+    char *message = baton_call_escape(cause);
+    if (message != NULL && result_has_string(result_find_holder(status, lock->token), "holder", lock->holder)) {
+        char path[BATON_NAME_MAX + 512];
+        (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=abandoned&message=%s", lock->schedule,
+                       lock->token, message);
+        (void)send_release(sync, path, result);
+    }
+    free(message);
+    json_decref(status);
+    return result->status != BATON_UNAVAILABLE;
+}
+
+/* Reports the results that the loop has queued. Returns false if some remain to be tried again. */
+static bool report_results(struct sync *sync, struct baton_result *result)
+{
+    for (const json_t *entry; (entry = json_array_get(sync->results, 0)) != NULL;) {
+        struct record_lock lock = {.token = (uint64_t)json_integer_value(json_array_get(entry, 2))};
+        result_clean(lock.schedule, sizeof lock.schedule, json_string_value(json_array_get(entry, 0)));
+        result_clean(lock.holder, sizeof lock.holder, json_string_value(json_array_get(entry, 1)));
+        const json_t *end = json_array_get(entry, 3);
+        if (json_is_string(end) ? !report_failed_start(sync, &lock, json_string_value(end), result)
+                                : !report_success(sync, &lock, (int)json_integer_value(end), result)) {
             return false;
         }
-        (void)json_array_remove(sync->successes, 0);
+        (void)json_array_remove(sync->results, 0);
     }
     return true;
 }
@@ -277,7 +298,7 @@ uint64_t orphans_work(struct sync *sync)
     if (clock_boot_ms() < sync->orphans_due_ms) {
         return sync->orphans_due_ms;
     }
-    bool is_done = report_successes(sync, &result);
+    bool is_done = report_results(sync, &result);
     for (size_t i = json_array_size(sync->orphans); i-- > 0 && result.status != BATON_UNAVAILABLE;) {
         if (settle(sync, json_string_value(json_array_get(sync->orphans, i)), &result)) {
             (void)json_array_remove(sync->orphans, i);

@@ -43,11 +43,11 @@ static bool take_over(struct sync *sync)
     struct baton *client = sync->next_client;
     json_t *timetables = sync->next_timetables;
     json_t *doubted = sync->next_doubted;
-    json_t *successes = sync->next_successes;
+    json_t *results = sync->next_results;
     bool is_closing = sync->is_closing;
     sync->listing = sync->next_listing;
     sync->next_client = NULL;
-    sync->next_timetables = sync->next_doubted = sync->next_successes = NULL;
+    sync->next_timetables = sync->next_doubted = sync->next_results = NULL;
     (void)pthread_mutex_unlock(&sync->mutex);
     if (client != NULL) {
         reconfigure(sync, client, timetables);
@@ -56,9 +56,9 @@ static bool take_over(struct sync *sync)
         declarations_reconcile(sync, doubted);
     }
     json_decref(doubted);
-    if (successes != NULL) {
-        (void)json_array_extend(sync->successes, successes);
-        json_decref(successes);
+    if (results != NULL) {
+        (void)json_array_extend(sync->results, results);
+        json_decref(results);
         atomic_store(&sync->may_have_orphans, true);
     }
     return !is_closing;
@@ -119,8 +119,8 @@ static void sync_free(struct sync *sync)
     json_decref(sync->former_jobs);
     json_decref(sync->orphans);
     json_decref(sync->turns);
-    json_decref(sync->successes);
-    json_decref(sync->next_successes);
+    json_decref(sync->results);
+    json_decref(sync->next_results);
     (void)close(sync->state_lock);
     free(sync->state_file);
     free(sync->records);
@@ -147,7 +147,7 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
                           .machine_hash = orphans_hash_machine(),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* seed jansson's hash function before a second thread creates objects */
-    sync->successes = json_array();
+    sync->results = json_array();
     sync->turns = json_object();
     sync->former_jobs = json_array();
     sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
@@ -234,14 +234,24 @@ void sync_find_orphans(struct sync *sync)
     (void)eventfd_write(sync->wake, 1);
 }
 
-void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code)
+static void queue_result(struct sync *sync, json_t *result)
 {
     (void)pthread_mutex_lock(&sync->mutex);
-    sync->next_successes = sync->next_successes != NULL ? sync->next_successes : json_array();
-    (void)json_array_append_new(sync->next_successes,
-                                json_pack("[s, s, I, i]", schedule, holder, (json_int_t)token, exit_code));
+    sync->next_results = sync->next_results != NULL ? sync->next_results : json_array();
+    (void)json_array_append_new(sync->next_results, result);
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)eventfd_write(sync->wake, 1);
+}
+
+void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code)
+{
+    queue_result(sync, json_pack("[s, s, I, i]", schedule, holder, (json_int_t)token, exit_code));
+}
+
+void sync_report_failed_start(struct sync *sync, const char *schedule, const char *holder, uint64_t token,
+                              const char *message)
+{
+    queue_result(sync, json_pack("[s, s, I, s]", schedule, holder, (json_int_t)token, message));
 }
 
 json_t *sync_take_turn(struct sync *sync, const char *record)

@@ -93,6 +93,10 @@ void sync_find_orphans(struct sync *sync);
 /* Makes the sync thread report a run's success to the service, for a `baton run` that has ended without doing so. */
 void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code);
 
+/* Makes the sync thread release a lock for which no `baton run` could be started. `message` is the cause. */
+void sync_report_failed_start(struct sync *sync, const char *schedule, const char *holder, uint64_t token,
+                              const char *message);
+
 /* Returns the `metadata` for the acquire of a turn, or NULL without memory. It names `agent` and this machine, so that
  * the agent can recognize its own lock even if the lock's record is lost. */
 json_t *sync_turn_owner(const struct sync *sync, const char *agent);

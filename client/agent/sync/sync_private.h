@@ -88,9 +88,9 @@ struct sync {
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
-    json_t *next_doubted;   /* the schedules passed to sync_reconcile: an array, or NULL */
-    json_t *next_successes; /* an array of [schedule, holder, token, exit code], or NULL */
-    json_t *turns;          /* for sync_take_turn: maps a record's name to [schedule, token, turn] */
+    json_t *next_doubted; /* the schedules passed to sync_reconcile: an array, or NULL */
+    json_t *next_results; /* [[schedule, holder, token, exit code of a success or cause of a failed start]] */
+    json_t *turns;        /* for sync_take_turn: maps a record's name to [schedule, token, turn] */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
@@ -102,7 +102,7 @@ struct sync {
     struct feed feed;
     json_t *former_jobs; /* after a loss of the state file: an array of the host's job ids from the service */
     json_t *orphans;     /* an array with the paths of the lock records that must be checked again */
-    json_t *successes;   /* the successes still to report, in the form of `next_successes` */
+    json_t *results;     /* the results still to report, in the form of `next_results` */
     uint64_t orphans_due_ms;
     bool may_have_lost_turns;
     atomic_bool may_have_orphans; /* the loop sets it to have the records scanned again */

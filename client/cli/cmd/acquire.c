@@ -24,17 +24,11 @@ struct wanted {
 /* Builds the body of the acquire request. Returns NULL after printing an error. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
-    char instant[CLOCK_TEXT_BYTES];
-    const char *occurrence = occurrence_expand(wanted->occurrence, instant);
-    if (occurrence == NULL && wanted->occurrence != NULL) {
-        command_complain("--occurrence %.100s: only @minute, @hour, @day and @firing may begin with @",
-                         wanted->occurrence);
+    if (!occurrence_check(wanted->occurrence)) {
         return NULL;
     }
-    char warning[OCCURRENCE_WARNING_BYTES];
-    if (occurrence_is_suspect(wanted->occurrence, warning)) {
-        command_complain("warning: %s", warning);
-    }
+    char instant[CLOCK_TEXT_BYTES];
+    const char *occurrence = occurrence_expand(wanted->occurrence, instant);
     /* The service takes a holder whose grant is not provisional for a script, which may outlive its lock. The field is
      * sent all the same, because the response then has the notes that `warn` prints. */
     json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,

@@ -7,6 +7,7 @@
 
 #include "baton.h"
 #include "lib/result.h"
+#include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
 
@@ -53,10 +54,25 @@ static const char *advice_for(const char *wanted)
         const char *word;
         const char *advice;
     } words[] = {
-        {"minute", "@minute"}, {"minutely", "@minute"}, {"hour", "@hour"},  {"hourly", "@hour"},  {"day", "@day"},
-        {"daily", "@day"},     {"today", "@day"},       {"date", "@day"},   {"night", "@day"},    {"nightly", "@day"},
-        {"midnight", "@day"},  {"firing", "@firing"},   {"now", "--cron"},  {"week", "--cron"},   {"weekly", "--cron"},
-        {"month", "--cron"},   {"monthly", "--cron"},   {"year", "--cron"}, {"yearly", "--cron"},
+        {"minute", "@minute"},
+        {"minutely", "@minute"},
+        {"hour", "@hour"},
+        {"hourly", "@hour"},
+        {"day", "@day"},
+        {"daily", "@day"},
+        {"today", "@day"},
+        {"date", "@day"},
+        {"night", "@day"},
+        {"nightly", "@day"},
+        {"midnight", "@day"},
+        {"firing", "@firing"},
+        {"now", "baton run --cron"},
+        {"week", "baton run --cron"},
+        {"weekly", "baton run --cron"},
+        {"month", "baton run --cron"},
+        {"monthly", "baton run --cron"},
+        {"year", "baton run --cron"},
+        {"yearly", "baton run --cron"},
     };
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (strcasecmp(wanted, words[i].word) == 0) {
@@ -66,19 +82,22 @@ static const char *advice_for(const char *wanted)
     return NULL;
 }
 
-bool occurrence_is_suspect(const char *wanted, char warning[OCCURRENCE_WARNING_BYTES])
+bool occurrence_check(const char *wanted)
 {
-    const char *advice = wanted != NULL ? advice_for(wanted) : NULL;
-    if (advice != NULL) {
-        (void)snprintf(warning, OCCURRENCE_WARNING_BYTES,
-                       "--occurrence %s is a fixed name, so the job runs only once: did you mean %s?", wanted, advice);
+    char instant[CLOCK_TEXT_BYTES];
+    if (wanted == NULL) {
         return true;
     }
-    if (wanted != NULL && (strpbrk(wanted, "$`%") != NULL || strstr(wanted, "{{") != NULL)) {
-        (void)snprintf(warning, OCCURRENCE_WARNING_BYTES,
-                       "--occurrence %.128s looks like a placeholder that wasn't expanded. As a fixed name it lets the "
-                       "job run only once",
-                       wanted);
+    if (occurrence_expand(wanted, instant) == NULL) {
+        command_complain("--occurrence %.100s: only @minute, @hour, @day and @firing may begin with @", wanted);
+    } else if (advice_for(wanted) != NULL) {
+        command_complain("--occurrence %s is a fixed name, so the job would run only once: did you mean %s?", wanted,
+                         advice_for(wanted));
+    } else if (strpbrk(wanted, "$`%") != NULL || strstr(wanted, "{{") != NULL) {
+        command_complain("--occurrence %.128s looks like a placeholder that wasn't expanded, so the job would run only "
+                         "once: give a name without $, `, %% and {{",
+                         wanted);
+    } else {
         return true;
     }
     return false;

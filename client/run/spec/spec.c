@@ -1,6 +1,7 @@
 #include "run/spec/spec.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "run/job/job.h"
 #include "shared/system/text.h"
@@ -96,4 +97,14 @@ bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
     }
     return (flags & KEY_IN_REQUEST) == 0 ||
            (a->constraints.flags == b->constraints.flags && a->constraints.stage == b->constraints.stage);
+}
+
+const char *spec_find_shell_operator(char *const *command)
+{
+    for (; *command != NULL && strcmp(basename(*command), "ssh") != 0; command++) {
+        if (strcmp(*command, "&&") == 0 || strcmp(*command, "||") == 0) {
+            return *command;
+        }
+    }
+    return NULL;
 }

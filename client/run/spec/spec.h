@@ -58,6 +58,10 @@ bool spec_skips_overlap(const struct spec *spec);      /* it has `overlap: skip`
 bool spec_has_default_reboot(const struct spec *spec); /* its `reboot_command` is [systemctl, reboot] */
 bool spec_is_success(const struct spec *spec, int exit_code);
 
+/* Returns the first word of `command` that is && or ||, or NULL. Only a shell gives these a meaning. Words after `ssh`
+ * don't count, because ssh passes them to the remote shell. */
+const char *spec_find_shell_operator(char *const *command);
+
 /* Returns the shortest TTL that leaves time to renew the lock and to stop the command. */
 uint64_t spec_least_ttl_ms(const struct spec *spec);
 
