@@ -89,18 +89,14 @@ static void check_jobs(void *data)
         if (i == 0 || !share_environment_file(job, job - 1)) {
             is_file_read = environment_file_read(&file, job->spec.environment_file, config_job_owner(job), user);
         }
-        if (!is_file_read) {
+        if (!is_file_read || !config_job_accepts_file(job, &file)) {
             (void)json_object_set_new(inspection->found, job->schedule, message_of(file.message));
         } else if ((job->spec.user != NULL && user == NULL) ||
                    (job->checks_expiry && user_has_expired(user, why, sizeof why)) ||
                    !check_files(job, user, &file.variables, why)) {
             (void)json_object_set_new(inspection->found, job->schedule, message_of(why));
         } else if (job->problem == NULL) {
-            json_t *warnings = commands_find_warnings(config, job, user);
-            if (file.message[0] != 0) {
-                (void)json_array_append_new(warnings, message_of(file.message));
-            }
-            (void)json_object_set_new(inspection->warnings, job->schedule, warnings);
+            (void)json_object_set_new(inspection->warnings, job->schedule, commands_find_warnings(config, job, user));
         }
     }
     user_close(user);

@@ -384,14 +384,6 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
     return conclude(attempt);
 }
 
-/* Reads the job's environment file. Call it after `run_capture_open`, so that the mailer, which gets its environment
- * there, sees none of the file's variables. */
-static bool read_environment_file(struct run *run)
-{
-    return environment_file_read(&run->environment_file, run->options.spec.environment_file, run->handover.owner,
-                                 run->user);
-}
-
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -399,7 +391,7 @@ static enum firing_event supervise(struct attempt *attempt)
         run_abandon(run, NULL);
         return FIRING_HANDED_BACK;
     }
-    if (!read_environment_file(run)) {
+    if (!run_read_environment_file(run)) {
         begin_report(run);
         attempt->result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1};
         (void)snprintf(run->report.text, sizeof run->report.text, "%s", run->environment_file.message);
@@ -457,7 +449,7 @@ static enum firing_event resume(struct attempt *attempt)
                                                          : refusal.text);
         return conclude(attempt);
     }
-    if (!read_environment_file(run)) {
+    if (!run_read_environment_file(run)) {
         attempt_begin_step(attempt, "the reboot");
         attempt_fail(attempt, "the turn can't go on: %s", run->environment_file.message);
         return conclude(attempt);

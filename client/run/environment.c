@@ -55,18 +55,36 @@ static char *unwrap(const struct run *run, char *variable)
     return run->user != NULL && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : NULL;
 }
 
-/* Whether the job sets the variable `name` itself, with a prefix (see `unwrap`) or in its environment file. `name` ends
- * at a zero byte or at "=". */
-static bool is_overridden(const struct run *run, const char *name)
+/* Whether the job sets the variable `name` with a prefix (see `unwrap`). `name` ends at a zero byte or at "=". */
+static bool is_wrapped(const struct run *run, const char *name, bool counts_defaults)
 {
     size_t length = strcspn(name, "=");
     for (char **entry = environ; *entry != NULL; entry++) {
-        const char *set = unwrap(run, *entry);
+        bool counts = counts_defaults || strncmp(*entry, RUN_DEFAULT_ENV_PREFIX, strlen(RUN_DEFAULT_ENV_PREFIX)) != 0;
+        const char *set = counts ? unwrap(run, *entry) : NULL;
         if (set != NULL && strncmp(set, name, length) == 0 && set[length] == '=') {
             return true;
         }
     }
-    return words_get(&run->environment_file.variables, name) != NULL;
+    return false;
+}
+
+/* Whether the job sets the variable `name` itself, with a prefix or in its environment file. */
+static bool is_overridden(const struct run *run, const char *name)
+{
+    return is_wrapped(run, name, true) || words_get(&run->environment_file.variables, name) != NULL;
+}
+
+static bool overrides_file(const void *run, const char *name)
+{
+    return is_wrapped(run, name, false);
+}
+
+bool run_read_environment_file(struct run *run)
+{
+    const char *path = run->options.spec.environment_file;
+    return environment_file_read(&run->environment_file, path, run->handover.owner, run->user) &&
+           environment_file_suits(&run->environment_file, path, overrides_file, run);
 }
 
 /* Whether `variable` belongs to the calling user, so that a command with --user doesn't inherit it. That includes

@@ -209,5 +209,8 @@ json_t *run_status_text(const char *text);
 
 /* environment.c: adds the environment variables for the command or a check to `environment`, which must be empty. */
 void run_environment(const struct run *run, struct words *environment);
+/* Reads the job's environment file, and returns whether the job may start with it. Call it after `run_capture_open`, so
+ * that the mailer, which gets its environment there, sees none of the file's variables. */
+bool run_read_environment_file(struct run *run);
 
 #endif

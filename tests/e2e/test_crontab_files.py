@@ -77,13 +77,16 @@ def test_included_files_are_watched() -> None:
         site.wait_jobs("main", "a", "new")
 
 
-def test_a_repeated_config_is_a_warning() -> None:
+def test_a_repeated_config_is_reported_and_the_last_one_runs() -> None:
     site = Site()
-    path = write(site.root / "agent.yaml", "jobs: []\n")
-    for flags, wanted in (((), 0), (("--strict",), 78)):
-        code, _, errors = Client(*site.nodes).run("agent", "--check", "--config=first.yaml", f"--config={path}", *flags)
+    path = write(site.root / "agent.yaml", "jobs: [{job: last, cron: '@manual', shell: 'true'}]\n")
+    for first, wanted in ((path, 0), ("first.yaml", 78)):
+        code, _, errors = Client(*site.nodes).run("agent", "--check", f"--config={first}", f"--config={path}")
         equal(code, wanted, "the exit code")
-        check("first.yaml: warning" in errors and '"include"' in errors, errors)
+    check("first.yaml: not loaded" in errors and '"include"' in errors, errors)
+    with site.agent(site.root / "first.yaml", path):
+        site.wait_jobs("last")
+        site.wait_status("first.yaml: not loaded")
 
 
 def test_errors_cost_only_their_file_or_line() -> None:

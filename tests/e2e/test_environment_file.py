@@ -60,6 +60,21 @@ def test_a_missing_file_means_could_not_start() -> None:
     check(not (site.root / "ran").exists(), "nothing ran without the variables")
 
 
+def test_a_misread_line_stops_the_jobs_that_need_its_variable() -> None:
+    site = Site()
+    write(site.root / "env", "BASE=/srv\nexport CACHE=$BASE/cache\n")
+    jobs = write_jobs(site, needs={"shell": "touch ran", "only_if": "touch ran", "on_failure": "echo $BATON_REASON $BASE >>needs"},
+                      overrides={"shell": "echo $CACHE >>overrides", "environment": {"CACHE": "own"}})
+    code, _, errors = Client(*site.nodes).run("agent", "--config", str(jobs), "--check")
+    equal((code, errors.count("line 2 has a $")), (78, 1), errors)
+    with site.agent(jobs):
+        site.wait_status("line 2 has a $")
+        for job, expected in {"needs": "could_not_start /srv", "overrides": "own"}.items():
+            trigger(site, job)
+            equal(first_line(site.root / job), expected, job)
+    check(not (site.root / "ran").exists(), "nothing ran without the variable")
+
+
 @marks.root
 def test_only_a_users_own_crontab_reads_with_that_users_rights() -> None:
     site = Site()

@@ -1,5 +1,5 @@
 /* Fuzzes the parser of environment files. The variables must be well-formed, and no message may quote the file.
- * Writing the variables out in quotes must give a file with the same values and no warning. */
+ * Writing the variables out in quotes must give a file with the same values and no fault. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,13 +22,11 @@ static void check_variables(const struct words *variables)
 }
 
 /* The parser's own texts contain no @, so an @ in a message was quoted from the file. */
-static void check_warnings(const struct environment_file *file)
+static void check_faults(const struct words *faults)
 {
-    CHECK(file->warnings.count <= ENVIRONMENT_FILE_LINE_WARNINGS_MAX);
-    CHECK(strchr(file->message, '@') == NULL && (file->message[0] == 0 || file->warnings.count > 0));
-    for (size_t i = 0; i < file->warnings.count; i++) {
-        CHECK(strncmp(file->warnings.list[i], "line ", strlen("line ")) == 0 &&
-              strchr(file->warnings.list[i], '@') == NULL);
+    for (size_t i = 0; i < faults->count; i++) {
+        const char *cause = faults->list[i] + strspn(faults->list[i], NAME_CHARACTERS);
+        CHECK(strncmp(cause, "=line ", strlen("=line ")) == 0 && strchr(cause, '@') == NULL);
     }
 }
 
@@ -59,7 +57,7 @@ static void check_round_trip(const struct words *variables)
     CHECK(fclose(out) == 0);
     struct environment_file again = {0};
     CHECK(environment_file_parse(&again, text));
-    CHECK(again.warnings.count == 0 && again.variables.count == variables->count);
+    CHECK(again.faults.count == 0 && again.variables.count == variables->count);
     for (size_t i = 0; i < variables->count; i++) {
         CHECK(strcmp(again.variables.list[i], variables->list[i]) == 0);
     }
@@ -76,7 +74,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     free(text);
     if (is_parsed) {
         check_variables(&file.variables);
-        check_warnings(&file);
+        check_faults(&file.faults);
         check_round_trip(&file.variables);
     } else {
         CHECK(file.variables.count == 0 && file.message[0] != 0);

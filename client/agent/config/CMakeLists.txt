@@ -8,6 +8,7 @@ add_library(baton_agent_config STATIC
     crontabs.c
     definition.c
     exec.c
+    dropped.c
     files.c
     identity.c
     job.c
@@ -22,7 +23,6 @@ add_library(baton_agent_config STATIC
     rejection.c
     salvage.c
     settings.c
-    tags.c
     unit.c
     variables.c
     yaml_config.c

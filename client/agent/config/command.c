@@ -123,21 +123,19 @@ static bool check_directory(struct loader *loader, const struct value *value)
 }
 
 /* Many jobs can share an environment file, so a warning that an earlier job has already caused is not repeated. */
-static void warn_of_environment_file(struct loader *loader, const struct value *path, const char *warning)
+static void warn_once(struct loader *loader, struct place place, const char *text)
 {
-    char text[CONFIG_WHY_BYTES];
-    (void)snprintf(text, sizeof text, "environment_file %.120s: %s", path->text, warning);
     for (int i = 0; i < loader->config->warning_count; i++) {
         if (strstr(loader->config->warnings[i], text) != NULL) {
             return;
         }
     }
-    loader_warn(loader, path->place, "%s", text);
+    loader_warn(loader, place, "%s", text);
 }
 
 /* Checks the path in `environment_file`. The file itself is read here only for --check without --portable. A running
  * agent checks the file on another thread, in agent/obstacles.c. */
-static bool check_environment_file(struct loader *loader, const struct value *value, const struct config_job *job,
+static bool check_environment_file(struct loader *loader, const struct value *value, struct config_job *job,
                                    const struct user *user, struct environment_file *file)
 {
     if (job->spec.environment_file == NULL) {
@@ -149,13 +147,11 @@ static bool check_environment_file(struct loader *loader, const struct value *va
     if (!loader->options->is_check || loader->options->is_portable) {
         return true;
     }
-    if (!environment_file_read(file, value->text, config_job_owner(job), user)) {
-        loader_warn(loader, value->place, "%s", file->message);
+    bool is_read = environment_file_read(file, value->text, config_job_owner(job), user);
+    if (file->message[0] != 0) {
+        warn_once(loader, value->place, file->message);
     }
-    for (size_t i = 0; i < file->warnings.count; i++) {
-        warn_of_environment_file(loader, value, file->warnings.list[i]);
-    }
-    return true;
+    return !is_read || config_job_accepts_file(job, file) || job_refuse(loader, job, value->place, file->message);
 }
 
 /* Looks up the user `name`, and caches the result in loader->accounts. `may_wait` means that the job can be loaded
@@ -237,8 +233,5 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     if (is_valid && !is_portable) {
         warn_of_sandbox(loader, mapping, defaults, place, job);
     }
-    if (is_valid) {
-        reboot_check_job(loader, mapping, defaults, job, user);
-    }
-    return is_valid;
+    return is_valid && reboot_check_job(loader, mapping, defaults, job, user);
 }

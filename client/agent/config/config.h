@@ -142,7 +142,7 @@ struct config {
 /* The parameters of a load, mostly from the command line. The lists of paths end with NULL. */
 struct config_options {
     const char *paths[CONFIG_PATHS_MAX + 1];
-    const char *ignored_paths[CONFIG_PATHS_MAX + 1]; /* all --config paths but the last; they only cause a warning */
+    const char *ignored_paths[CONFIG_PATHS_MAX + 1]; /* all --config paths but the last; they are reported as errors */
     enum config_format format;
     /* In a *tolerant* load, an error in one crontab, included file or job need not end the load. The job is omitted, or
      * the file keeps its last valid text. */
@@ -184,6 +184,10 @@ char **config_job_environment(const struct config_job *job);
 /* Whether the job's `environment_file` may set the variable `name`. That requires that the job has such a file, and
  * that its YAML file or crontab does not set the variable. `name` ends at a zero byte or at "=". */
 bool config_job_allows_override(const struct config_job *job, const char *name);
+
+/* Like environment_file_suits, for `file`, which was read from the job's `environment_file`. */
+struct environment_file;
+bool config_job_accepts_file(const struct config_job *job, struct environment_file *file);
 
 /* Returns the user whose own crontab defines the job, or NULL for a job from any other file. The job's
  * `environment_file` is read with this user's rights instead of the agent's. */

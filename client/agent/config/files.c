@@ -107,6 +107,19 @@ static bool pattern_visit(const char *pattern, file_visitor *visit, void *contex
     return goes_on;
 }
 
+/* Visits the files that `pattern` would match if it ended in .yml instead of .yaml, or the reverse. */
+static bool other_ending_visit(const char *pattern, file_visitor *visit, void *context)
+{
+    const char *dot = strrchr(pattern, '.');
+    if (dot == NULL || (strcmp(dot, ".yaml") != 0 && strcmp(dot, ".yml") != 0)) {
+        return true;
+    }
+    char swapped[PATH_MAX];
+    const char *ending = strcmp(dot, ".yml") == 0 ? ".yaml" : ".yml";
+    return snprintf(swapped, sizeof swapped, "%.*s%s", (int)(dot - pattern), pattern, ending) >= PATH_MAX ||
+           pattern_visit(swapped, visit, context);
+}
+
 static int abort_unless_absent(const char *path, int error)
 {
     (void)path;
@@ -153,6 +166,7 @@ json_t *config_stamps(const struct config_options *options, const struct config 
     char *const *patterns = config != NULL ? config->files.patterns : NULL;
     for (; patterns != NULL && *patterns != NULL; patterns++) {
         (void)pattern_visit(*patterns, stamp_add, stamps);
+        (void)other_ending_visit(*patterns, stamp_add, stamps);
         if (pattern_is_unreadable(*patterns)) {
             (void)stamp_add(stamps, *patterns, true);
             /* The pattern's directory can't be read, so glob doesn't find the files that it matched in the last load.
@@ -396,7 +410,7 @@ const struct config_file *files_find(const struct config_files *files, const cha
 
 /* Whether `path` is one of `files`. It compares inodes, because two patterns can spell one path differently, and a link
  * can give one file two names. */
-static bool is_listed(const struct config_files *files, const char *path)
+bool files_contain(const struct config_files *files, const char *path)
 {
     struct stat wanted;
     struct stat listed;
@@ -492,7 +506,7 @@ static bool misnamed_refuse(const struct reading *reading, const char *path)
     char why[CONFIG_WHY_BYTES];
     misnamed_describe(path, why);
     const char *refusal = client_arena_copy(&reading->files->arena, why);
-    return refusal != NULL && (is_listed(reading->files, path) || file_append(reading, path, true, refusal));
+    return refusal != NULL && (files_contain(reading->files, path) || file_append(reading, path, true, refusal));
 }
 
 bool files_read(const struct config_options *options, struct config_files *files)
@@ -574,49 +588,41 @@ bool files_include(const struct config_options *options, struct config_files *fi
 
 struct omission_search {
     struct loader *loader;
-    const struct config_files *files;
-    struct place place;
-    const char *pattern;
-    char other[PATH_MAX]; /* `pattern` with .yml and .yaml swapped */
+    struct config_files *files;
 };
 
-static bool warn_if_omitted(void *context, const char *path, bool is_in_directory)
+/* Whether the file may define jobs. Other programs' YAML files can lie in the same directory. */
+static bool may_have_jobs(struct config_files *files, const char *path, bool is_portable)
+{
+    struct config_file file = {.path = path, .is_in_directory = true};
+    bool may_have = file_read(files, &file, is_portable) != NULL || memmem(file.text, file.len, "jobs", 4) != NULL;
+    free(file.text);
+    return may_have;
+}
+
+static bool report_if_omitted(void *context, const char *path, bool is_in_directory)
 {
     (void)is_in_directory;
     const struct omission_search *search = context;
+    const struct config_options *options = search->loader->options;
     char absolute[PATH_MAX];
     identity_make_absolute(path, absolute);
-    bool is_being_written = json_object_get(search->loader->options->changing, path) != NULL;
-    if (!is_being_written && files_find(search->files, absolute) == NULL && !is_listed(search->files, path)) {
-        loader_warn(search->loader, search->place,
-                    "include: %.200s is not loaded, because of its ending: list both endings, as in include: "
-                    "[\"%.100s\", \"%.100s\"], or append .off to the file's name if that is meant",
-                    path, search->pattern, search->other);
-    }
-    return true;
+    bool is_being_written = json_object_get(options->changing, path) != NULL;
+    return is_being_written || files_find(search->files, absolute) != NULL || files_contain(search->files, path) ||
+           is_stream(path) || !may_have_jobs(search->files, path, options->is_portable) ||
+           loader_report_unread(search->loader, path,
+                                "not loaded, because of its ending: list both *.yaml and *.yml in include, or append "
+                                ".off to the file's name");
 }
 
-/* Copies `pattern` with a final .yaml changed to .yml, or the reverse. Returns false if it has neither ending. */
-static bool ending_swap(const char *pattern, char swapped[PATH_MAX])
+bool files_report_endings(struct loader *loader, struct config_files *files)
 {
-    const char *dot = strrchr(pattern, '.');
-    if (dot == NULL || (strcmp(dot, ".yaml") != 0 && strcmp(dot, ".yml") != 0)) {
-        return false;
+    struct omission_search search = {loader, files};
+    bool goes_on = true;
+    for (char *const *pattern = files->patterns; goes_on && *pattern != NULL; pattern++) {
+        goes_on = other_ending_visit(*pattern, report_if_omitted, &search);
     }
-    const char *ending = strcmp(dot, ".yml") == 0 ? ".yaml" : ".yml";
-    return snprintf(swapped, PATH_MAX, "%.*s%s", (int)(dot - pattern), pattern, ending) < PATH_MAX;
-}
-
-void files_warn_of_endings(struct loader *loader, const struct config_files *files, char *const *patterns,
-                           struct place place)
-{
-    for (int i = 0; patterns[i] != NULL; i++) {
-        struct omission_search search = {.loader = loader, .files = files, .place = place, .pattern = patterns[i]};
-        char resolved[PATH_MAX];
-        if (ending_swap(patterns[i], search.other) && ending_swap(files->patterns[i], resolved)) {
-            (void)pattern_visit(resolved, warn_if_omitted, &search);
-        }
-    }
+    return goes_on;
 }
 
 bool file_has_changed(const struct config *previous, const struct config_file *file)

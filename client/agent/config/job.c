@@ -11,6 +11,8 @@
 #include "shared/time/duration.h"
 #include "shared/time/week_step.h"
 
+enum { HALF_YEAR_S = 183 * 86400 };
+
 static int compare_texts(const void *a, const void *b)
 {
     return strcmp(((const struct value *)a)->text, ((const struct value *)b)->text);
@@ -147,14 +149,21 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
     const char *name = is_in_cron ? cron_zone : source != NULL ? source->text : "UTC";
     struct timetable *timetable = &job->timetable;
     timetable->zone = zone_load(loader, name, source);
-    if (timetable->zone != NULL && timetable->every_s != 0 && source != NULL && !zone_is_utc(name) &&
-        (own != NULL || is_in_cron || zone_offset(timetable->zone, loader->now_s) % timetable->every_s != 0)) {
-        loader_warn(loader, source->place,
-                    "job \"%.60s\": timezone does not move every, which is aligned to 1970-01-01T00:00:00Z: use a cron "
-                    "expression for a local time",
-                    job->spec.id);
+    if (timetable->zone == NULL || timetable->every_s == 0 || source == NULL) {
+        return timetable->zone != NULL;
     }
-    return timetable->zone != NULL;
+    /* Look at both halves of the year, so that the result does not change with daylight saving time. */
+    if (zone_offset(timetable->zone, loader->now_s) % timetable->every_s == 0 &&
+        zone_offset(timetable->zone, loader->now_s + HALF_YEAR_S) % timetable->every_s == 0) {
+        return true;
+    }
+    static const char cause[] = "timezone does not move every, which counts in UTC: use cron for a local time, or set "
+                                "timezone: UTC";
+    if (own != NULL && !job->is_crontab_line) {
+        return job_refuse(loader, job, source->place, cause);
+    }
+    loader_warn(loader, source->place, "job \"%.60s\": %s", job->spec.id, cause);
+    return true;
 }
 
 /* Makes a crontab line fire as it would under cron when daylight saving time begins or ends. Where that differs from
@@ -268,6 +277,7 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
                              .environment = variables,
                              .is_crontab_line = crontab_command != NULL};
     if (!keys_check(loader, mapping, SCOPE_JOB) || !read_spec(loader, mapping, defaults, &job) ||
+        !dropped_check_job(loader, mapping, defaults, &job) ||
         !limits_read_job(loader, value_or_default(mapping, defaults, "limit"), &job) ||
         !read_timetable(loader, mapping, defaults, &job) ||
         (job_has_timetable(&job) && !job_check_times(loader, &job)) ||

@@ -182,9 +182,8 @@ bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
                                key->alias, key->name,
                                strcmp(key->name, "job") == 0 ? "; a timetable goes into \"cron\"" : "");
         } else if (strcmp(key->name, "on_failure") == 0 || strcmp(key->name, "environment") == 0) {
-            /* Repeating one of these two keys is only a warning, because an error would reject existing configurations
-             * that repeat them. */
-            loader_warn(loader, value->place, "\"%s\" appears twice: only the first one counts", key->name);
+            /* Files that agents already run may repeat these two keys, so only the jobs that use them are refused. */
+            value_get(mapping, value->key)->repetition = value;
             *link = value->next;
         } else {
             return loader_fail(loader, value->place, "\"%s\" appears twice", value->key);

@@ -73,6 +73,24 @@ struct config_error *loader_add_error(struct loader *loader, int line, const cha
     return &errors[config->error_count++];
 }
 
+bool loader_report_unread(struct loader *loader, const char *path, const char *cause)
+{
+    struct client_arena **arena = &loader->config->arena;
+    char absolute[PATH_MAX];
+    identity_make_absolute(path, absolute);
+    struct config_file *file = client_arena_alloc(arena, sizeof *file);
+    if (file == NULL || (file->path = file->absolute = client_arena_copy(arena, absolute)) == NULL) {
+        return false;
+    }
+    char message[CONFIG_WHY_BYTES];
+    (void)snprintf(message, sizeof message, "%.400s: %s", path, cause);
+    const struct config_file *source = loader->source;
+    loader->source = file;
+    bool is_added = loader_add_error(loader, 0, cause, message) != NULL;
+    loader->source = source;
+    return is_added;
+}
+
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line)
 {
     struct value *value = client_arena_alloc(&loader->arena, sizeof *value);
@@ -127,7 +145,8 @@ bool loader_refuse_job(struct loader *loader, struct config_job *job, const char
     identity_make_absolute(loader->failed.file, absolute);
     const char *path = absolute;
     path += strlen(path) > PATH_SHOWN_BYTES ? strlen(path) - PATH_SHOWN_BYTES : 0;
-    (void)snprintf(problem, sizeof problem, "%s:%d: %s: %s", path, loader->failed.line, key, cause);
+    (void)snprintf(problem, sizeof problem, "%s:%d: %s%s%s", path, loader->failed.line, key != NULL ? key : "",
+                   key != NULL ? ": " : "", cause);
     job->problem = client_arena_copy(&loader->config->arena, problem);
     job->error = client_arena_copy(&loader->config->arena, loader->why);
     return job->problem != NULL && job->error != NULL;

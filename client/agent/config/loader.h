@@ -27,13 +27,15 @@ enum value_kind { VALUE_TEXT, VALUE_LIST, VALUE_MAPPING };
 struct value {
     enum value_kind kind;
     bool is_plain;      /* a YAML scalar without quotes */
-    bool has_tag;       /* the value, or an entry of its list, had a YAML tag (a leading !WORD); see tags.c */
+    bool has_tag;       /* the value, or an entry of its list, had a YAML tag (a leading !WORD); see dropped.c */
     struct place place; /* where the value's key is, or the value itself if it has no key */
     const char *key;    /* NULL unless the value is an entry of a mapping */
     char *text;         /* NULL unless VALUE_TEXT */
     char **words;       /* if the value is a list of only texts: those texts, ending with NULL; else NULL */
     int count;          /* the number of entries in a list or mapping */
     struct value *first, *last, *next;
+    bool has_faulty_variable;       /* of an `environment`: an entry has a tag or a repetition */
+    const struct value *repetition; /* a later value for the same key, or NULL */
 };
 
 struct loader {
@@ -97,6 +99,9 @@ void loader_warn(struct loader *loader, struct place place, const char *format, 
  * file. The result is valid until the next call. */
 struct config_error *loader_add_error(struct loader *loader, int line, const char *summary, const char *message);
 
+/* Appends an error about `path`, which seems to hold jobs but is not loaded. `cause` must not quote any file. */
+bool loader_report_unread(struct loader *loader, const char *path, const char *cause);
+
 /* Appends a text, or an empty mapping if `text` is NULL, to `parent`. It borrows `key` and copies `text`. */
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line);
 struct value *value_get(const struct value *mapping, const char *key); /* NULL: no such key, or no mapping */
@@ -123,15 +128,18 @@ bool salvage_identity(struct loader *loader, struct value *mapping, int lost_lin
 bool exec_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                     struct config_job *job);
 
-/* ---- tags.c ---- */
+/* ---- dropped.c ---- */
 
-/* Replaces each command in `mapping` that has a YAML tag (a leading !) with the command `false`, and warns of tags on
- * other values. */
-void tags_disarm(struct loader *loader, struct value *mapping);
-/* Sets job->problem and job->error if a command of the job had a YAML tag. In a load without `is_tolerant`, the
- * function fails instead. */
-bool tags_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
-                    struct config_job *job);
+/* Combines loader_fail and loader_refuse_job, for a `cause` that does not quote the file. The first call counts. */
+bool job_refuse(struct loader *loader, struct config_job *job, struct place place, const char *cause);
+/* Replaces each command in `mapping` that has a YAML tag (a leading !) with the command `false`, and
+ * marks the variables that have two values. */
+void dropped_prepare(struct value *mapping);
+/* Calls job_refuse if a value that the job uses had a YAML tag, or is set twice. */
+bool dropped_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                       struct config_job *job);
+/* Reports a YAML tag on one of the agent's own settings. The load goes on. */
+bool dropped_check_settings(struct loader *loader, const struct value *root);
 
 /* ---- keys.c ---- */
 
@@ -191,9 +199,9 @@ const struct user *accounts_get(struct loader *loader, const struct value *name)
 bool command_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                   const char *crontab_command, struct config_job *job);
 
-/* In reboot.c: warns of reboot settings that can't work or have no effect. `user` is the job's user, or NULL. */
-void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
-                      const struct config_job *job, const struct user *user);
+/* In reboot.c: finds reboot settings that can't work or have no effect. `user` is the job's user, or NULL. */
+bool reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      struct config_job *job, const struct user *user);
 
 /* For a job that inherits its timetable from an `after` job, this is false until parents_resolve has run. */
 static inline bool job_has_timetable(const struct config_job *job)
@@ -222,10 +230,11 @@ const struct config_file *files_find(const struct config_files *files, const cha
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old);
 /* Adds the files that match the NULL-terminated `patterns`, unless an earlier call has. May reallocate files->list. */
 bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns);
-/* After files_include: warns of each file that `patterns` miss only because it ends in .yml and not .yaml, or the
+/* After files_include: reports each job file that the patterns miss only because it ends in .yml and not .yaml, or the
  * reverse. */
-void files_warn_of_endings(struct loader *loader, const struct config_files *files, char *const *patterns,
-                           struct place place);
+bool files_report_endings(struct loader *loader, struct config_files *files);
+/* Whether `path` is one of `files`, under whatever name. */
+bool files_contain(const struct config_files *files, const char *path);
 /* Whether the text of `file` differs from its text in `previous`, which may be NULL. */
 bool file_has_changed(const struct config *previous, const struct config_file *file);
 /* Chooses which of two conflicting YAML files to reject: the one that has changed, else the included one, else `a`. */

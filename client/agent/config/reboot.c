@@ -51,8 +51,8 @@ bool reboot_is_permitted(const struct config *config, const struct config_job *j
     return unit_is_elsewhere(config) ? unit_is_root() : geteuid() == 0;
 }
 
-void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
-                      const struct config_job *job, const struct user *user)
+bool reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      struct config_job *job, const struct user *user)
 {
     const struct value *command = value_get(mapping, "reboot_command");
     const struct value *check = value_or_default(mapping, defaults, "reboot_if");
@@ -62,20 +62,21 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
                     "reboot_if is ignored in the crontab of user \"%s\", since a reboot holds back all jobs of the "
                     "host: remove it, or move the job to a file of root",
                     config_job_owner(job));
-        return;
+        return true;
     }
     if (job->spec.reboot_if == NULL) {
-        if (command != NULL) {
-            loader_warn(loader, command->place, "reboot_command has no effect without reboot_if");
+        if (!value_is_off(command) && check == NULL) {
+            return job_refuse(loader, job, command->place,
+                              "reboot_command never runs without reboot_if: add reboot_if, or remove reboot_command");
         }
         const struct value *timeout = value_get(mapping, "verify_timeout");
         if (timeout != NULL && job->spec.verify == NULL) {
             loader_warn(loader, timeout->place, "verify_timeout has no effect without verify or reboot_if");
         }
-        return;
+        return true;
     }
     if (loader->options->is_portable) {
-        return;
+        return true;
     }
     const struct place place = check->place;
     if (!unit_is_elsewhere(loader->config) && !reboot_can_store(why)) {
@@ -84,4 +85,5 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
     if (!reboot_is_permitted(loader->config, job, user, why)) {
         loader_warn(loader, place, "%s", why);
     }
+    return true;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/config/loader.h"
+#include "run/spec/environment_file.h"
 
 static bool add(struct loader *loader, const struct config_variable **list, const char *name, const char *value,
                 bool is_from_file)
@@ -104,6 +105,16 @@ bool config_job_allows_override(const struct config_job *job, const char *name)
         }
     }
     return true;
+}
+
+static bool overrides_file(const void *job, const char *name)
+{
+    return !config_job_allows_override(job, name);
+}
+
+bool config_job_accepts_file(const struct config_job *job, struct environment_file *file)
+{
+    return environment_file_suits(file, job->spec.environment_file, overrides_file, job);
 }
 
 const char *config_job_owner(const struct config_job *job)

@@ -74,7 +74,7 @@ static bool document_init(struct loader *loader, struct value *root, unsigned sc
 
 static bool check_defaults(struct loader *loader, struct value *defaults)
 {
-    tags_disarm(loader, defaults);
+    dropped_prepare(defaults);
     return keys_check(loader, defaults, SCOPE_DEFAULTS);
 }
 
@@ -87,9 +87,8 @@ static bool add_variables(struct loader *loader, struct document *document, cons
 
 static bool read_job(struct loader *loader, const struct document *document, struct value *mapping)
 {
-    tags_disarm(loader, mapping);
-    struct config_job *job = job_read(loader, mapping, document->defaults, document->variables, NULL);
-    return job != NULL && tags_check_job(loader, mapping, document->defaults, job);
+    dropped_prepare(mapping);
+    return job_read(loader, mapping, document->defaults, document->variables, NULL) != NULL;
 }
 
 /* Records the error of the preceding loader_fail as affecting only one job, and returns true so that the load goes on.
@@ -276,14 +275,11 @@ static bool find_included(struct loader *loader, struct config_files *files, con
     select_file(loader, &files->list[0]);
     for (int i = 0; is_read && patterns[i] != NULL; i++) {
         if (strpbrk(patterns[i], "*?[") == NULL && matches_directory(files->patterns[i])) {
-            loader_warn(loader, include->place, "include: \"%.200s\" is a directory, so it is ignored: append /*.yaml",
-                        patterns[i]);
+            is_read = loader_report_unread(loader, files->patterns[i],
+                                           "not loaded, because it is a directory: append /*.yaml to it in include");
         }
     }
-    if (is_read) {
-        files_warn_of_endings(loader, files, patterns, include->place);
-    }
-    return is_read;
+    return is_read && files_report_endings(loader, files);
 }
 
 static bool has_jobs_in_main_file(const struct config *config)
@@ -328,7 +324,7 @@ static bool read_main(struct loader *loader, struct config_files *files, struct 
         !settings_add_options(loader, document.defaults, SCOPE_DEFAULTS) ||
         !check_defaults(loader, document.defaults) || !keys_read_agent(loader, root) ||
         !add_variables(loader, &document, document.defaults) ||
-        (include != NULL && !find_included(loader, files, include))) {
+        (include != NULL && !find_included(loader, files, include)) || !dropped_check_settings(loader, root)) {
         return false;
     }
     for (struct value *job = document.first_job; job != NULL; job = job->next) {
@@ -350,11 +346,13 @@ bool yaml_config_read(struct loader *loader, struct config_files *files)
     if (loader->options->only_identity) {
         return parse(loader, &files->list[0], &root);
     }
-    for (const char *const *path = loader->options->ignored_paths; *path != NULL; path++) {
-        loader_warn(loader, (struct place){*path, 0},
-                    "only the last --config is read: to read more files, list them under \"include\" in %.400s",
-                    loader->options->paths[0]);
-    }
     root = parse_mapping(loader, &files->list[0]);
-    return root != NULL && read_main(loader, files, root);
+    bool is_read = root != NULL && read_main(loader, files, root);
+    for (const char *const *path = loader->options->ignored_paths; is_read && *path != NULL; path++) {
+        is_read = files_contain(files, *path) ||
+                  loader_report_unread(loader, *path,
+                                       "not loaded, because only the last --config is read: remove this option, or "
+                                       "list the file under \"include\" in the last one");
+    }
+    return is_read;
 }

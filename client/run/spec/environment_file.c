@@ -168,11 +168,11 @@ static bool fail(struct environment_file *file, int error)
 
 static void explain_influence(struct environment_file *file, const char *user, const struct content *content)
 {
-    if (content->error == 0 && content->influence == INFLUENCE_MAY_REPLACE) {
-        words_add(&file->warnings,
-                  "root reads it, but \"%.32s\" can replace it: keep it where only root can write, or, to read it as "
-                  "that user, give the path of a symbolic link that the user owns",
-                  user);
+    if (content->error == 0 && file->message[0] == 0 && content->influence == INFLUENCE_MAY_REPLACE) {
+        (void)snprintf(file->message, sizeof file->message,
+                       "root reads it, but \"%.32s\" can replace it: keep it where only root can write, or give a "
+                       "symbolic link that the user owns",
+                       user);
     } else if (content->error == EACCES && content->influence == INFLUENCE_SYMBOLIC_LINK) {
         (void)snprintf(file->message, sizeof file->message,
                        "\"%.32s\" may not read it, and a symbolic link in its path isn't root's: give the real path",
@@ -198,6 +198,11 @@ static bool load(struct environment_file *file, const struct source *source)
     return is_loaded;
 }
 
+static void describe(struct environment_file *file, const char *path, const char *cause)
+{
+    (void)snprintf(file->message, sizeof file->message, "environment_file %.100s: %.135s", path, cause);
+}
+
 bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user)
 {
     environment_file_close(file);
@@ -210,16 +215,29 @@ bool environment_file_read(struct environment_file *file, const char *path, cons
     bool is_read = (owner == NULL || account != NULL) && load(&loaded, &source);
     user_close(account);
     file->variables = loaded.variables;
-    file->warnings = loaded.warnings;
+    file->faults = loaded.faults;
     if (loaded.message[0] != 0) {
-        (void)snprintf(file->message, sizeof file->message, "environment_file %.120s: %.115s", path, loaded.message);
+        describe(file, path, loaded.message);
     }
     return is_read;
+}
+
+bool environment_file_suits(struct environment_file *file, const char *path, environment_override *overrides,
+                            const void *job)
+{
+    for (size_t i = 0; i < file->faults.count; i++) {
+        const char *fault = file->faults.list[i];
+        if (fault[0] == '=' || !overrides(job, fault)) {
+            describe(file, path, strchr(fault, '=') + 1);
+            return false;
+        }
+    }
+    return true;
 }
 
 void environment_file_close(struct environment_file *file)
 {
     words_close(&file->variables);
-    words_close(&file->warnings);
+    words_close(&file->faults);
     file->message[0] = 0;
 }

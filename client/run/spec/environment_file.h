@@ -10,15 +10,16 @@ struct user;
 enum {
     ENVIRONMENT_FILE_KIB_MAX = 128,
     ENVIRONMENT_FILE_VARIABLES_MAX = 4096,
-    ENVIRONMENT_FILE_LINE_WARNINGS_MAX = 16,
     ENVIRONMENT_FILE_TIMEOUT_S = 5,
 };
 
 /* The result of reading a file. A zeroed struct is the same as an empty file. */
 struct environment_file {
     struct words variables; /* "NAME=value", each name once */
-    char message[256];      /* the error; after a success, a warning about the first invalid assignment, or "" */
-    struct words warnings;  /* for --check: one for each invalid assignment or likely mistake, without the path */
+    /* "NAME=line 3 has …" for each line that can't be read as its author meant it. NAME is empty if the fault may
+     * concern any variable. */
+    struct words faults;
+    char message[256]; /* the error; after a success, a warning for --check about who can replace the file, or "" */
 };
 
 /* Reads the file at `path`, and replaces the content of `file`. On an error, returns false, and `file` has a message
@@ -30,6 +31,14 @@ struct environment_file {
  * root may have redirected the path with a link. In that case the permissions of `user`, the job's user, apply. With a
  * NULL `user`, links are not examined. */
 bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user);
+
+/* Whether the job gives the variable `name` a value that overrides the file's. `name` ends at "=". */
+typedef bool environment_override(const void *job, const char *name);
+
+/* Returns whether `job` may start with a file that was read from `path`. It may if it overrides every variable that has
+ * a fault. Otherwise file->message describes the first other fault. */
+bool environment_file_suits(struct environment_file *file, const char *path, environment_override *overrides,
+                            const void *job);
 
 /* Parses `text` into `file`, which must be empty. `text` is modified in the process. */
 bool environment_file_parse(struct environment_file *file, char *text);

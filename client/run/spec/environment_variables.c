@@ -1,10 +1,11 @@
 /* Takes a job's variables from the text of its environment file.
  *
  * Many such files were written for a shell or a dotenv library, which expand variables and allow a comment after a
- * value. Values are read as systemd reads them, and a line whose author probably meant something else gets a warning.
- * Unlike in systemd, a line with `export` counts. */
+ * value. Values are read as systemd reads them, and a line whose author probably meant something else is a *fault*,
+ * which sets no variable. Unlike in systemd, a line with `export` counts. */
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "run/spec/environment_file.h"
@@ -14,23 +15,6 @@ struct parser {
     struct words assignments; /* the "NAME=value" entries so far, in the file's order */
     struct environment_file *file;
 };
-
-/* ---- warnings ---- */
-
-static void warn(struct parser *parser, int line, const char *warning)
-{
-    if (parser->file->warnings.count < ENVIRONMENT_FILE_LINE_WARNINGS_MAX) {
-        words_add(&parser->file->warnings, "line %d %s", line, warning);
-    }
-}
-
-static void warn_of_invalid(struct parser *parser, int line, const char *warning)
-{
-    if (parser->file->message[0] == 0) {
-        (void)snprintf(parser->file->message, sizeof parser->file->message, "line %d %s", line, warning);
-    }
-    warn(parser, line, warning);
-}
 
 /* Guesses whether the author expected the $ at `dollar` to be expanded. Passwords and their hashes contain $ too, so
  * $NAME without braces counts only if NAME is PATH, HOME or a variable that the file has set earlier. */
@@ -47,45 +31,74 @@ static bool is_expansion(const struct parser *parser, const char *dollar)
     return strcmp(name, "PATH") == 0 || strcmp(name, "HOME") == 0 || words_get(&parser->assignments, name) != NULL;
 }
 
-static void warn_of_value(struct parser *parser, const struct environment_line *line)
+/* Returns what is wrong with the line, or NULL. */
+static const char *find_fault(const struct parser *parser, const struct environment_line *line)
 {
     const struct environment_findings *findings = &line->findings;
-    if (findings->has_comment) {
-        warn(parser, line->number,
-             "has a comment that becomes part of the value: move it to a line of its own, or put the whole value in "
-             "quotes");
-    } else if (findings->reference != NULL && is_expansion(parser, findings->reference)) {
-        warn(parser, line->number,
-             "has a $ that is not expanded: write the value out, or put it in single quotes to keep the $");
-    } else if (line->is_exported && findings->has_shell_syntax) {
-        warn(parser, line->number,
-             "has a value that a shell would read differently: write one export NAME='value' on each line, without ~");
+    if (line->value == NULL) {
+        return line->is_yaml     ? "sets nothing: write NAME=value instead of NAME: value, or start a comment with #"
+               : line->is_source ? "can't read another file: copy that file's variables into this one"
+                                 : NULL;
     }
+    if (line->name == NULL) {
+        return "sets nothing: write NAME=value, with only letters, digits and _ in the name";
+    }
+    /* If a later line has quotes too, its opening quote closes this value, and text follows. */
+    const char *next_line = strchr(line->value, '\n');
+    if (line->lacks_quote || (next_line != NULL && strchr(next_line, '=') != NULL && findings->has_shell_syntax)) {
+        return "lacks a closing quote";
+    }
+    if (line->is_exported && findings->has_substitution) {
+        return "has a $ or ` that is not expanded: write the value out, or put it in single quotes";
+    }
+    if (findings->has_comment) {
+        return "has a comment after its value: move it to a line of its own, or put the whole value in quotes";
+    }
+    if (findings->reference != NULL && is_expansion(parser, findings->reference)) {
+        return "has a $ that is not expanded: write the value out, or put it in single quotes to keep the $";
+    }
+    return line->is_exported && findings->has_shell_syntax ? "has a value that a shell would read differently: write "
+                                                             "one export NAME='value' on each line, without ~"
+                                                           : NULL;
 }
 
-/* ---- lines ---- */
+/* Whether the value of a faulty line may have swallowed the assignment of another variable. */
+static bool may_hide_others(const struct environment_line *line)
+{
+    return strchr(line->value, '=') != NULL &&
+           (line->lacks_quote ||
+            (line->findings.has_shell_syntax && (line->is_exported || strchr(line->value, '\n') != NULL)));
+}
+
+/* Drops the faults of a variable that a later line sets. */
+static void forget_faults(struct words *faults, const char *name)
+{
+    size_t len = strlen(name);
+    size_t kept = 0;
+    for (size_t i = 0; i < faults->count; i++) {
+        char *fault = faults->list[i];
+        faults->list[i] = NULL;
+        if (strncmp(fault, name, len) == 0 && fault[len] == '=') {
+            free(fault);
+        } else {
+            faults->list[kept++] = fault;
+        }
+    }
+    faults->count = kept;
+}
 
 static void take_line(struct parser *parser, const struct environment_line *line)
 {
-    int number = line->number;
-    if (line->value == NULL) {
-        if (line->is_yaml) {
-            warn(parser, number, "is ignored: write NAME=value instead of NAME: value, or start a comment with #");
-        }
-    } else if (line->name == NULL) {
-        warn_of_invalid(parser, number, "is ignored: write NAME=value, with only letters, digits and _ in the name");
-    } else if (strncmp(line->name, "BATON_", strlen("BATON_")) == 0) {
-        warn_of_invalid(parser, number, "is ignored: names that start with BATON_ are reserved");
-    } else if (line->is_exported && line->findings.has_substitution) {
-        warn_of_invalid(parser, number,
-                        "is ignored: $ and ` are not expanded, so write the value out, or put it in single quotes");
-    } else {
-        if (line->lacks_quote) {
-            warn_of_invalid(parser, number, "lacks a closing quote, so its value is the rest of the file");
-        } else {
-            warn_of_value(parser, line);
-        }
-        words_add(&parser->assignments, "%s=%s", line->name, line->value);
+    const char *fault = find_fault(parser, line);
+    const char *name = line->name == NULL || (fault != NULL && may_hide_others(line)) ? "" : line->name;
+    if (strncmp(name, "BATON_", strlen("BATON_")) == 0) {
+        return;
+    }
+    if (fault != NULL) {
+        words_add(&parser->file->faults, "%s=line %d %s", name, line->number, fault);
+    } else if (line->value != NULL) {
+        forget_faults(&parser->file->faults, name);
+        words_add(&parser->assignments, "%s=%s", name, line->value);
     }
 }
 
@@ -100,7 +113,7 @@ static bool set_variables(struct environment_file *file, const struct words *ass
     for (size_t i = assignments->count; i-- > 0;) {
         words_set_if_absent(&file->variables, assignments->list[i]);
     }
-    if (assignments->is_broken || file->variables.is_broken) {
+    if (assignments->is_broken || file->variables.is_broken || file->faults.is_broken) {
         words_close(&file->variables);
         (void)snprintf(file->message, sizeof file->message, "out of memory");
         return false;

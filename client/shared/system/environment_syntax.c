@@ -171,6 +171,7 @@ bool environment_read_line(struct environment_reader *reader, struct environment
         read_assignment(reader, end, line);
     } else {
         line->is_yaml = looks_like_yaml(reader->at);
+        line->is_source = strncmp(reader->at, "source ", strlen("source ")) == 0 || strncmp(reader->at, ". ", 2) == 0;
         reader->at = end;
     }
     return true;

@@ -1,7 +1,7 @@
 /* environment_syntax: parses environment files, in the syntax that systemd.exec(5) describes for EnvironmentFile=. A
  * byte order mark and CRLF are accepted too, and a name may follow `export`. A file may hold any byte but NUL.
  *
- * The parser reports what each line says. The caller decides which variables to accept, and what to warn about. */
+ * The parser reports what each line says. The caller decides which variables to accept, and which lines to refuse. */
 #ifndef BATON_SHARED_SYSTEM_ENVIRONMENT_SYNTAX_H
 #define BATON_SHARED_SYSTEM_ENVIRONMENT_SYNTAX_H
 
@@ -31,6 +31,7 @@ struct environment_line {
     bool is_exported;  /* `export` precedes the name; systemd ignores such a line */
     bool lacks_quote;  /* a closing quote is missing, so the value is the rest of the file */
     bool is_yaml;      /* the line has no "=", and looks like NAME: value */
+    bool is_source;    /* the line has no "=", and is a shell's `source FILE` or `. FILE` */
     struct environment_findings findings;
 };
 

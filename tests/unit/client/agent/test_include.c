@@ -114,27 +114,30 @@ static void test_patterns(void **state)
     assert_int_equal(config->warning_count, 0);
     put("main.yaml", "include: d\n");
     assert_string_equal(load(), "");
-    assert_int_equal(config->warning_count, 1);
+    assert_non_null(strstr(last_problem(), "/d: not loaded, because it is a directory"));
+    put("main.yaml", "include: d/*.yaml\nholder: !env HOST\n");
+    assert_string_equal(load(), "m:! a:x");
     put("main.yaml", "include:\n");
     assert_string_equal(load(), "rejected");
 }
 
-static void test_a_file_with_the_other_ending_gets_a_warning(void **state)
+static void test_a_file_with_the_other_ending_is_reported(void **state)
 {
     (void)state;
     static const struct {
-        const char *include, *jobs, *warning;
+        const char *include, *jobs, *problem;
     } cases[] = {
-        {"d/*.yaml", "a:x", "/d/a.yml is not loaded"},
-        {"d/*.yml", "a:y", "[\"d/*.yml\", \"d/*.yaml\"]"},
-        {"d/a.yml", "a:y", "/d/a.yaml is not loaded"},
-        {"[d/*.yaml, ./d/*.yml]", "a:x a:y", NULL},
-        {"d/*.y*ml", "a:x a:y", NULL},
+        {"d/*.yaml", "a:x", "/d/a.yml: not loaded"},
+        {"d/a*.yml", "a:y", "/d/a.yaml: not loaded"},
+        {"d/a.yml", "a:y", "/d/a.yaml: not loaded"},
+        {"[d/*.yaml, ./d/a*.yml]", "a:x a:y", NULL},
+        {"d/a.y*ml", "a:x a:y", NULL},
         {"'*.yml'", "", NULL}, /* matches only the main file */
         {"link/*.yaml", "b:y", NULL},
     };
     put("d/a.yaml", JOBS(JOB("x")));
     put("d/a.yml", JOBS(JOB("y")));
+    put("d/compose.yml", "services: {}\n");
     put("d/b.yml.off", JOBS(JOB("z")));
     assert_int_equal(mkdir("link", 0755), 0);
     put("link/b.yml", JOBS(JOB("y")));
@@ -144,8 +147,8 @@ static void test_a_file_with_the_other_ending_gets_a_warning(void **state)
         (void)snprintf(text, sizeof text, "include: %s\n", cases[i].include);
         put("main.yaml", text);
         assert_string_equal(load(), cases[i].jobs);
-        assert_int_equal(config->warning_count, cases[i].warning != NULL);
-        assert_true(cases[i].warning == NULL || strstr(config->warnings[0], cases[i].warning) != NULL);
+        assert_int_equal(config->error_count, cases[i].problem != NULL);
+        assert_true(cases[i].problem == NULL || strstr(last_problem(), cases[i].problem) != NULL);
     }
 }
 
@@ -293,7 +296,7 @@ int main(void)
     (void)umask(022);
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_patterns, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(test_a_file_with_the_other_ending_gets_a_warning, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_a_file_with_the_other_ending_is_reported, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_defaults, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_moving_a_job_changes_no_identity, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_no_identity_is_guessed_if_the_error_is_in_its_line, set_up, tear_down),

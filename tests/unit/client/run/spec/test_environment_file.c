@@ -17,25 +17,28 @@
 static void test_each_text_sets_one_variable(void **state)
 {
     (void)state;
-    static const char *const rows[][3] = {
-        /* Each row: the file's text, the variable that it sets, and the start of the expected warning. */
-        {"# B=1\n ; C=1\nno assignment\n\n A = x  'y' $Z # z \t\n", "A=x  'y' $Z # z", ""},
-        {"A=1\nA=", "A=", ""},
-        {"A=a\\\n b\\n\\\\\\ ", "A=a bn\\ ", ""},
-        {"A='a\\\nB=\"' ", "A=a\\\nB=\"", ""},
-        {"A=\"\\\"\\$\\n\\\nb\n\" 'c' d", "A=\"$\\nb\ncd", ""},
-        {"\357\273\277A=a\\\r\nb\r\n", "A=ab", ""},
-        {"# comment \\\nA=1\\", "A=1", ""},
-        {"A='\n'\nB-B='\nC=1'\n1D=1\n=1", "A=\n", "line 3 is ignored"},
-        {"export\t A='$x `y`'\nexport B\n", "A=$x `y`", ""},
-        {"export =1", "export=1", ""},
-        {"exported=1", "exported=1", ""},
-        {"A=1\nexport A=$B", "A=1", "line 2 is ignored: $"},
-        {"A=1\nexport A='x'\"`y`\"", "A=1", "line 2 is ignored: $"},
-        {"A=1\nexport A=\"\\$\"", "A=1", "line 2 is ignored: $"},
-        {"export BATON_HOLDER=x\nA=1", "A=1", "line 1 is ignored: names"},
-        {"BATON_HOLDER=x\nA=1", "A=1", "line 1 is ignored"},
-        {"\nA=\"x\nB=1", "A=x\nB=1", "line 2 lacks"},
+    static const char *const rows[][2] = {
+        /* Each row: the file's text, and the variable that it sets. */
+        {"# B=1\n ; C=1\nno assignment\n\n A = x  'y' $Z \t\n", "A=x  'y' $Z"},
+        {"A=1\nA=", "A="},
+        {"A=a\\\n b\\n\\\\\\ ", "A=a bn\\ "},
+        {"A='a\\\nB=\"' ", "A=a\\\nB=\""},
+        {"A=\"\\\"\\$\\n\\\nb\n\" 'c' d", "A=\"$\\nb\ncd"},
+        {"\357\273\277A=a\\\r\nb\r\n", "A=ab"},
+        {"# comment \\\nA=1\\", "A=1"},
+        {"export\t A='$x `y`'\nexport B\n", "A=$x `y`"},
+        {"export =1", "export=1"},
+        {"exported=1", "exported=1"},
+        {"export BATON_HOLDER=$(hostname)\nBATON_X=1 # one\nA=1", "A=1"},
+        {"A=0 # old\nA=1", "A=1"},
+        {"A=#fff", "A=#fff"},
+        {"A=x#y\\ #z", "A=x#y #z"},
+        {"A=\"x # y\"", "A=x # y"},
+        {"A='${B}'", "A=${B}"},
+        {"A=\\${B}", "A=${B}"},
+        {"A=pa$sword$2y$(", "A=pa$sword$2y$("},
+        {"A=two words\n# B: 2\nhttps://example.org", "A=two words"},
+        {"export A=\"two words\" \r\n", "A=two words"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct environment_file file = {0};
@@ -44,49 +47,53 @@ static void test_each_text_sets_one_variable(void **state)
         assert_true(environment_file_parse(&file, text));
         assert_int_equal(file.variables.count, 1);
         assert_string_equal(file.variables.list[0], rows[i][1]);
-        assert_int_equal(file.message[0], rows[i][2][0]);
-        assert_memory_equal(file.message, rows[i][2], strlen(rows[i][2]));
+        assert_int_equal(file.faults.count, 0);
         environment_file_close(&file);
     }
 }
 
-static void test_likely_mistakes_get_a_warning_for_check_only(void **state)
+static bool overrides(const void *job, const char *name)
+{
+    return name[0] == *(const char *)job;
+}
+
+static void test_a_fault_stops_a_job_that_does_not_override_its_variable(void **state)
 {
     (void)state;
-    static const char *const rows[][3] = {
-        /* Each row: the file's text, the value of A, and the start of the only warning. */
-        {"A=30 # days", "30 # days", "line 1 has a comment"},
-        {"A=\"x\" # old", "x# old", "line 1 has a comment"},
-        {"\nexport A= # none", "# none", "line 2 has a comment"},
-        {"A=\"${ROOT}/x\"", "${ROOT}/x", "line 1 has a $"},
-        {"A=$5${B:-x}", "$5${B:-x}", "line 1 has a $"},
-        {"B=1\nA=$B/x", "$B/x", "line 2 has a $"},
-        {"A=/opt:$PATH", "/opt:$PATH", "line 1 has a $"},
-        {"A=$(cat /key)", "$(cat /key)", "line 1 has a $"},
-        {"A=1\nB: 2", "1", "line 2 is ignored: write NAME=value instead"},
-        {"export A=1 B=2", "1 B=2", "line 1 has a value that a shell"},
-        {"export A='1';", "1;", "line 1 has a value that a shell"},
-        {"export A=~/x", "~/x", "line 1 has a value that a shell"},
-        {"A=#fff", "#fff", NULL},
-        {"A=x#y\\ #z", "x#y #z", NULL},
-        {"A=\"x # y\"", "x # y", NULL},
-        {"A='${B}'", "${B}", NULL},
-        {"A=\\${B}", "${B}", NULL},
-        {"A=pa$sword$2y$(", "pa$sword$2y$(", NULL},
-        {"A=two words\n# B: 2\nhttps://example.org", "two words", NULL},
-        {"export A=\"two words\" \r\n", "two words", NULL},
+    static const char *const rows[][2] = {
+        /* Each row: the file's text, and the start of its only fault. */
+        {"A=30 # days", "A=line 1 has a comment"},
+        {"A=\"x\" # old", "A=line 1 has a comment"},
+        {"\nexport A= # none", "A=line 2 has a comment"},
+        {"A=\"${ROOT}/x\"", "A=line 1 has a $"},
+        {"A=$5${B:-x}", "A=line 1 has a $"},
+        {"B=1\nA=$B/x", "A=line 2 has a $"},
+        {"A=/opt:$PATH", "A=line 1 has a $"},
+        {"A=$(cat /key)", "A=line 1 has a $"},
+        {"A=1\nexport A=$B", "A=line 2 has a $"},
+        {"export A='x'\"`y`\"", "A=line 1 has a $"},
+        {"export A='1';", "A=line 1 has a value that a shell"},
+        {"export A=~/x", "A=line 1 has a value that a shell"},
+        {"A=\"x", "A=line 1 lacks"},
+        {"export A=1 B=2", "=line 1 has a value that a shell"},
+        {"\nA=\"x\nB=1", "=line 2 lacks"},
+        {"A=\"x\nB=\"y\"", "=line 1 lacks"},
+        {"BATON_X=\"x\nB=1", "=line 1 lacks"},
+        {"A=1\nB: 2", "=line 2 sets nothing"},
+        {"A='\n'\nB-B='\nC=1'", "=line 3 sets nothing"},
+        {"1D=1", "=line 1 sets nothing"},
+        {". /etc/common.env", "=line 1 can't read another file"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct environment_file file = {0};
         char text[128];
         (void)snprintf(text, sizeof text, "%s", rows[i][0]);
         assert_true(environment_file_parse(&file, text));
-        assert_string_equal(words_get(&file.variables, "A"), rows[i][1]);
-        assert_string_equal(file.message, "");
-        assert_int_equal(file.warnings.count, rows[i][2] != NULL);
-        if (rows[i][2] != NULL) {
-            assert_memory_equal(file.warnings.list[0], rows[i][2], strlen(rows[i][2]));
-        }
+        assert_int_equal(file.faults.count, 1);
+        assert_memory_equal(file.faults.list[0], rows[i][1], strlen(rows[i][1]));
+        assert_int_equal(environment_file_suits(&file, "env", overrides, "A"), rows[i][1][0] == 'A');
+        assert_false(environment_file_suits(&file, "env", overrides, "Z"));
+        assert_non_null(strstr(file.message, rows[i][1] + strcspn(rows[i][1], "l")));
         environment_file_close(&file);
     }
 }
@@ -130,7 +137,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_text_sets_one_variable),
-        cmocka_unit_test(test_likely_mistakes_get_a_warning_for_check_only),
+        cmocka_unit_test(test_a_fault_stops_a_job_that_does_not_override_its_variable),
         cmocka_unit_test(test_the_environment_of_a_unit_is_split_into_words),
         cmocka_unit_test(test_only_small_text_files_are_read),
     };

@@ -1,0 +1,155 @@
+/* Keeps a job from running if a part of its definition was dropped: a YAML tag, or a repeated key. For example, YAML
+ * reads the ! in `shell: ! test -e FILE` as a tag, and the remaining command would do the opposite of what was written.
+ *
+ * Such a mistake never rejects the whole file, so that an agent that restarts still runs its other jobs. */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+#include "shared/system/text.h"
+
+static bool is_command(const struct key *key)
+{
+    return key != NULL &&
+           (key->type == KEY_COMMAND || strcmp(key->name, "command") == 0 || strcmp(key->name, "shell") == 0);
+}
+
+/* Returns a later entry of the same mapping that gives the variable another value, or NULL. */
+static const struct value *find_contradiction(const struct value *variable)
+{
+    const struct value *other = variable->next;
+    while (other != NULL && (strcmp(other->key, variable->key) != 0 || text_is_same(other->text, variable->text))) {
+        other = other->next;
+    }
+    return other;
+}
+
+/* Replaces each command that has a tag with `false`. What follows the tag may be empty or have the wrong shape, and
+ * that error would reject the whole file instead of one job. */
+void dropped_prepare(struct value *mapping)
+{
+    static char failure[] = "false";
+    static char *words[] = {failure, NULL};
+    static struct value word = {.text = failure};
+    struct value *environment = value_get(mapping, "environment");
+    if (environment != NULL && environment->kind == VALUE_MAPPING) {
+        for (struct value *variable = environment->first; variable != NULL; variable = variable->next) {
+            variable->repetition = find_contradiction(variable);
+            environment->has_faulty_variable |= variable->has_tag || variable->repetition != NULL;
+        }
+    }
+    for (struct value *value = mapping->first; value != NULL; value = value->next) {
+        const struct key *key = key_find(spec_keys, value->key);
+        if (is_command(key) && value->has_tag) {
+            struct value *entry = key->type == KEY_WORDS ? &word : NULL;
+            value->kind = entry != NULL ? VALUE_LIST : VALUE_TEXT;
+            value->text = entry != NULL ? NULL : failure;
+            value->words = entry != NULL ? words : NULL;
+            value->count = entry != NULL;
+            value->first = value->last = entry;
+            value->is_plain = false;
+        }
+    }
+}
+
+bool job_refuse(struct loader *loader, struct config_job *job, struct place place, const char *cause)
+{
+    if (job->problem != NULL) {
+        return true;
+    }
+    (void)loader_fail(loader, place, "%s", cause);
+    return loader_refuse_job(loader, job, NULL, cause);
+}
+
+static const char *describe_tag(const struct key *key)
+{
+    if (!is_command(key)) {
+        return "YAML drops a leading !, and a word that is attached to it: put the value in quotes";
+    }
+    return strcmp(key->name, "command") == 0
+               ? "YAML drops a leading !: put the word in quotes"
+               : "YAML drops a leading !, which would invert the check: put the whole shell line in quotes";
+}
+
+/* `value` is the value of `key`, or one of its entries. `repetition` is where that is set again, or NULL. */
+static bool check_value(struct loader *loader, struct config_job *job, const struct key *key, const struct value *value,
+                        const struct value *repetition)
+{
+    char cause[CONFIG_CAUSE_BYTES];
+    if (repetition != NULL) {
+        (void)snprintf(cause, sizeof cause, "%s: it is set twice, here and in line %d: merge the two, or remove one",
+                       key->name, value->place.line);
+        return job_refuse(loader, job, repetition->place, cause);
+    }
+    if (value->has_tag) {
+        (void)snprintf(cause, sizeof cause, "%s: %s", key->name, describe_tag(key));
+        return job_refuse(loader, job, value->place, cause);
+    }
+    return true;
+}
+
+/* Checks `environment` and those of its variables that `own` and `nearer`, which take precedence, don't set. */
+static bool check_environment(struct loader *loader, struct config_job *job, const struct value *environment,
+                              const struct value *own, const struct value *nearer)
+{
+    const struct key *key = key_find(spec_keys, "environment");
+    bool goes_on = check_value(loader, job, key, environment, environment->repetition);
+    const struct value *entry = environment->has_faulty_variable ? environment->first : NULL;
+    for (; goes_on && entry != NULL; entry = entry->next) {
+        goes_on = (!entry->has_tag && entry->repetition == NULL) || value_get(own, entry->key) != NULL ||
+                  value_get(nearer, entry->key) != NULL || check_value(loader, job, key, entry, entry->repetition);
+    }
+    return goes_on;
+}
+
+/* A job's variables are merged from its own `environment`, that of its file's defaults, and that of the main file's. */
+static bool check_environments(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                               struct config_job *job)
+{
+    const struct value *own = value_get(mapping, "environment");
+    const struct value *nearer = NULL;
+    bool goes_on = own == NULL || check_environment(loader, job, own, NULL, NULL);
+    for (const struct value *value = defaults->first; goes_on && value != NULL; value = value->next) {
+        if (strcmp(value->key, "environment") == 0) {
+            goes_on = check_environment(loader, job, value, own, nearer);
+            nearer = value;
+        }
+    }
+    return goes_on;
+}
+
+bool dropped_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                       struct config_job *job)
+{
+    bool goes_on = job->is_crontab_line || check_environments(loader, mapping, defaults, job);
+    for (const struct key *key = spec_keys; goes_on && key->name != NULL; key++) {
+        const struct value *own = keys_get(mapping, key);
+        const struct value *value = own != NULL ? own : keys_get(defaults, key);
+        bool is_overridden = strcmp(key->name, "shell") == 0 && value_get(mapping, "command") != NULL;
+        goes_on = value == NULL || !spec_takes(&job->spec, key) || is_overridden ||
+                  check_value(loader, job, key, value, value->repetition);
+    }
+    return goes_on;
+}
+
+static bool has_tag_within(const struct value *value)
+{
+    const struct value *entry = value->first;
+    while (entry != NULL && !entry->has_tag) {
+        entry = entry->next;
+    }
+    return value->has_tag || entry != NULL;
+}
+
+bool dropped_check_settings(struct loader *loader, const struct value *root)
+{
+    for (const struct value *value = root->first; value != NULL; value = value->next) {
+        if ((key_is_in_scope(value->key, SCOPE_AGENT) || strcmp(value->key, "include") == 0) && has_tag_within(value)) {
+            char cause[CONFIG_CAUSE_BYTES];
+            (void)snprintf(cause, sizeof cause, "%s: %s", value->key, describe_tag(NULL));
+            (void)loader_fail(loader, value->place, "%s", cause);
+            return loader_add_error(loader, value->place.line, cause, loader->why) != NULL;
+        }
+    }
+    return true;
+}
