@@ -81,8 +81,9 @@ struct config_variable {
 
 /* ---- loader.c ---- */
 
-/* Call after `loader_fail`. Keeps only `job` from running, by setting its `problem` and `error`. `key` and `cause` go to
- * the service, so they must not quote the file. In a load without `is_tolerant`, the function fails instead. */
+/* Call after `loader_fail`. Keeps only `job` from running, by setting its `problem` and `error`. `key`, which may be
+ * NULL, and `cause` go to the service, so they must not quote the file. In a load without `is_tolerant`, the function
+ * fails instead. */
 bool loader_refuse_job(struct loader *loader, struct config_job *job, const char *key, const char *cause);
 
 /* Makes room for one more item in a malloc'd array that only this function grows. Returns the array, which may have
