@@ -407,6 +407,7 @@ static void node_open(struct node *node, int index)
     (void)snprintf(name, sizeof name, "n%d", index + 1);
     struct sim_node *machine = sim_node_open(cluster.world, name, false);
     machine->disk = sim_disk_open(cluster.world, 4096, DISK_BYTES);
+    sim_disk_make_fast(machine->disk); /* a slow disk is a fault, and every fault must be in the journal */
     machine->ppm = 0;
     machine->wall_ms = os_now_ms() - (int64_t)(cluster.world->now_ns / SIM_MS);
     cluster.timer_start = machine->loop.timer_start;

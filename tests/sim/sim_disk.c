@@ -680,6 +680,11 @@ void sim_disk_set_write_ns(struct sim_disk *disk, uint64_t ns)
     disk->write_ns = ns;
 }
 
+void sim_disk_make_fast(struct sim_disk *disk)
+{
+    disk->slowness = 1;
+}
+
 void sim_disk_set_sync_delay(struct sim_disk *disk, uint64_t ns)
 {
     disk->sync_delay_ns = ns;

@@ -201,6 +201,8 @@ void sim_disk_unmount(struct sim_disk *disk, enum sim_death death);
 void sim_disk_wipe(struct sim_disk *disk);
 /* Sets the latency of asynchronous writes; 0: random. */
 void sim_disk_set_write_ns(struct sim_disk *disk, uint64_t ns);
+/* One disk in five is opened as a slow one. This makes it an ordinary disk, whose writes take at most 80 ms. */
+void sim_disk_make_fast(struct sim_disk *disk);
 /* Adds a delay to each sync and each asynchronous write. */
 void sim_disk_set_sync_delay(struct sim_disk *disk, uint64_t ns);
 /* Changes the capacity. A lower one simulates other programs filling the disk. */
