@@ -5,7 +5,7 @@
 #
 # DIRECTORY gets baton-DATE.backup from `baton backup`, and keeps the newest DAYS of them. BATON_ENDPOINT, BATON_TOKEN_FILE and
 # BATON_CA_FILE, or else the client file, name the nodes, an admin's token and the CA. A node without `baton` needs curl and the variables.
-set -eu
+set -efu
 
 if [ $# -ne 2 ] || ! [ "$2" -ge 1 ] 2>/dev/null; then
     sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2
@@ -20,11 +20,16 @@ header() {
     [ -z "${BATON_TOKEN_FILE:-}" ] || printf 'Authorization: Bearer %s\n' "$(cat "$BATON_TOKEN_FILE")"
 }
 
+# One node per line. A host with neither a scheme nor a port gets baton's port.
+nodes() {
+    printf '%s\n' "${BATON_ENDPOINT:-http://127.0.0.1:7420}" | tr ' ' , | tr , '\n' | sed -E 's,/+$,,; s,^(\[[^]]*\]|[^:/]+)(/|$),\1:7420\2,'
+}
+
 # The package batond ships this script, and does not require the package baton. Without --capath, curl also trusts the system's CAs.
 back_up_with_curl() {
     umask 077
-    for node in $(printf %s "${BATON_ENDPOINT:-http://127.0.0.1:7420}" | tr , ' '); do
-        header | curl -sSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--proto-default https --cacert "$BATON_CA_FILE" --capath /dev/null} \
+    for node in $(nodes); do
+        header | curl -gsSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--proto-default https --cacert "$BATON_CA_FILE" --capath /dev/null} \
             -H @- -o "$new.part" "$node/cluster/backup" &&
             batond inspect "$new.part" >/dev/null && sync "$new.part" && mv "$new.part" "$new" && return
     done

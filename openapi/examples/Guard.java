@@ -87,8 +87,14 @@ public final class Guard {
         return value == null || value.isEmpty() ? otherwise : value;
     }
 
-    static String withScheme(String endpoint) {
-        return endpoint.contains("://") ? endpoint : (setting("BATON_CA_FILE", null) == null ? "http://" : "https://") + endpoint;
+    /** An endpoint without a scheme uses https if there is a CA file, and baton's port unless it names another. */
+    static String urlOf(String endpoint) {
+        String url = endpoint.strip().replaceFirst("/+$", "");
+        if (url.contains("://")) {
+            return url;
+        }
+        String scheme = setting("BATON_CA_FILE", null) == null ? "http://" : "https://";
+        return scheme + url.replaceFirst("^(\\[.*\\]|[^:/]+)(?=/|$)", "$1:7420");
     }
 
     /** By a clock that nobody sets and that goes on while the machine sleeps; System.nanoTime() doesn't. */
@@ -125,7 +131,7 @@ public final class Guard {
             throws IOException, InterruptedException {
         for (long untilMs = nowMs() + patienceMs;; Thread.sleep(200)) {
             long sent = nowMs();
-            String url = withScheme(ENDPOINTS[TURN.get() % ENDPOINTS.length]) + path, why;
+            String url = urlOf(ENDPOINTS[TURN.get() % ENDPOINTS.length]) + path, why;
             var request = HttpRequest.newBuilder(URI.create(url))
                     .headers("Content-Type", "application/x-www-form-urlencoded", "Accept", "application/json")
                     .method(method, body == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));

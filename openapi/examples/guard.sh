@@ -36,9 +36,11 @@ file_value() {
     sed -nE "s/^[^#A-Z]*$1[[:space:]]*=[[:space:]]*(\"([^\"]*)\"|'([^']*)'|([^\"'[:space:]]*)).*/\\2\\3\\4/p" "$client_file" | tail -n 1
 }
 
-# Turns a comma-separated list of URLs into one with single spaces, and without trailing slashes.
+# Turns a comma-separated list of URLs into one with single spaces, and without trailing slashes. A host with neither a scheme
+# nor a port gets baton's port.
 split_urls() {
-    printf '%s\n' "$1" | sed -E 's|/*[, ]+| |g; s|^ ||; s|[/ ]+$||'
+    printf '%s\n' "$1" | sed -E -e 's|/*[, ]+| |g; s|^ ||; s|[/ ]+$||' \
+        -e :again -e 's,(^| )(\[[^] ]*\]|[^ :/]+)([ /]|$),\1\2:7420\3,' -e 't again'
 }
 
 # Fills the settings that the environment has left empty. The file's API token must not reach a server that the file doesn't list.

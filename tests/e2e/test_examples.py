@@ -263,6 +263,25 @@ def test_the_commands_of_the_readme():
     equal(said, shown, "what they say")
 
 
+def test_the_scripts_give_a_bare_host_batons_port():
+    """A stand-in for curl records the URLs and fails, so nothing connects to that port."""
+    folder = os.path.join(ROOT, unique("bare"))
+    os.mkdir(folder)
+    for name, script in (("curl", 'printf "%s\\n" "$@" >>"$HERE/asked"; exit 7'), ("baton", "exit 1")):
+        with open(os.path.join(folder, name), "w", encoding="ascii") as file:
+            file.write(f"#!/bin/sh\n{script}\n")
+        os.chmod(file.name, 0o755)
+    urls = {"a": "a:7420", "b/": "b:7420", "c/x": "c:7420/x", "[::1]": "[::1]:7420", "[::1]:8": "[::1]:8", "d:8": "d:8", "http://e": "http://e"}
+    environment = {**harness.NO_CLIENT_FILE, "PATH": f"{folder}:{os.environ['PATH']}", "HERE": folder, "BATON_ENDPOINT": ", ".join(urls)}
+    for command, path in (
+        (["guard.sh", "bare", "--cron", "@daily", "--timezone", "UTC", "--", "true"], "/locks/bare"),
+        (["../../deploy/backup.sh", folder, "1"], "/cluster/backup"),
+    ):
+        subprocess.run(["sh", *command], cwd=HERE, env={**environment, "BATON_TTL_MS": str(TTL_MS)}, capture_output=True, timeout=60, check=False)
+        with open(os.path.join(folder, "asked"), encoding="ascii") as file:
+            equal({word.removesuffix(path) for word in file.read().split() if word.endswith(path)}, set(urls.values()), command[0])
+
+
 def test_guard_sh_uses_the_client_file_only_for_the_endpoints_that_it_lists():
     listed, other = harness.shared_cluster().nodes[:2]
     client_file = os.path.join(ROOT, unique("client.env"))
