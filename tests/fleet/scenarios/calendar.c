@@ -72,6 +72,18 @@ SCENARIO(next_says_who_is_left_out_when_the_round_is_due)
     expect_contains(shown, "\n-\tg\t-\tleft out: it has another timetable");
 }
 
+SCENARIO(next_lets_a_blocked_trigger_wait_for_its_whole_window)
+{
+    for (int name = 'a'; name <= 'c'; name++) {
+        agent_start(format("%c", name), PATCH(MANUAL ", window: 5h, if_blocked: skip"));
+    }
+    baton_ok("drain b --for 2h");
+    baton_ok("drain c --for 6h");
+    const char *shown = baton_ok("next patch");
+    expect_contains(shown, "\n2\tb\t-\tdrained until");
+    expect_contains(shown, "\n-\tc\t-\tleft out: drained");
+}
+
 SCENARIO(next_warns_of_a_round_that_exceeds_its_window)
 {
     program_print(EVERY_HOST, "is-leader", "1");
