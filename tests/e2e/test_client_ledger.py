@@ -133,10 +133,21 @@ def test_schedule_set_changes_only_what_it_names():
         got = client.json("schedule", "get", schedule)
         equal(({key: got[key] for key in policy}, {key: got["timetable"][key] for key in times}), (policy, times), command)
     check("give a setting" in client.refused("schedule", "set", schedule, code=USAGE), "no option")
+    client.done("schedule", "set", schedule, "--max-attempts", "3", "--window", "2h")
     code, _, error = client.run("schedule", "rm", schedule)
     check(code == 0 and "no longer enforced" in error, error)
     got = client.json("schedule", "get", schedule)
     equal(("slots" in got, {key: got["timetable"][key] for key in times}), (False, times | {"enforced": False}), "after rm")
+
+
+def test_schedule_rm_keeps_the_settings_that_a_host_has_declared():
+    leader, _ = leader_and_follower()
+    client, job = Client(leader), unique("own")
+    declare(leader, job, cron="0 3 1 1 *", timezone="UTC", holder="a", window_ms=3600000, max_attempts=2)
+    client.done("schedule", "set", job, "--enforced")
+    equal(client.run("schedule", "rm", job)[0], 0, "rm")
+    stored = timetable(leader, job).json
+    equal([stored[key] for key in ("enforced", "window_ms", "max_attempts", "conflicts")], [False, 3600000, 2, []], "after rm")
 
 
 def test_a_rolling_job_is_enforced_with_the_timetable_of_its_hosts():

@@ -54,14 +54,25 @@ static void remove_from_all_hosts(struct request *request, const char *job, cons
     json_decref(response);
 }
 
+/* Returns the changes that undo an admin's settings, apart from the times and their zone. If a host has declared the
+ * same timetable as the admin, the settings are the host's own, and stay. */
+static json_t *enforcement_resets(const json_t *timetable)
+{
+    size_t declarers = json_array_size(json_object_get(timetable, "declarers"));
+    bool has_agreeing_host = declarers > json_array_size(json_object_get(timetable, "conflicts")) + 1;
+    return has_agreeing_host
+               ? json_pack("{s:n}", "enforced")
+               : json_pack("{s:n, s:n, s:n, s:n}", "enforced", "window_ms", "max_attempts", "retry_delay_ms");
+}
+
 /* Gives an enforced timetable back to the job's hosts. The hosts of a rolling job each have a copy, so the job's own
  * timetable, which no host would serve, is removed. Returns the service's response, or NULL after an error. */
 static json_t *enforcement_end(struct request *request, const char *job, const json_t *timetable)
 {
     json_t *participants = rolling_participants(request, job);
-    json_t *body = json_array_size(participants) == 0 ? schedule_timetable_body(timetable, NULL) : NULL;
+    json_t *resets = enforcement_resets(timetable);
+    json_t *body = json_array_size(participants) == 0 ? schedule_timetable_body(timetable, resets) : NULL;
     json_t *response = NULL;
-    (void)json_object_del(body, "enforced");
     if (request->code == 0) {
         response = request_fetch(request, body != NULL ? "PUT" : "DELETE",
                                  request_path("/schedules/", job, "/timetable"), body);
@@ -70,6 +81,7 @@ static json_t *enforcement_end(struct request *request, const char *job, const j
         command_complain("the timetable of %s is no longer enforced: its hosts can change it again", job);
     }
     json_decref(body);
+    json_decref(resets);
     json_decref(participants);
     return response;
 }
@@ -151,8 +163,9 @@ int schedule_rm(int argc, char **argv)
         .name = "schedule rm",
         .records_actor = true,
         .arguments = "JOB",
-        .about = "Removes the policy of a job, so that the defaults apply, and ends --enforced. Locks, runs and the\n"
-                 "timetable remain. It also ends the note about a job that was removed from all hosts.\n"
+        .about = "Removes the policy of a job, so that the defaults apply. It ends --enforced, and resets the window,\n"
+                 "attempts and retry delay that an admin has enforced. Locks, runs and the planned times remain.\n"
+                 "It also ends the note about a job that was removed from all hosts.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.\n"
                  "\n"
                  "With --purge, JOB can be 'PREFIX*'. The jobs that begin with PREFIX are then purged one by one,\n"

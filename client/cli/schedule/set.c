@@ -334,7 +334,7 @@ static void set(struct request *request, const struct policy_options *policy_opt
     if (!policy_fill(policy.changes, policy_options) || !timetable_fill(timetable.changes, timetable_options)) {
         request_fail(request, EXIT_USAGE);
     } else if (!part_is_changed(&policy) && !part_is_changed(&timetable)) {
-        command_complain("give a setting to change (see baton schedule set --help); baton schedule rm resets them all");
+        command_complain("give a setting to change, or reset the policy with baton schedule rm (see --help)");
         request_fail(request, EXIT_USAGE);
     } else if (parts_read(request, &policy, &timetable)) {
         if (part_is_changed(&timetable) && !timetable_check(&timetable, &policy, timetable_options)) {
