@@ -45,6 +45,9 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 		return nil, nil, err
 	}
 	body.Holder = c.holder
+	if job.EachHost != nil && job.Cron == "" && job.Wait == 0 { // No window says how long to wait for the turn.
+		job.Wait = time.Hour
+	}
 	a := acquisition{session: c.newSession(), id: id, body: body, defaultTTL: job.TTL == 0, waitUntil: now() + job.Wait, standby: time.Hour, window: job.Window}
 	if body.Timetable != nil { // The service checks the window only of the firings that it names itself.
 		a.planned = parseTime(body.Occurrence)

@@ -62,7 +62,7 @@ func TestPanicIsReportedAndContinues(t *testing.T) {
 	client, job := setUp(t)
 	defer func() {
 		expect(t, recover(), "boom")
-		expect(t, lastFiring(t, client, job), firing{"failed", "exit_code", "panic: boom"})
+		expect(t, lastFiring(t, client, job), firing{"failed", "exit_code", "the function panicked"})
 	}()
 	_, _ = client.Run(context.Background(), job, func(context.Context, *Lock) error { panic("boom") })
 }

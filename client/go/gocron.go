@@ -87,7 +87,7 @@ func (l *Locker[L]) Lock(ctx context.Context, key string) (none L, err error) {
 	})).(L), nil
 }
 
-// Task adapts fn for gocron.NewTask. It runs under the lock that gocron took for the job of this name, and its result is reported.
+// Task adapts fn for gocron.NewTask. It runs under the lock that gocron took for the job of this name, and its result is reported. Errors are logged.
 // If a listener vetoes the task, the lock is given back, and another host may run the firing.
 func (l *Locker[L]) Task(name string, fn Func) func() error {
 	l.setHasTask(name, true)
@@ -99,7 +99,9 @@ func (l *Locker[L]) Task(name string, fn Func) func() error {
 			l.client.logUnseen(Job{Name: name}, err)
 			return err
 		}
-		return lock.runUnlessCancelled(fn) // gocron runs listeners between Lock and the task
+		err := lock.runUnlessCancelled(fn) // gocron runs listeners between Lock and the task
+		l.client.logUnseen(Job{Name: name}, err)
+		return err
 	}
 }
 

@@ -24,6 +24,7 @@ type Job struct {
 	// Default: one minute, or what the schedule's policy requires.
 	TTL time.Duration
 	// Wait is how long to wait for the lock instead of skipping, at most an hour.
+	// With EachHost and without Cron, the default is an hour.
 	Wait time.Duration
 	// Cron says when the job fires. Each firing then succeeds at most once, and the service records missed ones.
 	Cron string
@@ -43,10 +44,10 @@ type Job struct {
 	// Default: the current firing of Cron. With neither, the lock only prevents overlapping runs.
 	Occurrence string
 	// ReportOutput reports the last lines of an error, or of a panic with its stack, with secrets masked.
-	// Default: the beginning of the error's text, as one line.
+	// Default: only that the function returned an error or panicked.
 	ReportOutput bool
 	// EachHost runs each firing on every host in turn, under the schedule NAME@HOLDER. &EachHost{} has the defaults.
-	// A host waits for its turn until the firing's window ends, or without Cron for Wait. Its holder name must be unique and stable.
+	// A host waits for its turn until the firing's window ends, or without Cron for up to an hour. Its holder name must be unique and stable.
 	EachHost *EachHost
 }
 

@@ -107,10 +107,11 @@ func panicFrames() string {
 	return trace
 }
 
-// failure is the ending of a function that returned an error or panicked. Only ReportOutput reports the frames.
-func (l *Lock) failure(frames, message string) ending {
+// failure is the ending of a function that returned an error or panicked.
+// The details may contain a password, so they leave the host only with ReportOutput.
+func (l *Lock) failure(summary, details string) ending {
 	if l.reportOutput {
-		return ending{outcome: "failed", output: lastLines(frames + message)}
+		return ending{outcome: "failed", output: lastLines(details)}
 	}
-	return ending{outcome: "failed", message: message}
+	return ending{outcome: "failed", message: summary}
 }

@@ -71,7 +71,7 @@ func (l *Lock) run(fn Func) error {
 			l.finish(ending{outcome: "failed", message: "the goroutine exited"})
 			return
 		}
-		l.finish(l.failure(panicFrames(), fmt.Sprint("panic: ", value)))
+		l.finish(l.failure("the function panicked", fmt.Sprint(panicFrames(), "panic: ", value)))
 		panic(value)
 	}()
 	err := fn(lockContext{l.ctx, l}, l)
@@ -80,7 +80,7 @@ func (l *Lock) run(fn Func) error {
 	if cancellation != nil {
 		end = ending{outcome: "failed", reason: "interrupted", message: cancellation.Error()}
 	} else if err != nil {
-		end = l.failure("", err.Error())
+		end = l.failure("the function returned an error", err.Error())
 	}
 	returned = true
 	if lost := l.finish(end); lost != nil {

@@ -57,6 +57,12 @@ func scheduled(job Job) (scheduledJob, error) {
 // acquire takes the lock for the current firing. It gives up a TTL or a timetable that the service refuses.
 func (plan scheduledJob) acquire(ctx context.Context, client *Client) (*Lock, *Skip, error) {
 	job, firedAt := plan.Job, time.Now()
+	if plan.spec != nil && plan.spec.every != 0 {
+		// An interval may fire just before the service moves on to the next firing. A slow request would then take that one,
+		// and the next call would be skipped. So name the firing here, with the service's allowance for an early host.
+		planned, _ := plan.spec.lastFiring(firedAt.Add(shortest(time.Minute, plan.spec.every/4)))
+		job.Occurrence = planned.UTC().Format(time.RFC3339)
+	}
 	for {
 		lock, skip, err := client.acquire(ctx, job)
 		var problem *Error

@@ -3,6 +3,10 @@ package baton
 import (
 	"context"
 	"errors"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"testing"
 	"time"
 )
@@ -116,6 +120,28 @@ func TestScheduledJobJoinsAndLeavesARollingJob(t *testing.T) {
 		expect(t, timetable.Code, code)
 		expect(t, client.WithdrawJob(context.Background(), job), nil)
 	}
+}
+
+func TestSlowRequestDoesNotTakeTheNextInterval(t *testing.T) {
+	client, job := setUp(t)
+	node, err := url.Parse(client.endpoints[0])
+	expect(t, err, nil)
+	arrivals, forward := make(chan time.Time, 100), httputil.NewSingleHostReverseProxy(node)
+	slow := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && r.URL.Path == "/locks/"+job.Name {
+			arrivals <- time.Now()
+			time.Sleep(1300 * time.Millisecond)
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	defer slow.Close()
+	client.endpoints[0], job.Cron = slow.URL, "@every 1s"
+	plan, err := scheduled(job)
+	expect(t, err, nil)
+	lock, _, err := plan.acquire(context.Background(), client)
+	expect(t, err, nil)
+	defer lock.finish(ending{outcome: "succeeded"})
+	expect(t, parseTime(lock.Occurrence).After((<-arrivals).Add(time.Second/4)), false)
 }
 
 func TestIntervalRunsAtAnyPhaseUntilWithdrawn(t *testing.T) {

@@ -41,6 +41,7 @@ FOREIGN = [
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
     (r"curl/.*", r"client/lib/[a-z_]*\.[ch]$|(client/(notify|shared/setup)|server/(tools|batond))/[a-z0-9_]*_curl\.[ch]$"),
     (r"yaml\.h", r"client/agent/config/"),
+    (r"cxxabi\.h", r"client/lib/cpp/baton/themisdb_handler\.hpp$"),  # the C++ runtime names the type of an exception
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
 ]

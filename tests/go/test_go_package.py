@@ -41,7 +41,7 @@ def contend_with(adapter, plain_outcome):
     command = [build(pathlib.Path(__file__).resolve().parent / "app", "app"), adapter]
     prefix, hosts = contend(command, {"fast": "succeeded", "failing": "failed", "guide": "succeeded"}, {"DELAY": "400ms"})
     node = shared_node()
-    equal({run["message"] for run in runs(node, f"{prefix}failing")}, {"disk full"}, "messages")
+    equal({run["message"] for run in runs(node, f"{prefix}failing")}, {"the function returned an error"}, "messages")
     equal(set(outcomes(node, f"{prefix}plain")), {plain_outcome}, "outcomes of a job that knows nothing of baton")
     succeeded = [firing for firing in ledger.firings(node, f"{prefix}plain") if firing["state"] == "succeeded"]
     equal(sum(len(host.seen("plain")) for host in hosts), len(succeeded), "runs of that job")

@@ -109,17 +109,30 @@ def test_each_host_runs_in_turn_and_waits_through_a_halt() -> None:
         b.ends("skipped")
         b.fire(tasks=0)
         wait_waiting(node, f"{job}@db-b", 1)
-        c.run("skipped", forced=True)
         a.send(error="disk full")
         a.ends("failed")
         c.run("skipped", PLANNED + ledger.DAY_S - 2.5)  # its window ends
-        equal(c.peers(), ["(none: blocked by parallel)", "(none: blocked by halt)"], "the reasons")
+        equal(c.peers(), ["(none: blocked by halt)"], "the reasons")
         equal(len(b.seen("job")), 1, "jobs that have ended during the halt")
         equal(node.request("DELETE", f"/schedules/{job}/halt").status, 200, "the end of the halt")
         b.ends("succeeded")
         c.run("succeeded")
         c.run("skipped")
     equal([outcomes(node, f"{job}@db-{host}") for host in "abc"], [["failed"], ["succeeded"], ["succeeded"]], "runs")
+
+
+def test_a_job_without_a_firing_waits_for_its_turn() -> None:
+    node, (name, job) = shared_node(), new_schedule()
+    with Database(name, "db-a", each_host=name) as a, Database(name, "db-b", each_host=name) as b, Database(name, "db-c", each_host=name, disabled=True) as c:
+        a.fire(forced=True)
+        a.wait("task")
+        b.fire(tasks=0, forced=True)
+        c.fire(tasks=0)
+        for host in "bc":
+            wait_waiting(node, f"{job}@db-{host}", 1)
+        a.send()
+        for database in (a, b, c):
+            database.ends("succeeded")
 
 
 def await_turn(database: Database, number: int, job: str) -> None:
@@ -289,11 +302,11 @@ def test_a_namesake_has_all_attempts() -> None:
 
 def test_the_result_is_recorded():
     for tasks, task, state, outcome, message in (
-        (1, {"error": "disk full"}, "failed", "failed", "disk full"),
+        (1, {"error": "disk full"}, "failed", "failed", "a task returned an error"),
         (2, {"cancel": True}, "cancelled", "failed", "the job was cancelled"),  # last_run_state is that of the run before
         (1, {"cancel": True}, "cancelled", "failed", "the job was cancelled"),  # last_run_state is "success"
-        (1, {"throw": "exception"}, "running", "failed", "corruption"),
-        (1, {"throw": "number"}, "running", "failed", "a task threw an exception of an unknown type"),
+        (1, {"throw": "exception"}, "running", "failed", "std::runtime_error"),
+        (1, {"throw": "number"}, "running", "failed", "int"),
         (1, {"delete": True}, "succeeded", "succeeded", None),
     ):
         name, schedule = new_schedule()
@@ -306,7 +319,7 @@ def test_the_result_is_recorded():
         equal((run["outcome"], run.get("message")), (outcome, message), f"the run after {task}")
 
 
-def test_an_exception_whose_message_is_out_of_reach_says_what_to_do() -> None:
+def test_an_exception_whose_type_is_out_of_reach_says_what_to_do() -> None:
     name, schedule = new_schedule()
     with Database(name, registers_directly=True) as database:
         database.fire()

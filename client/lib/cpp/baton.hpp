@@ -70,6 +70,9 @@ inline std::string keyOf(const std::string &id)
     return scheduleOf(key) == id ? key : id;
 }
 
+// How long a rolling job waits for this node's turn if nothing else sets a limit.
+inline constexpr std::int64_t turnWaitMs = 3600000;
+
 struct Options {
     std::string tokenFile;       // the file with the API token (see baton_options); empty: none
     std::string caFile;          // a PEM file with the CAs to trust; empty: the system's CAs
@@ -82,8 +85,9 @@ struct Options {
     std::function<void(const std::string &key, baton_event event)> watch;
     // Receives the library's log lines. It may be called on any thread, and on several at once.
     std::function<void(baton_level level, const char *line)> log;
-    // Makes each job a rolling job, which runs on every node in turn (BATON_EACH_HOST). The members below are optional,
-    // and are the fields of the same names in baton_constraints.
+    // Makes each job a rolling job, which runs on every node in turn (BATON_EACH_HOST). An acquire then waits for
+    // this node's turn, for up to an hour unless its request has a `wait_ms`. The members below are optional, and are
+    // the fields of the same names in baton_constraints.
     bool eachHost = false;
     std::uint64_t parallel = 0;
     std::uint64_t pauseMs = 0;
@@ -320,6 +324,10 @@ class DistributedLock
         }
         if (options_.eachHost) {
             request.flags |= BATON_EACH_HOST;
+            const bool asksAgain = (request.flags & BATON_KEEP_ORDER) != 0;
+            if (request.wait_ms == 0 && !asksAgain && request.decline == nullptr) {
+                request.wait_ms = turnWaitMs;
+            }
         }
     }
 

@@ -195,6 +195,23 @@ void testRenew(const std::string &endpoints, DistributedLock &b)
     lock.release("watched");
 }
 
+void testEachHost(const std::string &endpoints)
+{
+    baton::Options options;
+    options.eachHost = true;
+    options.pauseMs = 500;
+    DistributedLock a(endpoints, "node-a", options);
+    DistributedLock b(endpoints, "node-b", options);
+    check(a.tryAcquire("rolling", 60000), "the first node of a rolling job gets its turn");
+    baton_request request{};
+    request.ttl_ms = 60000;
+    request.wait_ms = 1;
+    check(!b.acquire("rolling", request), "a request's own wait limits the wait for a turn");
+    a.release("rolling");
+    check(b.tryAcquire("rolling", 60000), "otherwise a node waits for its turn, here through the pause");
+    b.release("rolling");
+}
+
 // Each holder reads a number and writes one more: whoever isn't alone loses some.
 void testContention(DistributedLock &a, DistributedLock &b)
 {
@@ -250,6 +267,7 @@ int main(int argc, char **argv)
     testUnreachable();
     testWatch(endpoints);
     testRenew(endpoints, b);
+    testEachHost(endpoints);
     testContention(a, b);
     std::cout << passed << " passed, " << failed << " failed" << std::endl;
     return failed == 0 ? 0 : 1;

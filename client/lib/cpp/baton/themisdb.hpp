@@ -604,7 +604,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
                 began,
                 DistributedLock::lastResult().attempts_left,
                 std::uncaught_exceptions()};
-        detail::thrownMessage().reset();
+        detail::thrownType().reset();
         if (hasDefaultTtl && plan.estimateMs == 0) {
             checkDefaultTtl(entry, plan);
         }
@@ -669,7 +669,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return run != runs_.end() ? locks_->lock().token(run->second.plan.name) : 0;
     }
 
-    // Ends all waits for a turn, and skips later firings of rolling schedules. Call it first in a shutdown that stops
+    // Ends all waits for a turn, and skips later jobs of rolling schedules. Call it first in a shutdown that stops
     // the scheduler before the orchestrator, because the scheduler waits for its jobs.
     void stopWaiting()
     {
@@ -713,25 +713,26 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return !isRunning || hasStoppedWaiting_;
     }
 
-    // Returns the function for Plan::wantsTurn, or null unless the job is a firing of a rolling schedule. Such a job
-    // waits for its turn until its window ends, the node shuts down, the job is cancelled, or its schedule is disabled
-    // or deleted.
+    // Returns the function for Plan::wantsTurn, or null unless the schedule is a rolling one. Its job waits for its
+    // turn until its window ends, the node shuts down, the job is cancelled, or its schedule is disabled or deleted. A
+    // job that belongs to no firing has no window, and waits for an hour instead.
     template <class Jobs>
     std::function<bool()> turnConditionOf(const detail::Entry &entry, const detail::Plan &plan, const Jobs &jobs) const
     {
-        const auto cron = detail::Cron::parse(entry.cron);
-        if (!plan.eachHost || plan.occurrence.empty() || !cron) {
+        if (!plan.eachHost) {
             return nullptr;
         }
-        const auto end = std::chrono::steady_clock::now() +
-                         std::chrono::milliseconds(detail::windowEndMs(*cron, plan, lateMs_) - plan.startedMs);
-        return [this, key = entry.id, end, hadJob = !jobs.empty()] {
+        const auto cron = plan.occurrence.empty() ? std::nullopt : detail::Cron::parse(entry.cron);
+        const std::int64_t waitMs = cron ? detail::windowEndMs(*cron, plan, lateMs_) - plan.startedMs : turnWaitMs;
+        const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(waitMs);
+        return [this, key = entry.id, wasEnabled = entry.isEnabled, end, hadJob = !jobs.empty()] {
             if (isStopping()) {
                 return false;
             }
             const auto schedule = orchestrator_.getSchedule(key);
             const bool isCancelled = hadJob && startingJobs(key).empty();
-            return schedule && schedule->enabled && !isCancelled && std::chrono::steady_clock::now() < end;
+            const bool isWithdrawn = !schedule || (wasEnabled && !schedule->enabled);
+            return !isWithdrawn && !isCancelled && std::chrono::steady_clock::now() < end;
         };
     }
 
@@ -878,7 +879,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
             case State::SUCCEEDED:
                 return {BATON_SUCCEEDED, ""};
             case State::FAILED:
-                return {BATON_FAILED, job->error_message};
+                return {BATON_FAILED, "a task returned an error"}; // its text may contain a password
             case State::CANCELLED:
                 return {BATON_FAILED, "the job was cancelled", "interrupted"};
             case State::SKIPPED:
@@ -889,11 +890,11 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
                 break;
             }
         }
-        if (const std::optional<std::string> &message = detail::thrownMessage()) {
-            return {BATON_FAILED, *message};
+        if (const std::optional<std::string> &type = detail::thrownType()) {
+            return {BATON_FAILED, *type};
         }
         if (std::uncaught_exceptions() > run.exceptions) {
-            return {BATON_FAILED, "a task threw an exception; to record its message, register the handler with "
+            return {BATON_FAILED, "a task threw an exception; to record its type, register the handler with "
                                   "baton::themisdb::registerTaskHandler"};
         }
         if (run.jobs.empty() ? last == "skipped" : skipped == run.jobs.size()) {
@@ -944,7 +945,7 @@ std::shared_ptr<Lock<Orchestrator>> attach(Orchestrator &orchestrator, std::stri
     return lock;
 }
 
-// Use this in place of orchestrator.registerTaskHandler. If `handler` throws, the exception's message is then recorded
+// Use this in place of orchestrator.registerTaskHandler. If `handler` throws, the exception's type is then recorded
 // with the failed run.
 template <class Orchestrator, class TaskType>
 void registerTaskHandler(Orchestrator &orchestrator, TaskType type,

@@ -1,44 +1,47 @@
-// Part of baton/themisdb.hpp, not an interface of its own: captures the message of an exception that a task throws.
+// Part of baton/themisdb.hpp, not an interface of its own: captures the type of an exception that a task throws.
 //
 // ThemisDB releases the lock in a destructor, before anything catches the exception. C++ gives no access to an
-// exception during stack unwinding, so the message has to be saved where the task is called.
+// exception during stack unwinding, so the type has to be saved where the task is called.
 #ifndef BATON_THEMISDB_HANDLER_HPP
 #define BATON_THEMISDB_HANDLER_HPP
 
+#include <cstdlib>
 #include <exception>
 #include <memory>
 #include <optional>
 #include <string>
 #include <type_traits>
+#include <typeinfo>
 #include <utility>
+
+#include <cxxabi.h>
 
 namespace baton::themisdb::detail
 {
 
-// The message of the exception that a task of this thread's job has thrown, if any. It can be thread-local because the
+// The type of the exception that a task of this thread's job has thrown, if any. It can be thread-local because the
 // same thread acquires the lock, runs the tasks and releases the lock.
-inline std::optional<std::string> &thrownMessage()
+inline std::optional<std::string> &thrownType()
 {
-    static thread_local std::optional<std::string> message;
-    return message;
+    static thread_local std::optional<std::string> name;
+    return name;
 }
 
-// Returns the message of the current exception, and rethrows one of an unknown type. Call it only in a catch block.
-inline std::string describeException()
+// Returns the type of the current exception, such as "std::runtime_error". Call it only in a catch block.
+inline std::string currentExceptionType()
 {
-    try {
-        throw;
-    } catch (const std::exception &error) {
-        return error.what();
-    } catch (const std::string &text) {
-        return text;
-    } catch (const char *text) {
-        return text;
+    // An exception of another language, or the cancellation of a thread, has no C++ type.
+    const std::type_info *type = std::current_exception() ? abi::__cxa_current_exception_type() : nullptr;
+    if (type == nullptr) {
+        return "a task threw an exception of an unknown type";
     }
+    const std::unique_ptr<char, void (*)(void *)> name(abi::__cxa_demangle(type->name(), nullptr, nullptr, nullptr),
+                                                       std::free);
+    return name ? name.get() : type->name();
 }
 
-// Implements themis::maintenance::IMaintenanceTaskHandler by calling another handler. It saves the message of an
-// exception in thrownMessage, and rethrows the exception unchanged.
+// Implements themis::maintenance::IMaintenanceTaskHandler by calling another handler. It saves the type of an
+// exception in thrownType, and rethrows the exception unchanged.
 template <class Interface, class TaskType> class Handler final : public Interface
 {
   public:
@@ -53,8 +56,7 @@ template <class Interface, class TaskType> class Handler final : public Interfac
         try {
             return inner_->execute(jobId, type);
         } catch (...) {
-            thrownMessage() = "a task threw an exception of an unknown type"; // kept if describeException rethrows
-            thrownMessage() = describeException();
+            thrownType() = currentExceptionType();
             throw;
         }
     }
