@@ -130,12 +130,15 @@ static pid_t start_process(const struct hook *hook, const struct config *config,
 }
 
 /* Starts a hook whose preparation has finished. On failure, logs the reason and returns false. The hook runs even if
- * the environment file is unreadable, since that may be the very failure that it has to report. */
+ * the environment file is unreadable, since that may be the very failure that it has to report. A misread
+ * line is an error in the job's definition, and so stops all of its commands: a cleanup could do harm without that
+ * variable. */
 static bool start(struct agent *agent, struct hook *hook, const struct preparation *preparation)
 {
     const struct config_job *job = preparation->job;
-    if (preparation->lacks_user) {
-        warn(agent, hook->schedule, hook->occurrence, preparation->why);
+    if (preparation->lacks_user || preparation->is_misread) {
+        warn(agent, hook->schedule, hook->occurrence,
+             preparation->lacks_user ? preparation->why : preparation->file.message);
         return false;
     }
     struct words arguments = {0};

@@ -88,6 +88,8 @@ def test_a_job_that_cannot_run_as_written_is_refused_alone():
         ({"shell": "true", "environment": {"BUNDLE": large}}, "BUNDLE: a variable is too large"),
         ({"command": ["true", "&&", "false"]}, "command: && and ||"),
         ({"shell": "true", "skip_if": ["false", "||", "true"]}, "skip_if: && and ||"),
+        ({"shell": "true", "on_failure": ["true", "&&", "true"]}, "on_failure: && and ||"),
+        ({"shell": "true", "on_failure": f"echo {large}"}, "on_failure: it is too large"),
     ]
     good, refused = fresh(), [{"job": fresh(), "cron": "0 3 * * *", **key} for key, _ in keys]
     agent = Agent([*refused, nightly(good)])

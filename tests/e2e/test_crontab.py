@@ -27,7 +27,6 @@ OUT = "@OUT@"
 *  *	* * *	root	cd / && echo "$BATON_OCCURRENCE $(date -ud @0 +\%Y)" | tr -d Z >>$OUT/piped 2>&1
 * * * * * nobody [[ -d $OUT ]] && { id -un; pwd; echo "$LOGNAME ${SECRET-unset}"; cat; } >>$OUT/input%Dear ops,%100\% done
 * * * * * root test -x /usr/sbin/no-such-program && no-such-program >$OUT/never
-@reboot root touch $OUT/never
 0 0 29 2 * root touch $OUT/never
 # baton: schedule=dump attempts=3 ttl=4s margin=200ms
 * * * * * root echo $BATON_HOLDER >>$OUT/started; [ $BATON_ATTEMPT = 1 ] && sleep 600; echo $BATON_HOLDER >>$OUT/dumped
@@ -71,7 +70,7 @@ def test_three_hosts_share_a_system_crontab_and_one_dies_in_a_job():
         arguments = ["--crontab", str(write_crontab(SYSTEM_CRONTAB.replace("@OUT@", str(out)))), "--system"]
         checked = baton("agent", *arguments, "--check", env=env)
         piped, with_input, failing, leap_day, dump = [line.split()[0] for line in checked.stdout.splitlines()]
-        check(":4: warning: MAILTO" in checked.stderr and ":11: warning: @reboot" in checked.stderr, checked.stderr)
+        check(":4: warning: MAILTO" in checked.stderr, checked.stderr)
 
         offset_s = 61 - time.time() % 60  # the hosts' clocks are a second past the minute
         hosts = [stack.enter_context(Host(f"host-{i}", arguments, cluster.nodes, offset_s, {"SECRET": "x"})) for i in range(3)]

@@ -110,7 +110,7 @@ def test_errors_cost_only_their_file_or_line() -> None:
 
 def test_a_misnamed_crontab_is_a_problem_until_it_is_renamed() -> None:
     site = Site()
-    for name in (".hidden", "a.bak", "a~", "a.dpkg-old", "a.off", "a.disabled"):
+    for name in (".hidden", "a.bak", "a.BAK", "a.old2", "a~", "a.dpkg-old", "a.off", "a.disabled"):
         write(site.root / name, yearly("ignored"))
     write(site.root / "README.md", "* this list has no job in it\n@ops owns these files\n")
     (site.root / "linked").symlink_to(write(site.root / "linked.cron", yearly("linked")))
@@ -136,6 +136,25 @@ def test_dropped_settings_are_a_problem_but_stop_no_job() -> None:
     with site.agent(site.root):
         site.wait_status("/a:4: no job follows", "/b:1: the agent already has another value")
         site.wait_jobs("a", "b")
+
+
+def test_a_reboot_line_is_a_problem_but_stops_no_other_line() -> None:
+    site = Site()
+    tab = write(site.root / "tab", "# baton: job=boot\n@reboot true\n" + yearly("a"))
+    baton("agent", f"--crontab={tab}", "--check", code=78)
+    with site.agent(tab):
+        site.wait_status("/tab:2: @reboot never runs")
+        site.wait_jobs("a")
+
+
+def test_an_invalid_client_file_is_a_problem_but_stops_no_job() -> None:
+    site = Site()
+    tab, client_file = write(site.root / "tab", yearly("a")), write(site.root / "client.env", "BATON_HOLDER web-1\n")
+    env = {"BATON_ENDPOINT": f"http://127.0.0.1:{site.nodes[0].http_port}", "BATON_CLIENT_CONFIG": str(client_file)}
+    check("client.env:1" in baton("agent", f"--crontab={tab}", "--check", env=env, code=78).stderr, "the line")
+    with site.agent(tab, BATON_CLIENT_CONFIG=str(client_file)):
+        site.wait_status("client.env: it is invalid")
+        site.wait_jobs("a")
 
 
 def test_an_invalid_file_is_a_problem_until_it_is_corrected() -> None:

@@ -63,15 +63,17 @@ def test_a_missing_file_means_could_not_start() -> None:
 def test_a_misread_line_stops_the_jobs_that_need_its_variable() -> None:
     site = Site()
     write(site.root / "env", "BASE=/srv\nexport CACHE=$BASE/cache\n")
-    jobs = write_jobs(site, needs={"shell": "touch ran", "only_if": "touch ran", "on_failure": "echo $BATON_REASON $BASE >>needs"},
+    jobs = write_jobs(site, needs={"shell": "touch ran", "only_if": "touch ran", "on_failure": "touch ran"},
+                      plain={"shell": "touch ran", "on_failure": "touch ran"},
                       overrides={"shell": "echo $CACHE >>overrides", "environment": {"CACHE": "own"}})
     code, _, errors = Client(*site.nodes).run("agent", "--config", str(jobs), "--check")
-    equal((code, errors.count("line 2 has a $")), (78, 1), errors)
-    with site.agent(jobs):
+    equal((code, errors.count("line 2 has a $")), (78, 2), errors)
+    with site.agent(jobs) as host:
         site.wait_status("line 2 has a $")
-        for job, expected in {"needs": "could_not_start /srv", "overrides": "own"}.items():
+        for job in ("needs", "plain", "overrides"):
             trigger(site, job)
-            equal(first_line(site.root / job), expected, job)
+        equal(first_line(site.root / "overrides"), "own", "the job's own value")
+        wait_for(lambda: host.log.count("on_failure failed") == 2, "on_failure is refused")
     check(not (site.root / "ran").exists(), "nothing ran without the variable")
 
 

@@ -534,9 +534,11 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
         if (strcasecmp(item->timetable, "@reboot") != 0) {
             return add_job(reader, item);
         }
-        loader_warn(reader->loader, place_of(reader, item),
-                    "@reboot is ignored: hosts do not share a boot time. Keep the line in cron, or use a "
-                    "systemd unit; for one host at a time, wrap it in baton run");
+        reader->settings = (struct value){0};
+        return crontabs_report_dropped(reader->loader, place_of(reader, item),
+                                       "@reboot never runs here, since hosts do not share a boot time: move the line "
+                                       "to cron or a systemd unit",
+                                       "");
     }
     drop_settings(reader);
     return true;

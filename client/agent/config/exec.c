@@ -91,10 +91,16 @@ bool exec_check_job(struct loader *loader, const struct value *mapping, const st
         return refuse(&source, name, cause);
     }
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        char *const *words = key_is_run_command(key) ? *(char **const *)((const char *)&job->spec + key->offset) : NULL;
+        if (key->type != KEY_COMMAND) {
+            continue;
+        }
+        char *const *words = *(char **const *)((const char *)&job->spec + key->offset);
+        cause = words != NULL ? inspect_command(words, &bytes) : NULL;
         if (words != NULL && spec_find_shell_operator(words) != NULL) {
-            return refuse(&source, key->name,
-                          "&& and || would be mere arguments, since no shell reads a list: write a shell line");
+            cause = "&& and || would be mere arguments, since no shell reads a list: write a shell line";
+        }
+        if (cause != NULL) {
+            return refuse(&source, key->name, cause);
         }
     }
     return true;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "agent/config/loader.h"
 #include "agent/monitor/web.h"
@@ -231,6 +232,12 @@ static bool apply_client_file(struct loader *loader, struct baton_options *optio
     }
     if (file->state == CLIENT_FILE_INVALID) {
         loader_warn(loader, loader->file, "ignoring the %s", file->why);
+        /* A file that this user may not read is meant for others. Any other one may hold a setting that is now lost. */
+        if ((!is_complete || options->holder == NULL) && access(file->path, R_OK) == 0 &&
+            !loader_report_unread(loader, file->path,
+                                  "it is invalid, so its token, CA and holder are not used: correct or remove it")) {
+            return false;
+        }
     }
     config->endpoints = options->endpoints == file->endpoints ? file->endpoints : config->endpoints;
     config->token_file = options->token_file == file->token_file ? file->token_file : config->token_file;

@@ -19,7 +19,8 @@ enum { SEARCHED_BYTES = 128 << 10 };
 
 static bool is_set_aside(const char *name)
 {
-    static const char *const patterns[] = {".*", "*.off", "*.disabled", "*.backup", "*.bak[-._0-9]*", "*.save", "*,v"};
+    static const char *const patterns[] = {
+        ".*", "*.off", "*.disabled", "*.backup", "*.bak", "*.bak[-._0-9]*", "*.old", "*.old[-._0-9]*", "*.save", "*,v"};
     for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
         if (fnmatch(patterns[i], name, FNM_CASEFOLD) == 0) {
             return true;

@@ -12,9 +12,10 @@ static void prepare(void *data)
         preparation->has_expired =
             job->checks_expiry && user_has_expired(preparation->user, preparation->why, sizeof preparation->why);
     }
-    preparation->is_file_read = environment_file_read(&preparation->file, job->spec.environment_file,
-                                                      config_job_owner(job), preparation->user) &&
-                                config_job_accepts_file(job, &preparation->file);
+    bool is_read =
+        environment_file_read(&preparation->file, job->spec.environment_file, config_job_owner(job), preparation->user);
+    preparation->is_misread = is_read && !config_job_accepts_file(job, &preparation->file);
+    preparation->is_file_read = is_read && !preparation->is_misread;
 }
 
 static void preparation_free(void *data)

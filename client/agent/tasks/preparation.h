@@ -13,6 +13,7 @@ struct preparation {
     const struct config_job *job;
     struct environment_file file;
     bool is_file_read; /* if false, `file.message` has the reason */
+    bool is_misread;   /* `is_file_read` is false only because a line of the file can't be read as it was meant */
     struct user *user; /* NULL if the job names no user, or if `lacks_user` is set */
     bool lacks_user;
     bool has_expired; /* the user's account has expired */

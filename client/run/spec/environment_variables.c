@@ -35,10 +35,11 @@ static bool is_expansion(const struct parser *parser, const char *dollar)
 static const char *find_fault(const struct parser *parser, const struct environment_line *line)
 {
     const struct environment_findings *findings = &line->findings;
+    if (line->yaml_name != NULL) {
+        return "sets nothing: write NAME=value instead of NAME: value, or start a comment with #";
+    }
     if (line->value == NULL) {
-        return line->is_yaml     ? "sets nothing: write NAME=value instead of NAME: value, or start a comment with #"
-               : line->is_source ? "can't read another file: copy that file's variables into this one"
-                                 : NULL;
+        return line->is_source ? "can't read another file: copy that file's variables into this one" : NULL;
     }
     if (line->name == NULL) {
         return "sets nothing: write NAME=value, with only letters, digits and _ in the name";
@@ -65,7 +66,8 @@ static const char *find_fault(const struct parser *parser, const struct environm
 /* Whether the value of a faulty line may have swallowed the assignment of another variable. */
 static bool may_hide_others(const struct environment_line *line)
 {
-    return strchr(line->value, '=') != NULL &&
+    const char *second_word = line->value + strcspn(line->value, " \t\n;");
+    return strchr(second_word, '=') != NULL &&
            (line->lacks_quote ||
             (line->findings.has_shell_syntax && (line->is_exported || strchr(line->value, '\n') != NULL)));
 }
@@ -90,7 +92,10 @@ static void forget_faults(struct words *faults, const char *name)
 static void take_line(struct parser *parser, const struct environment_line *line)
 {
     const char *fault = find_fault(parser, line);
-    const char *name = line->name == NULL || (fault != NULL && may_hide_others(line)) ? "" : line->name;
+    const char *name = line->yaml_name != NULL ? line->yaml_name : "";
+    if (line->name != NULL && (fault == NULL || !may_hide_others(line))) {
+        name = line->name;
+    }
     if (strncmp(name, "BATON_", strlen("BATON_")) == 0) {
         return;
     }

@@ -170,8 +170,11 @@ bool environment_read_line(struct environment_reader *reader, struct environment
     if (*end == '=') {
         read_assignment(reader, end, line);
     } else {
-        line->is_yaml = looks_like_yaml(reader->at);
         line->is_source = strncmp(reader->at, "source ", strlen("source ")) == 0 || strncmp(reader->at, ". ", 2) == 0;
+        if (looks_like_yaml(reader->at)) {
+            reader->at[environment_name_length(reader->at)] = 0;
+            line->yaml_name = reader->at;
+        }
         reader->at = end;
     }
     return true;

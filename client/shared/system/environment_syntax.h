@@ -30,8 +30,9 @@ struct environment_line {
     const char *value; /* without quotes and escapes; NULL: the line has no "=" */
     bool is_exported;  /* `export` precedes the name; systemd ignores such a line */
     bool lacks_quote;  /* a closing quote is missing, so the value is the rest of the file */
-    bool is_yaml;      /* the line has no "=", and looks like NAME: value */
     bool is_source;    /* the line has no "=", and is a shell's `source FILE` or `. FILE` */
+    /* NAME, if the line has no "=" and looks like NAME: value; else NULL */
+    const char *yaml_name;
     struct environment_findings findings;
 };
 

@@ -505,11 +505,11 @@ static void test_mistyped_settings_get_a_warning_and_prose_does_not(void **state
 static void test_what_has_no_effect_gets_a_warning(void **state)
 {
     (void)state;
-    struct config *config = load("MAILTO=\"\"\nMAILTO=-ops\n@reboot start\n# baton: schedule=old\n#0 3 * * * old\n"
+    struct config *config = load("MAILTO=\"\"\nMAILTO=-ops\n# baton: schedule=old\n#0 3 * * * old\n"
                                  "0 3 * * * new\n");
-    const char *const warnings[] = {":2: warning: MAILTO", ":3: warning: @reboot", ":4: warning: these settings"};
-    assert_int_equal(config->warning_count, 3);
-    for (int i = 0; i < 3; i++) {
+    const char *const warnings[] = {":2: warning: MAILTO", ":3: warning: these settings"};
+    assert_int_equal(config->warning_count, 2);
+    for (int i = 0; i < 2; i++) {
         assert_has(config->warnings[i], warnings[i]);
     }
     assert_int_equal(config->job_count, 1);
