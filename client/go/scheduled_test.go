@@ -27,6 +27,16 @@ func TestVetoedFiringIsLeftToAnotherHost(t *testing.T) {
 	expect(t, lastFiring(t, client, job).State, "succeeded")
 }
 
+func TestRepeatedTimeHasOneNameWithoutATimetable(t *testing.T) {
+	second := time.Date(2025, 10, 26, 1, 30, 0, 0, time.UTC) // 02:30 again
+	for cron, want := range map[string]time.Time{"30 2 * * *": second.Add(-time.Hour), "30 * * * *": second, "*/30 2 * * *": second} {
+		parsed, err := parseSpec(cron, "Europe/Berlin")
+		expect(t, err, nil)
+		planned, _ := parsed.lastFiring(second)
+		expect(t, planned.Unix(), want.Unix())
+	}
+}
+
 func TestRobfigExpressions(t *testing.T) {
 	for from, to := range map[string]string{
 		"*/90 */48 * * *":                "*/60 */24 * * *",

@@ -235,8 +235,19 @@ func (s *spec) lastFiring(now time.Time) (planned time.Time, known bool) {
 		case !s.has(minuteField, minute):
 			at = at.Add(-time.Duration(second) * time.Second)
 		case s.has(secondField, second):
-			return at, true
+			return s.firstPass(at), true
 		}
 	}
 	return planned, false
+}
+
+// firstPass gives a fixed time that the clock shows twice one name, as a timetable does.
+func (s *spec) firstPass(at time.Time) time.Time {
+	_, before := at.Add(-oneDay).Zone()
+	_, after := at.Zone()
+	first := at.Add(time.Duration(after-before) * time.Second)
+	if _, offset := first.Zone(); after >= before || offset != before || bits.OnesCount64(s.values[hourField]) == 24 || s.needsDSTMarker(at) {
+		return at
+	}
+	return first
 }

@@ -1,12 +1,14 @@
 """What only the Python package has, against the node at BATON_ENDPOINT. test_python_api.py runs each class in its own process."""
 
 import asyncio
+import concurrent.futures
 import json
 import logging
 import multiprocessing
 import os
 import pickle
 import queue
+import signal
 import socket
 import subprocess
 import sys
@@ -291,6 +293,18 @@ class Scheduler(Case):
         self.assertEqual([self.events.get(timeout=60).retval for _ in names], [None, *names[1:]])
         self.assertEqual(self.runs("occurrence"), [(names[2],), (names[1],)])
 
+    def test_waiting_for_a_worker_is_no_misfire(self) -> None:
+        from baton_client.apscheduler import ThreadPoolExecutor
+
+        due = datetime.now(timezone.utc).replace(microsecond=0) - timedelta(seconds=10)
+        self.scheduler.add_executor(ThreadPoolExecutor(client, max_workers=1), "single")
+        with unittest.mock.patch("baton_client.apscheduler.datetime") as clock:
+            clock.now.return_value = due
+            for name, function in (("a", lambda: setattr(clock.now, "return_value", due + timedelta(hours=1))), ("b", lambda: "ran")):
+                self.scheduler.add_job(function, "date", run_date=due, id=self.name + name, executor="single", misfire_grace_time=1)
+            self.scheduler.start()
+            self.assertEqual([self.events.get(timeout=60).retval for _ in "ab"], [None, "ran"])
+
     def test_a_catch_up_retries_past_the_next_firing(self):
         from baton_client.apscheduler import ThreadPoolExecutor
 
@@ -346,7 +360,7 @@ class Scheduler(Case):
         names = ["2025-03-29T01:30:00Z", "2025-03-30T01:00:00Z", "2025-03-31T00:30:00Z"]
         self.assertEqual([self.events.get(timeout=60).retval for _ in names], names)
 
-    def test_each_run_around_a_clock_change_has_its_own_name(self):
+    def test_each_local_time_around_a_clock_change_has_one_name(self):
         from apscheduler.triggers.combining import OrTrigger
         from apscheduler.triggers.cron import CronTrigger
         from apscheduler.triggers.interval import IntervalTrigger
@@ -365,7 +379,12 @@ class Scheduler(Case):
                             runs.append(trigger.get_next_fire_time(runs[-1], start + timedelta(days=30)))
                         planned = [_triggers.planned_time(trigger, run) for run in runs]
                         self.assertEqual(planned, [run.astimezone(timezone.utc) for run in runs])
-                        self.assertEqual(len({_triggers.occurrence(trigger, firing) for firing in planned}), len(set(planned)))
+                        local_times = {firing.astimezone(zoneinfo.ZoneInfo("Europe/Berlin")).replace(tzinfo=None) for firing in planned}
+                        names = {_triggers.occurrence(trigger, firing) for firing in planned}
+                        self.assertEqual(len(names), len(local_times))
+            second = datetime(2025, 10, 26, 1, 30, tzinfo=timezone.utc)  # 02:30 again
+            for hour, name in (("2", second - timedelta(hours=1)), ("*/2", second - timedelta(hours=1)), ("*", second), ("0-23", second)):
+                self.assertEqual(_triggers.occurrence(CronTrigger(hour=hour, minute=30, timezone=zone), second), name)
         jittered = CronTrigger(hour=2, minute=30, jitter=3600, timezone="Europe/Berlin")
         early = datetime(2025, 3, 30, 1, 2, tzinfo=timezone.utc)  # 02:30 and 32 minutes is 03:02
         self.assertEqual(_triggers.planned_time(jittered, early), early.replace(minute=30))
@@ -486,6 +505,71 @@ class Celery(Case):
     def test_a_retry_runs_although_the_firing_has_no_attempt_left(self):
         task = self.task(2, client.lock(self.name, occurrence="batch-7"), autoretry_for=(ConnectionError,))
         self.assertEqual((task.apply().state, self.calls), ("SUCCESS", ["batch-7", "retry-1:batch-7", "retry-2:batch-7"]))
+
+    def redeliver(self, task, **request):
+        from celery.app.trace import build_tracer
+
+        traced = build_tracer(task.name, task, eager=True, propagate=True, app=self.app)
+        return traced(self.name, (), {}, {"delivery_info": {"redelivered": True}, **request}).retval
+
+    def hold(self, **fields):
+        """Takes the lock as a worker that then dies."""
+        api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
+        request = self.guard._request
+        fields = {"timetable": request.timetable, "occurrence": request.occurrence, **fields}
+        return api("POST", f"/locks/{self.name}", holder="dead", ttl_ms=1000, **fields)
+
+    def test_a_redelivery_is_the_next_attempt_of_a_lost_run(self) -> None:
+        firing = self.hold()["occurrence"]
+        task = self.task(0)
+        self.assertEqual((self.redeliver(task), self.redeliver(task).code, self.calls), (None, "occurrence_done", [firing]))
+        self.assertEqual((self.runs("attempt", "outcome"), self.state()), ([(2, "succeeded"), (1, "expired")], "succeeded"))
+        timetable = api("GET", f"/schedules/{self.name}/timetable")
+        self.assertEqual((timetable["max_attempts"], timetable["conflicts"]), (1, []))
+
+    def test_two_redelivered_copies_repeat_a_lost_run_once(self) -> None:
+        self.hold()
+        task = self.task(9, autoretry_for=(KeyError,))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            copies = [pool.submit(self.redeliver, task) for _ in "ab"]
+        self.assertEqual((sorted(bool(copy.exception()) for copy in copies), len(self.calls)), ([False, True], 1))
+
+    def test_a_redelivery_repeats_a_lost_run_without_a_timetable(self) -> None:
+        for occurrence in (None, "batch-7"):
+            self.setUp()
+            token = self.hold(timetable=None, occurrence=occurrence)["token"]
+            self.redeliver(self.task(0, client.lock(self.name, occurrence=occurrence)))
+            self.assertEqual(self.calls, [occurrence and f"retry-lost{token}:batch-7"])
+
+    def test_a_redelivery_repeats_a_run_that_was_terminated(self) -> None:
+        self.assertRaises(SystemExit, self.guard(sys.exit), signal.SIGTERM - 256)
+        self.assertEqual((self.redeliver(self.task(0)), self.state()), (None, "succeeded"))
+
+    def test_a_redelivery_is_skipped_if_the_first_run_continues_or_failed(self) -> None:
+        api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
+        task = self.task(0)
+        with self.assertRaises(KeyError), client.lock(self.name, cron=self.guard._request.timetable["cron"], timezone="UTC", ttl=3):
+            self.assertEqual(self.redeliver(task).code, "lock_held")
+            raise KeyError
+        self.assertEqual((self.redeliver(task).code, self.calls), ("attempts_exhausted", []))
+
+    def test_a_redelivered_retry_runs_once(self) -> None:
+        task = self.task(9, autoretry_for=(KeyError,))
+        self.assertRaises(ConnectionError, self.redeliver, task)
+        retry = {"retries": 1, "headers": {"baton_firings": {f"{self.name} @firing": self.calls[0]}}}
+        self.assertRaises(ConnectionError, self.redeliver, task, **retry)
+        self.assertEqual((self.redeliver(task, **retry).code, len(self.calls)), ("attempts_exhausted", 2))
+
+    def test_beat_sends_an_interval_at_its_firings(self) -> None:
+        from baton_client.celery import timetable
+        from celery import schedules, signals
+
+        timetable(self.app, 600)
+        signals.beat_init.send(sender=None)
+        now = datetime(2026, 1, 1, 0, 12, tzinfo=timezone.utc)
+        for period, minutes_ago, expected in ((600, 1, (False, 480)), (600, 3, (True, 480)), (300, 3, (False, 120))):
+            interval = schedules.schedule(period, nowfun=lambda: now, app=self.app)
+            self.assertEqual(interval.is_due(now - timedelta(minutes=minutes_ago)), expected)
 
     def test_a_schedule_becomes_a_timetable_or_is_refused(self):
         from baton_client.celery import timetable

@@ -3,7 +3,7 @@
 // Translates the expressions of the packages `cron` (which NestJS uses) and `node-cron` into the service's grammar.
 // Text that means the same in both is kept, so that other clients' declarations of it do not conflict.
 
-const { repeatedHour } = require("./zone.js");
+const { firstPassOf, repeatedHour } = require("./zone.js");
 
 const [SECOND, MINUTE, HOUR, DAY, MONTH, WEEKDAY] = [0, 1, 2, 3, 4, 5];
 /** The least value and the number of values of each field. */
@@ -96,11 +96,12 @@ class CronExpression {
     }
 
     /**
-     * The newest firing up to `nowMs`, or undefined if there was none in 12 years.
+     * The newest firing up to `nowMs`, or undefined if there was none in 12 years. A fixed time that the clock shows twice has one name, as in a timetable.
      * @param {import("./zone.js").Zone} zone
      * @param {number} nowMs
      */
-    lastFiring({ offsetMs }, nowMs) {
+    lastFiring(zone, nowMs) {
+        const { offsetMs } = zone;
         const has = (/** @type {number} */ field, /** @type {number} */ value) => this.values[field].has(value);
         const offset = offsetMs(nowMs);
         for (let localMs = Math.floor((nowMs + offset) / 1000) * 1000; localMs > nowMs - 12 * 366 * 86_400_000;) {
@@ -109,7 +110,8 @@ class CronExpression {
             const isDay = has(MONTH, at.getUTCMonth() + 1) && (this.matchesEitherDay ? days.includes(true) : !days.includes(false));
             const mismatch = [isDay, has(HOUR, at.getUTCHours()), has(MINUTE, at.getUTCMinutes()), has(SECOND, at.getUTCSeconds())].indexOf(false);
             if (mismatch < 0) {
-                return new Date(localMs - offsetMs(localMs - offset));
+                const atMs = localMs - offsetMs(localMs - offset);
+                return new Date(this.#isFull(HOUR) || this.needsDstMarker(zone) ? atMs : firstPassOf(zone, atMs));
             }
             localMs -= (localMs % [86_400_000, 3_600_000, 60_000, 1000][mismatch]) + 1000;
         }

@@ -1,4 +1,4 @@
-"""Makes Celery's retry of a task the next attempt of the firing that failed.
+"""Makes Celery's retry of a task the next attempt of the firing that failed, and likewise the redelivery of a task whose worker died.
 
 A grant is noted in the headers of the task's message, which Celery copies to the retry. A message without that note is another host's
 copy of the firing, and gets none of the attempts that were added for retries.
@@ -6,14 +6,16 @@ copy of the firing, and gets none of the attempts that were added for retries.
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import inspect
-import re
 import sys
 from typing import Any
 
-from ._acquire import Acquisition
+from ._acquire import DEFAULT_TTL_MS, Acquisition
+from ._celery_redelivery import EarlierRuns, firing_of
 from ._errors import BatonError, Skip, Skipped
+from ._exchange import Json
 from ._lease import Lease
 from ._request import Request
 from ._session import Session, log
@@ -40,11 +42,58 @@ def _expected_retries(task: Any) -> int:
     return MAX_DECLARED_RETRIES if limit is None else min(int(limit), MAX_DECLARED_RETRIES)
 
 
+def _skip(request: Request, code: str, detail: str) -> Skipped:
+    skip = Skip(request.schedule, code, detail)
+    log.debug("%s", skip)
+    return Skipped(skip)
+
+
+def _skipped(request: Request, run: Json) -> Skipped:
+    """The skip of a redelivered message, because of another run of its firing."""
+    code = {"running": "lock_held", "succeeded": "occurrence_done"}.get(run["outcome"], "attempts_exhausted")
+    return _skip(request, code, f"{run['holder']} has already started this task")
+
+
+def _acquire_within(session: Session, request: Request, own_attempts: int | None) -> Lease:
+    lease = Acquisition(session, request).run()
+    if own_attempts and (lease.grant.get("attempt") or 1) > own_attempts:
+        lease.abandon()
+        raise _skip(request, "attempts_exhausted", "the remaining attempts are for Celery's retries of another message")
+    return lease
+
+
+def _take_over(session: Session, request: Request, earlier: EarlierRuns, lost: Json) -> Lease:
+    """Repeats a lost run. Its attempt is declared only now, so that a task's own failure stays final and alerts at once."""
+    retry = copy.copy(request)
+    retry.occurrence, retry.wait = lost["occurrence"], max(request.wait, RETRY_WAIT)
+    if request.timetable and request.timetable.get("max_attempts", 1) <= (lost["attempt"] or 0) < MAX_DECLARED_RETRIES:
+        retry.timetable = {**request.timetable, "max_attempts": lost["attempt"] + 1}
+    try:
+        lease = Acquisition(session, retry).run()
+    except Skipped as skipped:
+        if skipped.skip.code != "attempts_exhausted" or earlier.read()[:1] != [lost]:
+            raise
+        retry.occurrence = f"retry-lost{lost['token']}:{firing_of(lost['occurrence'])}"[:128]  # no timetable, or a policy limits the attempts
+        lease = Acquisition(session, retry).run()
+    finally:
+        if retry.timetable != request.timetable:
+            earlier.restore_timetable()
+    try:
+        newest = next((run for run in earlier.read() if run["token"] != lease.token), lost)
+        if newest != lost:  # another redelivered copy was faster, or the lost worker has reported after all
+            raise _skipped(request, newest)
+    except BaseException:
+        lease.abandon()
+        raise
+    return lease
+
+
 class Delivery:
     """One execution of a task's message."""
 
     def __init__(self, task: Any) -> None:
         self._message, self._expected_retries = task.request, _expected_retries(task)
+        self._is_redelivered = bool((task.request.delivery_info or {}).get("redelivered"))
 
     def acquire(self, session: Session, request: Request) -> Lease:
         """Like Acquisition.run."""
@@ -57,23 +106,45 @@ class Delivery:
         failed = self._notes().get(key) if self._message.retries else None
         if failed or (self._message.retries and request.occurrence is None):
             request.wait = max(request.wait, RETRY_WAIT)
-        if failed:
-            self._note(key, failed)  # for the next retry, if this one ends in an outage
-            lease = self._retry(session, request, failed)
-        else:
-            lease = Acquisition(session, request).run()
-            if adds_attempts and (lease.grant.get("attempt") or 1) > own_attempts:
-                lease.abandon()
-                skip = Skip(request.schedule, "attempts_exhausted", "the remaining attempts are for Celery's retries of another message")
-                log.debug("%s", skip)
-                raise Skipped(skip)
+        with contextlib.closing(session):
+            if failed:
+                self._note(key, failed)  # for the next retry, if this one ends in an outage
+                lease = self._retry_once(session, request, failed)
+            else:
+                lease = self._first_try(session, request, own_attempts if adds_attempts else None)
         if request.occurrence and lease.grant.get("occurrence"):
             self._note(key, lease.grant["occurrence"])
         return lease
 
+    def _first_try(self, session: Session, request: Request, own_attempts: int | None) -> Lease:
+        try:
+            return _acquire_within(session, request, own_attempts)
+        except Skipped as skipped:
+            if not self._is_redelivered or skipped.skip.code not in ("lock_held", "attempts_exhausted"):
+                raise
+            earlier = EarlierRuns(session, request, request.occurrence)
+            runs = earlier.await_end()
+            if runs and earlier.is_lost(runs[0]):
+                return _take_over(session, request, earlier, runs[0])
+            if runs:
+                raise
+        request.wait = max(request.wait, (request.ttl_ms or DEFAULT_TTL_MS) / 1000)  # this message never ran, and another firing has the lock
+        return _acquire_within(session, request, own_attempts)
+
+    def _retry_once(self, session: Session, request: Request, occurrence: str) -> Lease:
+        """Like `_retry`, unless an earlier delivery of this retry has run."""
+        if self._is_redelivered:
+            earlier = EarlierRuns(session, request, occurrence)
+            runs = earlier.await_end()
+            if runs and earlier.is_lost(runs[0]):
+                return _take_over(session, request, earlier, runs[0])
+            if sum(run["outcome"] != "expired" and not earlier.is_lost(run) for run in runs) > self._message.retries:
+                raise _skipped(request, runs[0])
+        return self._retry(session, request, occurrence)
+
     def _retry(self, session: Session, request: Request, occurrence: str) -> Lease:
         """Celery decides how often to retry, so a retry for which the firing has no attempt left gets an occurrence of its own."""
-        own = f"retry-{self._message.retries}:" + re.sub(r"^retry-\d+:", "", occurrence)
+        own = f"retry-{self._message.retries}:{firing_of(occurrence)}"
         for request.occurrence in (occurrence, own[:128]):
             try:
                 return Acquisition(session, request).run()

@@ -260,5 +260,7 @@ def _failure(error: BaseException | None) -> BaseException | None:
 
 
 def _is_interruption(error: BaseException | None) -> bool:
-    """True for KeyboardInterrupt and CancelledError, among others."""
-    return error is not None and not isinstance(error, (Exception, SystemExit))
+    """True for KeyboardInterrupt and CancelledError, among others. Celery turns SIGTERM into a SystemExit with a negative code."""
+    if isinstance(error, SystemExit):
+        return isinstance(error.code, int) and error.code < -128
+    return error is not None and not isinstance(error, Exception)

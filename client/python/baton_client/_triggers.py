@@ -116,13 +116,26 @@ def planned_time(trigger: Any, run_time: datetime) -> datetime | None:
     return max(firings, default=None)
 
 
+def _first_pass(trigger: Any, planned: datetime) -> datetime:
+    """Of a time that the clock shows twice, a timetable has only the first, unless it matches all hours."""
+    if not isinstance(trigger, CronTrigger):
+        passes = [_first_pass(part, planned) for part in trigger.triggers if _cron_firings(part, planned, planned)]
+        return (min if isinstance(trigger, AndTrigger) else max)(passes, default=planned)
+    old, new = _offset(trigger, planned - DAY), _offset(trigger, planned)
+    first = planned - (old - new)
+    if new >= old or _offset(trigger, first) != old:
+        return planned
+    hours = next(field for field in trigger.fields if field.name == "hour")
+    return planned if all(hours.get_next_value(EPOCH.replace(hour=hour)) == hour for hour in range(24)) else first
+
+
 def occurrence(trigger: Any, planned: datetime) -> datetime:
     """The service's name for a firing. It plans the first time that the clock skips at the moment of the change."""
     if not isinstance(trigger, CronTrigger):
-        return planned
+        return _first_pass(trigger, planned) if _is_cron(trigger) else planned
     old, new = _offset(trigger, planned - DAY), _offset(trigger, planned)
     if new <= old or _offset(trigger, planned - (new - old)) != old or any(_matches(trigger, new, planned, planned)):
-        return planned
+        return _first_pass(trigger, planned)
     change = planned
     while _offset(trigger, change - SECOND) == new:
         change -= SECOND

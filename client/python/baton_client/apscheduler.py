@@ -82,6 +82,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         self._alias = alias
         self._stores: dict[str, dict[str, dict[str, Any]]] = {}  # the timetables of this executor's jobs, by job store and id
         self._removed_while_running: set[str] = set()
+        self._batch_began: datetime | None = None
         for store in {"default", *scheduler._jobstores}:
             for job in scheduler.get_jobs(store):
                 if job.executor == alias:
@@ -92,11 +93,13 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         self._withdrawals = concurrent.futures.ThreadPoolExecutor(self._max_workers)
         scheduler.add_listener(self._on_job_change, JOB_CHANGES)
         scheduler.add_listener(self._on_store_change, STORE_CHANGES)
+        scheduler.add_listener(self._on_batch_end, events.EVENT_JOB_SUBMITTED)
 
     def shutdown(self, wait: bool = True) -> None:
         """Timetables stay declared: a firing for which no host is up is a miss."""
         self._scheduler.remove_listener(self._on_job_change)
         self._scheduler.remove_listener(self._on_store_change)
+        self._scheduler.remove_listener(self._on_batch_end)
         self._pool.shutdown(wait)
         self._withdrawals.shutdown(wait)
 
@@ -187,10 +190,19 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
     def _event(self, code: int, job: Any, run_time: datetime, **fields: Any) -> Any:
         return events.JobExecutionEvent(code, job.id, job._jobstore_alias, run_time, **fields)
 
-    def _due(self, job: Any, run_times: list[datetime], results: list[Any]) -> Iterator[datetime]:
+    def _submission_time(self) -> datetime:
+        """When the scheduler began to submit the jobs that are due together. Misfires are judged by it, because asking baton delays the other jobs."""
+        self._batch_began = self._batch_began or datetime.now(timezone.utc)
+        return self._batch_began
+
+    def _on_batch_end(self, event: Any) -> None:
+        """The scheduler announces its submissions only after the last one."""
+        self._batch_began = None
+
+    def _due(self, job: Any, run_times: list[datetime], submitted: datetime, results: list[Any]) -> Iterator[datetime]:
         """Leaves out misfires. They take no lock, so a host that is on time can still run the firing."""
         for run_time in run_times:
-            late = datetime.now(timezone.utc) - run_time
+            late = submitted - run_time
             if job.misfire_grace_time is not None and late.total_seconds() > job.misfire_grace_time:
                 self._logger.warning('Run time of job "%s" was missed by %s', job, late)
                 results.append(self._event(events.EVENT_JOB_MISSED, job, run_time))
@@ -213,9 +225,9 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
             trace = "".join(traceback.format_tb(error.__traceback__))
             results.append(self._event(events.EVENT_JOB_ERROR, job, run_time, exception=error, traceback=trace))
 
-    def _run(self, job: Any, run_times: list[datetime]) -> list[Any]:
+    def _run(self, job: Any, run_times: list[datetime], submitted: datetime) -> list[Any]:
         results: list[Any] = []
-        for run_time in self._due(job, run_times, results):
+        for run_time in self._due(job, run_times, submitted, results):
             with self._recording(job, run_time, results) as returned:
                 if iscoroutinefunction_partial(job.func):
                     raise TypeError("a coroutine job needs baton_client.apscheduler.AsyncIOExecutor")
@@ -238,7 +250,7 @@ class ThreadPoolExecutor(_Executor):
     """Runs jobs in a thread pool. A long job should call `baton_client.current().check()` between steps."""
 
     def _do_submit_job(self, job: Any, run_times: list[datetime]) -> None:
-        self._pool.submit(self._run, job, run_times).add_done_callback(functools.partial(self._done, job))
+        self._pool.submit(self._run, job, run_times, self._submission_time()).add_done_callback(functools.partial(self._done, job))
 
 
 class AsyncIOExecutor(_Executor):
@@ -255,17 +267,17 @@ class AsyncIOExecutor(_Executor):
             future.cancel()
         super().shutdown(wait=False)
 
-    async def _run_async(self, job: Any, run_times: list[datetime]) -> list[Any]:
+    async def _run_async(self, job: Any, run_times: list[datetime], submitted: datetime) -> list[Any]:
         if not iscoroutinefunction_partial(job.func):
-            return await self._loop.run_in_executor(self._pool, self._run, job, run_times)
+            return await self._loop.run_in_executor(self._pool, self._run, job, run_times, submitted)
         results: list[Any] = []
-        for run_time in self._due(job, run_times, results):
+        for run_time in self._due(job, run_times, submitted, results):
             with self._recording(job, run_time, results) as returned:
                 returned(await self._guarded(job, run_time)())
         return results
 
     def _do_submit_job(self, job: Any, run_times: list[datetime]) -> None:
-        task = self._loop.create_task(self._run_async(job, run_times))
+        task = self._loop.create_task(self._run_async(job, run_times, self._submission_time()))
         self._pending.add(task)
         task.add_done_callback(self._pending.discard)
         task.add_done_callback(functools.partial(self._done, job))

@@ -69,6 +69,13 @@ describe("NestJS", () => {
         assert.equal(await method(newName(), Cron(new Date("2026-01-01T00:00:00Z")), { attempts: 2 }).run(), "2026-01-01T00:00:00Z");
     });
 
+    it("gives a repeated time one name without a timetable", () => {
+        const { CronExpression } = require("./node_modules/baton-lock/lib/dialect.js");
+        const berlin = require("./node_modules/baton-lock/lib/zone.js").zoneOf("Europe/Berlin");
+        const hourOf = (expression) => new CronExpression(expression).lastFiring(berlin, Date.parse("2025-10-26T01:30:00Z")).getUTCHours();
+        assert.deepEqual(["30 2 * * *", "30 * * * *", "*/30 0-6 * * *"].map(hourOf), [0, 1, 1]);
+    });
+
     it("runs an interval at any phase, and with a TTL that the policy refuses", async () => {
         const name = newName();
         await api(`/schedules/${name}`, "PUT", { estimated_duration_ms: 300_000 });
