@@ -2,6 +2,8 @@
 
 import asyncio
 import concurrent.futures
+import contextlib
+import contextvars
 import json
 import logging
 import multiprocessing
@@ -73,6 +75,21 @@ class Sync(Case):
         self.assertRaises(TypeError, client.lock(self.name), lambda: (yield))
         self.assertRaises(TypeError, client.lock(self.name)(lambda: asyncio.sleep(0)))
 
+    def test_a_returned_generator_fails_the_run(self) -> None:
+        async def rows():
+            yield
+
+        for function in (lambda: (row for row in "ab"), lambda: rows()):
+            self.assertRaises(TypeError, client.lock(self.name)(function))
+        self.assertEqual([(outcome, "returned a generator" in text) for outcome, text in self.runs("outcome", "message")], [("failed", True)] * 2)
+
+    def test_a_returned_future_ends_under_the_lock(self) -> None:
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            submit = client.lock(self.name)(pool.submit)
+            self.assertEqual(submit(lambda: time.sleep(0.1) or self.runs("outcome")).result(0), [("running",)])
+            self.assertRaises(ValueError, submit, int, "x")
+        self.assertEqual(self.runs("outcome"), [("failed",), ("succeeded",)])
+
     def test_invalid_options(self):
         for options in ({"ttl": 0}, {"ttl": "1m"}, {"wait": -1}, {"max_runtime": -1}, {"wait": 3601}, {"attempts": 2}, {"every": 1, "attempts": 0},
                         {"cron": "@daily", "every": 1}, {"occurrence": datetime(2026, 1, 1)}, {"occurrence": "a b"}):  # fmt: skip
@@ -88,11 +105,16 @@ class Sync(Case):
             self.assertIsNotNone(parse("127.example.com").proxy())
             self.assertIsNone(parse("127.8.9.10").proxy())
 
+    def test_no_proxy_may_name_networks(self) -> None:
+        with unittest.mock.patch.dict(os.environ, http_proxy="http://proxy.test", no_proxy="a.test,10.0.0.1/8, fd00::/8 [2001:db8::1],11.0.0.0/99"):
+            for host, is_direct in (("10.1.2.3", True), ("[fd12::1]", True), ("[2001:db8::1]", True), ("11.0.0.1", False), ("b.test", False)):
+                self.assertEqual(baton_client._config.Endpoint.parse(host).proxy() is None, is_direct, host)
+
     def test_exits_and_interruptions(self):
-        for error in (SystemExit(0), SystemExit(2), KeyboardInterrupt()):
+        for error in (SystemExit(0), SystemExit(2), KeyboardInterrupt(), SystemExit("a secret")):
             with self.assertRaises(type(error)), client.lock(self.name):
                 raise error
-        self.assertEqual(self.runs("outcome", "message"), [("failed", "KeyboardInterrupt"), ("failed", "SystemExit: 2"), ("succeeded", None)])
+        self.assertEqual(self.runs("outcome", "message"), [("failed", "SystemExit"), ("failed", "KeyboardInterrupt"), ("failed", "SystemExit: 2"), ("succeeded", None)])
 
     def test_the_default_ttl_follows_the_policy(self):
         api("PUT", f"/schedules/{self.name}", estimated_duration_ms=600000)
@@ -115,6 +137,60 @@ class Sync(Case):
             time.sleep(60)
             self.fail("not interrupted")
         self.assertFalse(api("GET", f"/locks/{self.name}")["held"])
+
+    def test_the_default_interrupt_is_repeated_and_passes_through_an_inner_lock(self) -> None:
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name):
+            with self.assertRaises(baton_client.LockLost), client.lock(f"{self.name}-inner"):
+                self.revoke(force=True)
+                time.sleep(60)
+            time.sleep(60)
+            self.fail("not interrupted again")
+        self.assertEqual((api("GET", f"/locks/{self.name}-inner")["held"], signal.getsignal(signal.SIGURG)), (False, signal.SIG_DFL))
+
+    def test_an_inner_lock_interrupts_by_default_while_it_is_still_held(self) -> None:
+        api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
+        with client.lock(f"{self.name}-outer"), self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3, max_runtime=0.01):
+            time.sleep(60)
+            self.fail("not interrupted")
+        self.assertEqual(self.runs("outcome"), [("failed",)])
+
+    def outlast_the_loss(self, force: bool = True) -> None:
+        """Keeps running for a while after the lock was revoked."""
+        told = threading.Event()
+        baton_client.current().on_lost(told.set)
+        self.revoke(force=force)
+        self.assertTrue(told.wait(60))
+        time.sleep(0.3)
+
+    def test_when_the_default_interrupt_holds_back(self) -> None:
+        async def in_a_loop() -> None:
+            self.outlast_the_loss()
+
+        def with_a_handler() -> None:
+            signal.signal(signal.SIGURG, lambda *_: self.fail("the program got a signal"))
+            self.outlast_the_loss()
+
+        self.addCleanup(signal.signal, signal.SIGURG, signal.SIG_DFL)
+        for case, options, body in (
+            ("time to stop", {"ttl": 3600}, lambda: self.outlast_the_loss(force=False)),
+            ("turned off", {"interrupt": False}, self.outlast_the_loss),
+            ("event loop", {}, lambda: asyncio.run(in_a_loop())),
+            ("a handler from inside the block", {}, with_a_handler),
+            ("that handler, from before the block", {}, self.outlast_the_loss),
+        ):
+            has_ended = False
+            with contextlib.suppress(baton_client.LockLost), client.lock(self.name, **options):
+                body()
+                has_ended = True
+            self.assertTrue(has_ended, case)
+
+    def test_another_thread_may_end_the_block(self) -> None:
+        self.addCleanup(signal.signal, signal.SIGURG, signal.SIG_DFL)
+        stack = contextlib.ExitStack()
+        contextvars.copy_context().run(stack.enter_context, client.lock(self.name))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(stack.close).result()
+        self.assertEqual(self.runs("outcome"), [("succeeded",)])
 
     def test_kill_ends_the_process(self):
         program = f"import baton_client, time\nwith baton_client.Client().lock({self.name!r}, kill=True):\n print(flush=True); time.sleep(60)"
@@ -205,6 +281,24 @@ class Async(Case, unittest.IsolatedAsyncioTestCase):
                 self.fail("not cancelled")
         await asyncio.sleep(0)
         self.assertEqual(getattr(asyncio.current_task(), "cancelling", int)(), 0)
+
+    async def test_returned_work_is_awaited_or_refused(self) -> None:
+        async def start(work):
+            return work()
+
+        async def outcomes():
+            await asyncio.sleep(0.1)
+            return self.runs("outcome")
+
+        guard, tasks = client.lock(self.name), []
+        self.assertEqual((await guard(start)(lambda: asyncio.create_task(outcomes()))).result(), [("running",)])
+        with self.assertRaises(ValueError):
+            await guard(start)(lambda: asyncio.to_thread(int, "x"))
+        with self.assertRaises(TypeError):
+            await guard(start)(lambda: (row for row in "ab"))
+        self.assertRaises(TypeError, guard(lambda: tasks.append(asyncio.create_task(outcomes())) or tasks[0]))
+        await asyncio.wait(tasks)
+        self.assertEqual((tasks[0].cancelled(), self.runs("outcome")), (True, [("failed",)] * 3 + [("succeeded",)]))
 
     async def test_max_runtime_cancels_the_task(self):
         with self.assertRaisesRegex(baton_client.LockLost, "max_runtime"):

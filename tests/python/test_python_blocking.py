@@ -139,10 +139,22 @@ def test_kill_works_while_no_python_code_can_run():
 
 
 @marks.takes(3)
+def test_after_max_runtime_a_job_keeps_its_lock_until_it_returns() -> None:
+    node = shared_node()
+    name = without_margin(node, "slow")
+    host = start(node, name, "-c", HELPERS + "threading.Thread(target=client.lock(name, ttl=4, max_runtime=0.1)(block)).start()")
+    host.wait("blocked")
+    wait_for_renewal(node, name)
+    host.send()
+    host.wait_exit()
+    equal(outcomes(node, name), ["failed"], "runs")
+
+
+@marks.takes(3)
 def test_after_max_runtime_a_hung_job_is_killed_and_its_lock_expires():
     node = shared_node()
     name = without_margin(node, "hung")
-    host = start(node, name, "-c", HELPERS + "with client.lock(name, ttl=3, max_runtime=0.1, kill=True): block()")
+    host = start(node, name, "-c", HELPERS + "with client.lock(name, ttl=3, max_runtime=0.1, interrupt=False, kill=True): block()")
     equal(host.process.wait(PATIENCE_S), 76, f"the exit code after {host}")
     wait_for(lambda: runs(node, name)[0]["outcome"] != "running", "the lock ends")
     equal(outcomes(node, name), ["expired"], "runs")

@@ -49,10 +49,10 @@ class Client:
         window: float | timedelta | None = None,
         retry_delay: float | timedelta | None = None,
         standby: bool | None = None,
-        wait: float | timedelta = 0,
+        wait: float | timedelta | None = None,
         ttl: float | timedelta | None = None,
         max_runtime: float | timedelta | None = None,
-        interrupt: bool = False,
+        interrupt: bool | None = None,
         kill: bool = False,
         report_output: bool = False,
         each_host: bool | EachHost = False,
@@ -72,15 +72,16 @@ class Client:
             retry_delay: The least time between two attempts.
             standby: Whether to wait for another host's attempt and take over if it fails. Default: if `attempts` > 1.
                 Such a firing also waits for an earlier run's lock, until 60 s after its planned time.
-            wait: How long to wait for a held lock, at most an hour.
+            wait: How long to wait for a held lock, at most an hour. Default: not at all, but see `each_host`.
             ttl: How long the lock outlives a crashed host. Default: 60 s, or what the schedule's policy requires.
-            max_runtime: How long the code may run once it has the lock. Then it is told to stop, renewals end, and the run fails.
-                Only `kill` keeps code that ignores this from overlapping the next run. Default, or 0: no limit.
-            interrupt: Raise LockLost inside synchronous code when it must stop. Only in the main thread.
+            max_runtime: How long the code may run once it has the lock. Then it is told to stop, and the run fails.
+                It keeps the lock until it returns. With `kill`, the process exits within one TTL. Default, or 0: no limit.
+            interrupt: Whether to raise LockLost inside synchronous code that must stop. Only in the main thread. True: at once, and only once.
+                Default: after half of `Lock.remaining`, then every second, unless an event loop runs or the program handles SIGURG.
             kill: Exit the process with code 76 if the code is still running when the lock ends.
-            report_output: Report the last lines of an exception's traceback, with secrets masked, instead of its type and text.
+            report_output: Report the last lines of an exception's traceback, with secrets masked, instead of only its type.
             each_host: Run each firing on every host in turn, under the schedule NAME@HOLDER. A host waits for its turn until the
-                firing's window ends, or without a timetable for `wait`. Its holder name must be unique and stable.
+                firing's window ends, or without a timetable for `wait` (default: an hour). Its holder name must be unique and stable.
         """
         table = timetable(cron, every, timezone, attempts=attempts, window=window, retry_delay=retry_delay)
         schedule = schedule_id(name, self._config.holder, each_host)

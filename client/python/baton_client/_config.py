@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import ipaddress
 import math
 import os
 import re
@@ -18,6 +19,7 @@ from urllib.parse import SplitResult, urlsplit
 from ._errors import InvalidArgument
 
 DEFAULT_PORT = 7420
+VERIFY_X509_PARTIAL_CHAIN = 0x80000  # the module ssl has it from Python 3.10
 UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "min": 60, "h": 3600, "d": 86400, "w": 604800}
 
 
@@ -43,6 +45,15 @@ def _default_timeout() -> float:
     if not re.fullmatch(f"(?:{part})+", text):
         raise InvalidArgument(f"BATON_TIMEOUT: expected a duration such as 10s, got {text!r}")
     return sum(float(number) * UNIT_SECONDS[unit] for number, unit in re.findall(part, text))
+
+
+def _is_in_networks(host: str, no_proxy: str) -> bool:
+    """urllib compares only names, so it overlooks an entry such as 10.0.0.0/8."""
+    for entry in re.split(r"[\s,]+", re.sub(r"[][]", "", no_proxy)):
+        with contextlib.suppress(ValueError):  # the host or the entry is a name
+            if ipaddress.ip_address(host) in ipaddress.ip_network(entry, strict=False):
+                return True
+    return False
 
 
 @dataclass(frozen=True)
@@ -82,7 +93,7 @@ class Endpoint:
 
         proxies = urllib.request.getproxies()
         url = proxies.get(self.scheme) or proxies.get("all")
-        if not url or urllib.request.proxy_bypass(self.host):
+        if not url or urllib.request.proxy_bypass(self.host) or _is_in_networks(self.host, proxies.get("no", "")):
             return None
         proxy = urlsplit(url if "://" in url else f"http://{url}")
         if proxy.scheme != "http" or not proxy.hostname:
@@ -109,7 +120,10 @@ def _read_token(path: str) -> str:
 @functools.lru_cache(maxsize=8)
 def _tls_context(ca_file: str | None, version: object, kind: type) -> ssl.SSLContext:
     """`kind` changes when gevent or eventlet patches ssl, after which an older context cannot be used."""
-    return ssl.create_default_context(cafile=ca_file)
+    context = ssl.create_default_context(cafile=ca_file)
+    # The rules of libcurl, on every version of Python: a chain may end at an intermediate CA, and a CA needs no key usage extension.
+    context.verify_flags = ssl.VerifyFlags((context.verify_flags | VERIFY_X509_PARTIAL_CHAIN) & ~int(ssl.VERIFY_X509_STRICT))
+    return context
 
 
 def _path(given: str | os.PathLike[str] | None, variable: str) -> str | None:

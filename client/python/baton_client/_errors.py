@@ -47,6 +47,10 @@ class LockLost(BatonError):
     """The lock ended, or was about to, while the function ran. `code` is `revoked`, `lock_lost`, `deadline` or `max_runtime`."""
 
 
+class UnfinishedWork(TypeError):
+    """A guarded function returned work that would run after the lock's release."""
+
+
 @dataclass(frozen=True)
 class Skip:
     """What a decorated function returns when it did not run on this host. Its truth value is False."""

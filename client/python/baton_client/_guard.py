@@ -9,18 +9,15 @@ import contextlib
 import contextvars
 import functools
 import inspect
-import math
-import signal
 import threading
-import time
 from collections.abc import Callable, Coroutine
-from types import FrameType
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
-from . import _green
+from . import _interrupt
 from ._acquire import Acquisition
 from ._celery_retry import Delivery, current_delivery
 from ._config import Config
+from ._deferred import finished, finished_async
 from ._errors import InvalidArgument, LockLost, Skip, Skipped, Unavailable
 from ._lock import Lock, check_threads
 from ._request import Request
@@ -74,49 +71,14 @@ async def _in_thread(function: Callable[[], T], on_cancel: Callable[[], None]) -
     return future, cancellation
 
 
-class _Interrupter:
-    """Raises LockLost in the main thread. A signal also ends blocking calls; SIGURG is ignored by default, so a late one is harmless."""
-
-    def __init__(self, lock: Lock) -> None:
-        self._lock, self.armed = lock, True
-        self._thread_id, self._greenlet = _green.unpatched("get_ident")(), _green.current_greenlet()
-        self._previous = signal.signal(signal.SIGURG, self._handle)
-        lock.on_lost(threading.Thread(target=self._send, name="baton-interrupt", daemon=True).start)
-
-    def _send(self) -> None:
-        while self.armed:
-            signal.pthread_kill(self._thread_id, signal.SIGURG)
-            time.sleep(0.05)
-
-    def _handle(self, number: int, frame: FrameType | None) -> None:
-        # Never raise in this module, where it could skip a release. The signal is repeated.
-        if self._greenlet is not None and self._greenlet is not _green.current_greenlet():
-            _green.call_in_loop(self._throw)
-        elif self.armed and frame is not None and frame.f_globals is not globals() and self._lock.lost:
-            self.armed = False
-            self._lock.check()
-        if callable(self._previous):
-            self._previous(number, frame)
-
-    def _throw(self) -> None:
-        """Raises in the function's greenlet while it waits. The signal handler would raise in whichever greenlet is running."""
-        if self.armed and self._lock.lost:
-            self.armed = False
-            self._greenlet.throw(self._lock._error())
-
-    def close(self) -> None:
-        self.armed = False
-        signal.signal(signal.SIGURG, self._previous or signal.SIG_DFL)
-
-
 class Guard:
     """What `Client.lock` returns. Use it in `with`, in `async with`, or as a decorator."""
 
-    def __init__(self, config: Config, request: Request, interrupt: bool, kill: bool, report_output: bool = False, max_runtime: float = math.inf) -> None:
+    def __init__(self, config: Config, request: Request, interrupt: bool | None, kill: bool, report_output: bool, max_runtime: float) -> None:
         self._config, self._request, self._interrupt, self._kill = config, request, interrupt, kill
         self._report_output, self._max_runtime = report_output, max_runtime
         self._in_use = threading.Lock()
-        self._interrupter: _Interrupter | None = None
+        self._interrupter: _interrupt.Interrupter | None = None
         self._task: asyncio.Task[Any] | None = None
         self._cancelled_task = False
 
@@ -138,7 +100,7 @@ class Guard:
         return lock
 
     def __enter__(self) -> Lock:
-        if self._interrupt and (threading.current_thread() is not threading.main_thread() or not hasattr(signal, "SIGURG")):
+        if self._interrupt and not _interrupt.is_possible():
             raise InvalidArgument("interrupt=True needs the main thread of a Unix process: use lock.check() or kill=True")
         self._claim()
         try:
@@ -146,7 +108,7 @@ class Guard:
         except BaseException:
             self._in_use.release()
             raise
-        self._interrupter = _Interrupter(lock) if self._interrupt else None
+        self._interrupter = _interrupt.Interrupter.start(lock, self._interrupt)
         return self._begin(lock)
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
@@ -229,7 +191,7 @@ class Guard:
             lock = None
             try:
                 with self._copy() as lock:
-                    return _not_deferred(function(*args, **kwargs))
+                    return finished(function(*args, **kwargs))
             except Skipped as skipped:
                 if lock is not None:  # the skip of another lock, inside the function
                     raise
@@ -239,20 +201,13 @@ class Guard:
             lock = None
             try:
                 async with self._copy() as lock:
-                    return await function(*args, **kwargs)
+                    return await finished_async(await function(*args, **kwargs))
             except Skipped as skipped:
                 if lock is not None:
                     raise
                 return skipped.skip
 
         return functools.wraps(function)(guarded_async if inspect.iscoroutinefunction(function) else guarded)
-
-
-def _not_deferred(result: T) -> T:
-    if inspect.iscoroutine(result):
-        result.close()
-        raise TypeError("the function returned a coroutine, which would run without the lock: guard an `async def` function")
-    return result
 
 
 def _failure(error: BaseException | None) -> BaseException | None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 from urllib.parse import quote, urlencode
 
@@ -13,20 +12,10 @@ from ._session import Session, log
 
 DRIFT = 0.999
 ROUNDING = 0.002  # seconds; the cluster counts whole milliseconds
-MAX_MESSAGE_BYTES = 1024
 
 
 def run_outcome(response: Response) -> str | None:
     return (response.body.get("run") or response.body).get("outcome")
-
-
-def describe(error: BaseException) -> str:
-    """An exception as a message that the service accepts."""
-    try:
-        text = f"{type(error).__name__}: {error}".removesuffix(": ")
-    except Exception:  # a broken __str__ must not prevent the release
-        text = type(error).__name__
-    return re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", text).encode(errors="replace")[:MAX_MESSAGE_BYTES].decode(errors="ignore")
 
 
 class Lease:

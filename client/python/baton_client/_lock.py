@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 from . import _green
 from ._errors import BatonError, InvalidArgument, LockLost
 from ._exchange import Response, now
-from ._lease import Lease, describe, run_outcome
-from ._output import last_lines
+from ._lease import Lease, run_outcome
+from ._output import describe, last_lines
 from ._session import Session, backoff, log
 from ._shared_state import REASONS, SharedState
 
@@ -198,12 +198,12 @@ class Lock:
         return not self._session.stopped and not self._is_forked()
 
     def _renew_until_over(self) -> None:
-        """Renewals continue after a cancellation, to protect a function that is slow to stop. They end at max_runtime."""
+        """Renewals continue after a cancellation, to protect a function that is slow to stop. Only `kill` ends them at max_runtime."""
         renew_at, poll_at = self._next_renewal(), now() + POLL_INTERVAL
         while self._is_keeping() and now() < self._over_at():
             if reason := self._reason_to_stop():
                 self._cancel(reason)
-            if now() >= self._runtime_ends:
+            if self._kill and now() >= self._runtime_ends:
                 self._await_expiry()
             elif now() >= renew_at:
                 renew_at = self._renew()

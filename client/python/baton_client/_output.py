@@ -1,4 +1,4 @@
-"""The end of a traceback, as `report_output` sends it: masked, harmless as text, and within the limit of a message."""
+"""What the cluster learns of an exception: its type, or with `report_output` the end of its traceback, with secrets masked."""
 
 from __future__ import annotations
 
@@ -6,8 +6,9 @@ import os
 import re
 import traceback
 
-from ._lease import MAX_MESSAGE_BYTES, describe
+from . import _errors
 
+MAX_MESSAGE_BYTES = 1024
 MIN_SECRET_LENGTH = 4  # shorter values, such as "1" or "no", occur in any text
 SECRET_NAME = re.compile(r"PASS|PWD|SECRET|TOKEN|KEY", re.IGNORECASE)
 SHELL_NAMES = ("PWD", "OLDPWD")
@@ -55,6 +56,14 @@ def _masked(text: str) -> str:
         if len(secret) >= MIN_SECRET_LENGTH:
             text = text.replace(secret, "***")
     return _masked_values(URL_PASSWORD.sub(r"\1***@", text))
+
+
+def describe(error: BaseException) -> str:
+    """The exception's type. Its text may hold secrets, so it is added only if baton wrote it, or if it is an exit code."""
+    text = type(error).__name__
+    if type(error).__module__ == _errors.__name__ or (isinstance(error, SystemExit) and isinstance(error.code, int)):
+        text += f": {error}"
+    return _plain(text).encode(errors="replace")[:MAX_MESSAGE_BYTES].decode(errors="ignore")
 
 
 def last_lines(error: BaseException) -> str:

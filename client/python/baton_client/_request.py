@@ -177,7 +177,7 @@ class Request:
         occurrence: str | datetime | None,
         *,
         ttl: float | timedelta | None,
-        wait: float | timedelta,
+        wait: float | timedelta | None,
         standby: bool | None,
         constraints: Json | None,
     ) -> None:
@@ -189,7 +189,8 @@ class Request:
         if self.ttl_ms is not None and self.ttl_ms < 1000:
             raise InvalidArgument(f"ttl: expected at least 1 second, got {ttl!r}")
         self.is_flexible = False  # if set, the service's objection to the TTL or the timetable is a warning, and the function runs
-        self.wait = seconds("wait", wait)
+        default_wait = MAX_WAIT if constraints and not timetable else 0  # with a timetable, the firing's window limits the wait for a turn
+        self.wait = default_wait if wait is None else seconds("wait", wait)
         if self.wait > MAX_WAIT:
             raise InvalidArgument(f"wait: expected at most 3600 seconds, got {wait!r}")
         fields = timetable or {}

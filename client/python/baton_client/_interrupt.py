@@ -1,0 +1,156 @@
+"""Raises LockLost in the main thread's code when its lock is lost.
+
+It takes a signal to end a blocking call. SIGURG is ignored by default, so a late one is harmless. All locks share one handler.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import signal
+import sys
+import threading
+import time
+import traceback
+from pathlib import Path
+from types import FrameType
+from typing import Any
+
+from . import _green
+from ._acquire import Acquisition
+from ._exchange import now
+from ._lock import CHECK_INTERVAL, Lock
+
+REPEAT_AFTER = 1.0  # `except Exception` swallows an interrupt
+
+
+def is_possible() -> bool:
+    return hasattr(signal, "SIGURG") and threading.current_thread() is threading.main_thread()
+
+
+def is_in_event_loop() -> bool:
+    """asyncio, uvloop and Trio all set these hooks while they run in a thread."""
+    return sys.get_asyncgen_hooks().firstiter is not None
+
+
+def _is_caught() -> bool:
+    """Unlike signal.getsignal, Linux also knows a handler that an extension has installed, as Go's runtime does."""
+    with contextlib.suppress(OSError, IndexError, ValueError):
+        mask = Path("/proc/self/status").read_bytes().partition(b"SigCgt:")[2].split()[0]
+        return bool(int(mask, 16) >> (signal.SIGURG - 1) & 1)
+    return False
+
+
+def _may_raise_in(top: FrameType | None) -> bool:
+    """An exception while a guard takes over or releases a lock, even another lock, would leave that lock renewed for ever."""
+    for frame, _ in traceback.walk_stack(top) if top else ():
+        if frame.f_code is Acquisition.run.__code__:  # it may wait for long, and gives back what it was granted
+            return True
+        if frame.f_globals.get("__name__") == f"{__package__}._guard":
+            return frame is not top and frame.f_code.co_name in ("guarded", "guarded_async")
+    return top is not None
+
+
+class _Handler:
+    """The handler of SIGURG while the main thread is inside any lock."""
+
+    def __init__(self) -> None:
+        self.interrupters: list[Interrupter] = []
+        self._previous: Any = signal.SIG_DFL
+
+    def __call__(self, number: int, frame: FrameType | None) -> None:
+        for interrupter in self.interrupters.copy():
+            interrupter.on_signal(frame)
+        if callable(self._previous):
+            self._previous(number, frame)
+
+    @property
+    def is_installed(self) -> bool:
+        return signal.getsignal(signal.SIGURG) is self
+
+    @property
+    def has_rival(self) -> bool:
+        """Whether the program has a handler of its own."""
+        if self.is_installed:
+            return callable(self._previous)
+        return signal.getsignal(signal.SIGURG) not in (signal.SIG_DFL, signal.SIG_IGN) or _is_caught()
+
+    def add(self, interrupter: Interrupter) -> None:
+        if not self.is_installed:
+            with contextlib.suppress(ValueError):  # a subinterpreter, as under mod_wsgi, gets no signals
+                self._previous = signal.signal(signal.SIGURG, self) or signal.SIG_DFL
+        self.interrupters.append(interrupter)
+
+    def remove(self, interrupter: Interrupter) -> None:
+        self.interrupters.remove(interrupter)
+        if not self.interrupters and self.is_installed and is_possible():  # another thread may end the block
+            signal.signal(signal.SIGURG, self._previous)
+
+
+_handler = _Handler()
+
+
+class Interrupter:
+    """With `interrupt=True` it raises once, without delay. By default it lets the code stop by itself first, and then raises repeatedly."""
+
+    def __init__(self, lock: Lock, is_explicit: bool) -> None:
+        self._lock, self._is_explicit = lock, is_explicit
+        self._due_at = math.inf
+        self._is_open = True
+        self._thread_id, self._greenlet = _green.unpatched("get_ident")(), _green.current_greenlet()
+        _handler.add(self)
+        register = lock.on_lost if is_explicit else lock._on_cancel  # work that ends before the default interrupt is complete
+        register(threading.Thread(target=self._send, name="baton-interrupt", daemon=True).start)
+
+    @classmethod
+    def start(cls, lock: Lock, interrupt: bool | None) -> Interrupter | None:
+        """`interrupt` is the option of `Client.lock`."""
+        if interrupt is None and is_possible() and not is_in_event_loop() and not _handler.has_rival:
+            return cls(lock, is_explicit=False)
+        return cls(lock, is_explicit=True) if interrupt else None
+
+    def close(self) -> None:
+        self._is_open = False
+        _handler.remove(self)
+
+    def _send(self) -> None:
+        if not self._is_explicit:
+            self._wait_half_the_time_to_stop()
+            if self._lock._kill and not self._lock.remaining:  # the process is exiting, and must do so with its own code
+                return
+        self._due_at = now()
+        while self._is_open:
+            if self._is_due() and (self._is_explicit or _handler.is_installed):  # the code may have installed its own handler since
+                signal.pthread_kill(self._thread_id, signal.SIGURG)
+            time.sleep(CHECK_INTERVAL)
+
+    def _wait_half_the_time_to_stop(self) -> None:
+        """A renewal doesn't prolong the wait. It ends early if the lock is gone, because another host may then start."""
+        until = now() + self._lock.remaining / 2
+        time.sleep(CHECK_INTERVAL)  # the callbacks of on_lost start first, even if no time is left
+        while self._is_open and now() < until and self._lock.remaining:
+            time.sleep(CHECK_INTERVAL)
+
+    def _is_due(self) -> bool:
+        return self._is_open and now() >= self._due_at
+
+    def _schedule_next(self) -> None:
+        self._due_at = math.inf if self._is_explicit else now() + REPEAT_AFTER
+
+    def on_signal(self, frame: FrameType | None) -> None:
+        """The signal is repeated while the interrupt is due, so this may leave it for later."""
+        if not self._is_due():
+            return
+        if not self._is_explicit and is_in_event_loop():  # the exception would hit any task, or the loop itself
+            self._schedule_next()
+        elif self._greenlet is not None and self._greenlet is not _green.current_greenlet():
+            _green.call_in_loop(self._throw)
+        elif _may_raise_in(frame):
+            self._schedule_next()
+            self._lock.check()
+
+    def _throw(self) -> None:
+        """Raises in the function's greenlet while it waits. The signal handler would raise in whichever greenlet is running."""
+        if self._is_due() and _may_raise_in(self._greenlet.gr_frame) and self._lock.lost:
+            self._schedule_next()
+            self._greenlet.throw(self._lock._error())
