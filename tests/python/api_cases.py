@@ -187,7 +187,7 @@ class Sync(Case):
     def test_another_thread_may_end_the_block(self) -> None:
         self.addCleanup(signal.signal, signal.SIGURG, signal.SIG_DFL)
         stack = contextlib.ExitStack()
-        contextvars.copy_context().run(stack.enter_context, client.lock(self.name))
+        contextvars.copy_context().run(stack.enter_context, client.lock(self.name))  # keeps `current` from later tests
         with concurrent.futures.ThreadPoolExecutor() as pool:
             pool.submit(stack.close).result()
         self.assertEqual(self.runs("outcome"), [("succeeded",)])

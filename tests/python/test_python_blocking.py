@@ -57,6 +57,17 @@ except baton_client.LockLost as error:
     assert set(threads) == {threading.get_native_id()}, threads
     emit(error.code)
 """
+SWALLOWS_AN_INTERRUPT = """
+import contextlib
+
+with contextlib.suppress(baton_client.LockLost), client.lock(name):
+    with contextlib.suppress(Exception):
+        emit("waiting")
+        time.sleep(600)
+    while True:
+        pass  # the event loop gets no turn
+emit("stopped")
+"""
 
 
 def start(node, name, *arguments, **env):
@@ -118,6 +129,16 @@ def test_a_waiting_greenlet_is_interrupted():
     host.wait_exit()
 
 
+def test_under_gevent_the_default_interrupt_is_repeated() -> None:
+    node = shared_node()
+    name = without_margin(node, "repeated")
+    host = start(node, name, "-c", GEVENT + HELPERS + SWALLOWS_AN_INTERRUPT)
+    host.wait("waiting")
+    revoke(node, name, force=True)
+    host.wait("stopped")
+    host.wait_exit()
+
+
 def test_gevent_may_patch_sockets_without_threads():
     node = shared_node()
     name = without_margin(node, "sockets")
@@ -154,7 +175,7 @@ def test_after_max_runtime_a_job_keeps_its_lock_until_it_returns() -> None:
 def test_after_max_runtime_a_hung_job_is_killed_and_its_lock_expires():
     node = shared_node()
     name = without_margin(node, "hung")
-    host = start(node, name, "-c", HELPERS + "with client.lock(name, ttl=3, max_runtime=0.1, interrupt=False, kill=True): block()")
+    host = start(node, name, "-c", HELPERS + "with client.lock(name, ttl=3, max_runtime=0.1, kill=True): block()")
     equal(host.process.wait(PATIENCE_S), 76, f"the exit code after {host}")
     wait_for(lambda: runs(node, name)[0]["outcome"] != "running", "the lock ends")
     equal(outcomes(node, name), ["expired"], "runs")

@@ -10,7 +10,6 @@ import math
 import signal
 import sys
 import threading
-import time
 import traceback
 from pathlib import Path
 from types import FrameType
@@ -31,6 +30,11 @@ def is_possible() -> bool:
 def is_in_event_loop() -> bool:
     """asyncio, uvloop and Trio all set these hooks while they run in a thread."""
     return sys.get_asyncgen_hooks().firstiter is not None
+
+
+def _pause() -> None:
+    """Under gevent, an unpatched time.sleep would stall the renewals, which share this thread."""
+    threading.Event().wait(CHECK_INTERVAL)
 
 
 def _is_caught() -> bool:
@@ -66,7 +70,8 @@ class _Handler:
 
     @property
     def is_installed(self) -> bool:
-        return signal.getsignal(signal.SIGURG) is self
+        current: object = signal.getsignal(signal.SIGURG)
+        return current is self
 
     @property
     def has_rival(self) -> bool:
@@ -100,7 +105,7 @@ class Interrupter:
         self._thread_id, self._greenlet = _green.unpatched("get_ident")(), _green.current_greenlet()
         _handler.add(self)
         register = lock.on_lost if is_explicit else lock._on_cancel  # work that ends before the default interrupt is complete
-        register(threading.Thread(target=self._send, name="baton-interrupt", daemon=True).start)
+        register(lambda: _green.start_in_background(self._send, "baton-interrupt"))
 
     @classmethod
     def start(cls, lock: Lock, interrupt: bool | None) -> Interrupter | None:
@@ -116,20 +121,20 @@ class Interrupter:
     def _send(self) -> None:
         if not self._is_explicit:
             self._wait_half_the_time_to_stop()
-            if self._lock._kill and not self._lock.remaining:  # the process is exiting, and must do so with its own code
+            if self._lock._ends_by_kill():
                 return
         self._due_at = now()
         while self._is_open:
             if self._is_due() and (self._is_explicit or _handler.is_installed):  # the code may have installed its own handler since
                 signal.pthread_kill(self._thread_id, signal.SIGURG)
-            time.sleep(CHECK_INTERVAL)
+            _pause()
 
     def _wait_half_the_time_to_stop(self) -> None:
         """A renewal doesn't prolong the wait. It ends early if the lock is gone, because another host may then start."""
         until = now() + self._lock.remaining / 2
-        time.sleep(CHECK_INTERVAL)  # the callbacks of on_lost start first, even if no time is left
+        _pause()  # the callbacks of on_lost start first, even if no time is left
         while self._is_open and now() < until and self._lock.remaining:
-            time.sleep(CHECK_INTERVAL)
+            _pause()
 
     def _is_due(self) -> bool:
         return self._is_open and now() >= self._due_at

@@ -152,6 +152,10 @@ class Lock:
             self._state.reason = "max_runtime" if now() >= self._runtime_ends else "deadline"
         return self._state.reason
 
+    def _ends_by_kill(self) -> bool:
+        """Whether the program counts on exit code 76 if the function doesn't stop by itself: after max_runtime, or once the lock is gone."""
+        return self._kill and (self._state.reason == "max_runtime" or not self.remaining)
+
     def _error(self) -> LockLost:
         reason = self._state.reason or "lock_lost"
         return LockLost(f"schedule {self.schedule}: {REASONS[reason]}", reason)
