@@ -2,6 +2,7 @@
 
 // @nestjs/schedule keeps its metadata on the method's function, through the Reflect API that NestJS installs.
 
+const { setTimeout: sleep } = require("node:timers/promises");
 const { Baton, checkNotGenerator } = require("./client.js");
 const { CronExpression } = require("./dialect.js");
 const { InvalidError } = require("./errors.js");
@@ -19,6 +20,7 @@ const { zoneOf } = require("./zone.js");
  * @property {(key: string) => any} read returns the method's metadata
  * @property {import("../index").Baton | undefined} baton the client that it was given, or else the one that it used last
  * @property {Set<Promise<unknown>>} unfinished the calls that may still send its timetable
+ * @property {number} [ranAt] when the last call that got the lock was made
  */
 
 const metadata = /** @type {any} */ (Reflect);
@@ -83,6 +85,21 @@ function choicesOf(job, options) {
 }
 
 /**
+ * An interval counts from the start of the process, so its ticks can lie just before the boundary between two firings. A tick that
+ * is slightly late then takes the firing of the next one. That one waits for the boundary to pass, instead of being skipped.
+ * @param {Job} job
+ * @param {number} calledAt
+ * @returns {number} how long a call whose firing is over waits before it asks again, or 0
+ */
+function msUntilNextFiring({ read, options, ranAt = 0 }, calledAt) {
+    const intervalMs = Math.floor(read("SCHEDULE_INTERVAL_OPTIONS")?.timeout);
+    const earlyMs = Math.min(60_000, intervalMs / 4); // a timetable grants a firing so long before its time
+    const waitMs = intervalMs - (calledAt % intervalMs) - (intervalMs % 1000 === 0 ? earlyMs / 2 : -1);
+    const ranLastTick = Math.round((calledAt - ranAt) / intervalMs) === 1;
+    return ranLastTick && !options.cron && !options.occurrence && waitMs > 0 && waitMs <= 1.5 * earlyMs ? waitMs : 0;
+}
+
+/**
  * @param {string} name
  * @param {import("../index").LockedOptions} lockedOptions
  * @returns {MethodDecorator}
@@ -109,8 +126,17 @@ function Locked(name, { baton, ...options } = {}) {
         async function guarded(...args) {
             const client = baton ?? Object.values(this).find((value) => value instanceof Baton) ?? (defaultClient ??= new Baton());
             job.baton = client;
-            const choices = choicesOf(job, options);
-            const call = runScheduled({ baton: client, name, choices }, () => method.apply(this, args), (choice, fn) => client.withLock(name, choice, fn));
+            const calledAt = Date.now();
+            const run = () => {
+                job.ranAt = calledAt;
+                return method.apply(this, args);
+            };
+            const ask = () => runScheduled({ baton: client, name, choices: choicesOf(job, options) }, run, (choice, fn) => client.withLock(name, choice, fn));
+            const call = ask().then((first) => {
+                const isOver = !first.ran && ["occurrence_done", "attempts_exhausted"].includes(first.code);
+                const waitMs = isOver ? msUntilNextFiring(job, calledAt) : 0;
+                return waitMs ? sleep(waitMs, undefined, { ref: false }).then(ask) : first;
+            });
             job.unfinished.add(call);
             const result = await call.finally(() => job.unfinished.delete(call));
             return result.ran ? result.value : undefined;

@@ -76,6 +76,19 @@ describe("NestJS", () => {
         assert.deepEqual(["30 2 * * *", "30 * * * *", "*/30 0-6 * * *"].map(hourOf), [0, 1, 1]);
     });
 
+    it("runs a tick whose firing the late tick before it has taken", async (t) => {
+        const job = method(newName(), Interval(1001));
+        const ticker = setInterval(() => {}, 1001); // keeps the process alive, as that of NestJS does
+        t.after(() => clearInterval(ticker));
+        let now = 1001 * 1_700_000_000 + 50;
+        t.mock.method(Date, "now", () => now);
+        const late = Date.parse(await job.run());
+        now = late + 800;
+        const punctual = job.run();
+        now = late + 1001;
+        assert.equal(Date.parse(await punctual), late + 1001);
+    });
+
     it("runs an interval at any phase, and with a TTL that the policy refuses", async () => {
         const name = newName();
         await api(`/schedules/${name}`, "PUT", { estimated_duration_ms: 300_000 });
