@@ -28,7 +28,6 @@ usage() {
 version_places() {
     cat <<'END'
 client/go/http.go "baton-go/
-client/node/lib/http.js "baton-node/
 client/node/package.json "version": "
 client/python/pyproject.toml ^version = "
 deploy/Dockerfile ^ARG VERSION=

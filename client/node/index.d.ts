@@ -59,11 +59,11 @@ export interface LockOptions {
     standby?: boolean;
     /** Identifies the firing, preferably by its planned instant. Default: the current firing of `cron`, if given. */
     occurrence?: string | Date;
-    /** Report the last lines of an error's stack and causes, with secrets masked, instead of its message alone. Default: false. */
+    /** Report an error's text, stack and causes, with secrets masked. Default: false, which reports only the name of its type. */
     reportOutput?: boolean;
     /**
      * Run each firing on every host in turn, under the schedule `NAME@HOLDER`. A host waits for its turn until the firing's window ends,
-     * or without `cron` for `waitMs`. Its holder name must be unique and stable.
+     * or without `cron` for `waitMs`, which then defaults to an hour. Its holder name must be unique and stable.
      */
     eachHost?: boolean | EachHost;
     /** Cancels the acquire, and is forwarded to `Lock.signal`. */
@@ -79,7 +79,7 @@ export interface Lock {
     readonly attempt: number | null;
     /**
      * Aborts when the function must stop, with a `LockLostError` or the reason of the caller's signal. `aborted` and
-     * `throwIfAborted()` read the clock, so they are accurate even while the event loop is blocked.
+     * `throwIfAborted()` are accurate even while the event loop is blocked.
      */
     readonly signal: AbortSignal;
 }
@@ -103,6 +103,7 @@ export class Baton {
 
     /**
      * Runs `fn` if this process gets the lock, renews the lock meanwhile, and reports the outcome.
+     * It awaits a promise or an array of promises that `fn` returns, and refuses a generator.
      * Rejects with the error of `fn`, the reason of `options.signal`, or a `BatonError`.
      */
     withLock<T>(name: string, options: LockOptions, fn: (lock: Lock) => T): Promise<Result<Awaited<T>>>;

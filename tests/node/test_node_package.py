@@ -77,7 +77,7 @@ def test_the_packed_package_with_node_cron_and_nestjs():
 def check_node_cron(project):
     prefix, hosts = contend(["node", project / "out/node-cron.mjs"], {"fast:~20job": "succeeded", "failing": "failed"}, skewed_clock(LATE))
     node = shared_node()
-    equal({run["message"] for run in runs(node, f"{prefix}failing")}, {"disk full"}, "messages")
+    equal({run["message"] for run in runs(node, f"{prefix}failing")}, {"Error"}, "messages")
     timetable = ledger.timetable(node, f"{prefix}failing").json
     equal((timetable["cron"], timetable["timezone"]), ("* * * * * *", "Asia/Tokyo"), "the timetable")
     equal({line for host in hosts for line in host.logged("error")}, {"Error: disk full"}, "errors")
@@ -125,3 +125,16 @@ def test_dialects_and_removal_of_jobs():
     with_frameworks(project)
     output = shell(project, "timeout 200 node schedulers.test.cjs", BATON_ENDPOINT=url(shared_node()), JOB_PREFIX=unique("job") + "-")
     check("fail 0" in output, output)
+
+
+@marks.takes(5)
+def test_exits_bundles_and_permissions():
+    project = new_project()
+    shutil.copytree(PACKAGE, project / "node_modules/baton-lock")
+    with_frameworks(project)
+    output = shell(project, "timeout 200 node process.test.cjs", BATON_ENDPOINT=url(shared_node()), JOB_PREFIX=unique("job") + "-")
+    check("fail 0" in output, output)
+
+
+def test_the_worker_has_the_current_sources():
+    shell(new_project(), 'node "$PACKAGE/embed-worker.js" --check', PACKAGE=str(PACKAGE))

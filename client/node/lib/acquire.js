@@ -246,13 +246,16 @@ class Acquisition {
         return response;
     }
 
-    /** The end of the firing's window, or 0 if none applies. Also names the firing, so that a later request cannot get the next one. */
+    /**
+     * The end of the firing's window, an hour after the call if there is no timetable, or 0 if only `waitMs` applies.
+     * Also names the firing, so that a later request cannot get the next one.
+     */
     async turnDeadline() {
         if (this.closesAt !== Infinity) {
             return this.closesAt;
         }
         if (!this.body.timetable) {
-            return 0;
+            return this.options.waitMs === undefined ? monotonicOf(this.beganMs) + MAX_WAIT_MS : 0;
         }
         const timetable = await this.readTimetable();
         const newestMs = instantOf(timetable?.last_firing?.occurrence) ?? 0;

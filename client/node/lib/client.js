@@ -1,88 +1,27 @@
 "use strict";
 
-const { AsyncLocalStorage } = require("node:async_hooks");
 const { types } = require("node:util");
 const { Acquisition, errorOf } = require("./acquire.js");
-const { now } = require("./clock.js");
 const { configure } = require("./config.js");
-const { InvalidError, LockLostError, NotStarted, UnavailableError, messageOf } = require("./errors.js");
+const { InvalidError, UnavailableError } = require("./errors.js");
 const { call } = require("./failover.js");
 const { Connections } = require("./http.js");
-const { Keeper } = require("./keeper.js");
 const { Lease } = require("./lease.js");
-const { lastLines } = require("./output.js");
 const { scheduleIdOf } = require("./request.js");
+const { generatorError, runUnder } = require("./run.js");
 
 /**
  * @typedef {import("../index").Lock} Lock
  * @typedef {import("../index").LockOptions} LockOptions
- * @typedef {{value: any} | {error: unknown}} Settled
  */
 
-/** @type {AsyncLocalStorage<Lock>} */
-const current = new AsyncLocalStorage();
 /** @type {WeakMap<object, import("./config.js").Config>} */
 const configs = new WeakMap();
-
-/**
- * A function that was told to stop may have returned early, so it never counts as a success.
- * @param {Settled} settled
- * @param {AbortSignal | undefined} aborted
- * @param {boolean | undefined} reportOutput
- * @returns {import("./lease.js").Ending}
- */
-function endingOf(settled, aborted, reportOutput) {
-    if ("error" in settled && settled.error instanceof NotStarted) {
-        return { outcome: "abandoned" };
-    }
-    if (aborted) {
-        return { outcome: "failed", reason: "interrupted", message: messageOf(aborted.reason) };
-    }
-    if ("error" in settled && reportOutput) {
-        return { outcome: "failed", output: lastLines(settled.error) };
-    }
-    return "error" in settled ? { outcome: "failed", message: messageOf(settled.error) } : { outcome: "succeeded" };
-}
-
-/**
- * @param {Lease} lease
- * @param {(lock: Lock) => unknown} fn
- * @param {LockOptions} options
- */
-async function runUnder(lease, fn, { signal: callerSignal, reportOutput }) {
-    const keeper = new Keeper(lease);
-    const { signal } = keeper;
-    if (callerSignal?.aborted || signal.aborted) {
-        await keeper.stop();
-        await lease.abandon();
-        callerSignal?.throwIfAborted();
-        throw new UnavailableError("the lock ran out before the function could start: the event loop was blocked");
-    }
-    const lock = Object.freeze({ scheduleId: lease.id, token: lease.token, occurrence: lease.occurrence, attempt: lease.attempt, signal });
-    const forward = () => keeper.cancel(callerSignal?.reason);
-    callerSignal?.addEventListener("abort", forward);
-    /** @type {Settled} */
-    const settled = await current.run(lock, async () => fn(lock)).then((value) => ({ value }), (error) => ({ error }));
-    callerSignal?.removeEventListener("abort", forward);
-    const overran = now() >= lease.deadline;
-    const cancelled = await keeper.stop();
-    const revoked = await lease.report(endingOf(settled, cancelled ? signal : undefined, reportOutput), callerSignal);
-
-    const lost = signal.reason instanceof LockLostError ? signal.reason : (revoked || overran) && lease.lost(revoked ? "revoked" : "deadline");
-    if (lost) {
-        throw "error" in settled && settled.error !== lost ? new LockLostError(lost.message, lost.code, { cause: settled.error }) : lost;
-    }
-    if ("error" in settled) {
-        throw settled.error;
-    }
-    signal.throwIfAborted();
-    return settled.value;
-}
 
 /** @param {unknown} fn */
 function checkNotGenerator(fn) {
     if (types.isGeneratorFunction(fn)) {
-        throw new InvalidError("a generator would run after the lock is released; guard a function that iterates over it");
+        throw generatorError();
     }
 }
 
@@ -153,12 +92,4 @@ function logOf(baton) {
     return configs.get(baton)?.log ?? (() => {});
 }
 
-function currentLock() {
-    const lock = current.getStore();
-    if (!lock) {
-        throw new InvalidError("currentLock() was called outside of withLock or a @Locked method");
-    }
-    return lock;
-}
-
-module.exports = { Baton, checkNotGenerator, currentLock, guard, logOf };
+module.exports = { Baton, checkNotGenerator, guard, logOf };

@@ -6,18 +6,31 @@ const timers = require("node:timers/promises");
 // os.uptime() has a resolution of one second on some systems.
 const UPTIME_RESOLUTION_MS = 1100;
 
-const initialOffset = -performance.now() + os.uptime() * 1000;
-let suspendedMs = 0;
+const monotonicMs = () => Number(process.hrtime.bigint()) / 1e6;
 
-/** Monotonic milliseconds. performance.now() stops while the machine is suspended, so the uptime's lead is added. */
+/** The uptime's lead over the monotonic clock at the start, and the time that the machine has been suspended since. */
+let offsets = new Float64Array(new SharedArrayBuffer(16));
+offsets[0] = os.uptime() * 1000 - monotonicMs();
+
+/** Monotonic milliseconds. The monotonic clock stops while the machine is suspended, so the uptime's lead is added. */
 function now() {
     const uptime = os.uptime() * 1000;
-    const monotonic = performance.now();
-    const lead = uptime - monotonic - initialOffset;
-    if (lead - suspendedMs > UPTIME_RESOLUTION_MS) {
-        suspendedMs = lead;
+    const monotonic = monotonicMs();
+    const lead = uptime - monotonic - offsets[0];
+    if (lead - offsets[1] > UPTIME_RESOLUTION_MS) {
+        offsets[1] = lead;
     }
-    return monotonic + suspendedMs;
+    return monotonic + offsets[1];
+}
+
+/** Returns this thread's clock. Another thread that passes it to `useClock` gets the same times from `now`. */
+function sharedClock() {
+    return offsets;
+}
+
+/** @param {typeof offsets} clock */
+function useClock(clock) {
+    offsets = clock;
 }
 
 /**
@@ -37,4 +50,4 @@ function backoffMs(failures) {
     return Math.min(100 * 2 ** failures, 2000) * (0.5 + Math.random());
 }
 
-module.exports = { backoffMs, now, sleep };
+module.exports = { backoffMs, now, sharedClock, sleep, useClock };

@@ -10,6 +10,8 @@ const OPTIONS = ["endpoints", "holder", "token", "tokenFile", "caFile", "timeout
 const MISTYPED_SCHEME = /^https?(:\/(?!\/)|\/\/)/i; // would be taken for a host named "http"
 /** @type {Record<string, number>} */
 const UNIT_MS = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+/** What `openssl x509 -addtrust serverAuth` appends to a certificate. */
+const TRUSTED_FOR_SERVERS = Buffer.from("300c300a06082b06010505070301", "hex");
 
 const debug = debuglog("baton");
 /** @type {import("../index").Logger} */
@@ -116,26 +118,34 @@ function readToken(path) {
     return checkToken(readFile("token file", path).toString(), `the token in ${path}`, ": write only the secret, and save the file as UTF-8");
 }
 
-/** @param {string} path */
+/**
+ * OpenSSL ends a chain only at a self-signed certificate, or at one that is marked as trusted. So each gets that mark, for the sake of an
+ * intermediate CA. The option allowPartialTrustChain would do the same, but Node.js 18 lacks it.
+ * @param {string} path
+ */
 function readCa(path) {
     const pem = readFile("CA file", path).toString();
     if (!pem.includes("CERTIFICATE-----")) {
         throw new InvalidError(`the CA file ${path} contains no PEM certificate`);
     }
-    return pem;
+    return pem.replace(/-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----/g, (_, base64) => {
+        const marked = Buffer.concat([Buffer.from(base64, "base64"), TRUSTED_FOR_SERVERS]).toString("base64");
+        return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/g, "$&\n")}-----END TRUSTED CERTIFICATE-----`;
+    });
 }
 
 /**
  * Reads a file now and on each call, so that it can be rotated. A pipe or a half-written file yields the last good value.
  * @param {string | undefined} path
  * @param {(path: string) => string} read
+ * @param {string} [known] the value, if it needs no file or the file has been read before
  * @returns {() => string | undefined}
  */
-function reloading(path, read) {
+function reloading(path, read, known) {
     if (path === undefined) {
-        return () => undefined;
+        return () => known;
     }
-    let value = read(path);
+    let value = known ?? read(path);
     return () => {
         try {
             value = fs.statSync(path).isFile() ? read(path) : value;
@@ -148,14 +158,11 @@ function reloading(path, read) {
 
 /** @param {import("../index").ClientOptions} options */
 function tokenSource({ token, tokenFile }) {
-    if (token === undefined) {
-        return reloading(tokenFile ?? variable("BATON_TOKEN_FILE"), readToken);
-    }
-    if (tokenFile !== undefined) {
+    if (token !== undefined && tokenFile !== undefined) {
         throw new InvalidError("set either token or tokenFile, not both");
     }
-    const checked = checkToken(token, "the token");
-    return () => checked;
+    const path = token === undefined ? (tokenFile ?? variable("BATON_TOKEN_FILE")) : undefined;
+    return { tokenFile: path, token: reloading(path, readToken, token === undefined ? undefined : checkToken(token, "the token")) };
 }
 
 /** @param {import("../index").Logger} logger */
@@ -190,7 +197,9 @@ function configure(options) {
         hasReachedService: false,
         holder,
         timeoutMs,
-        token: tokenSource(options),
+        userAgent: `baton-node/${require("../package.json").version}`,
+        ...tokenSource(options),
+        caFile,
         ca: reloading(caFile, readCa),
         log: safeLog(options.logger ?? defaultLogger),
     };
@@ -198,4 +207,23 @@ function configure(options) {
 
 /** @typedef {ReturnType<typeof configure>} Config */
 
-module.exports = { checkInteger, checkKeys, configure };
+/**
+ * The configuration as plain data, which can be sent to another thread.
+ * @param {Config} config
+ */
+function packConfig(config) {
+    const endpoints = config.endpoints.map(({ url, proxy }) => ({ url: url.href, proxy: proxy?.href }));
+    return { ...config, endpoints, token: config.token(), ca: config.ca(), log: undefined };
+}
+
+/**
+ * @param {ReturnType<typeof packConfig>} packed
+ * @param {Config["log"]} log
+ * @returns {Config}
+ */
+function unpackConfig(packed, log) {
+    const endpoints = packed.endpoints.map(({ url, proxy }) => ({ url: new URL(url), proxy: proxy === undefined ? undefined : new URL(proxy) }));
+    return { ...packed, endpoints, token: reloading(packed.tokenFile, readToken, packed.token), ca: reloading(packed.caFile, readCa, packed.ca), log };
+}
+
+module.exports = { checkInteger, checkKeys, configure, packConfig, unpackConfig };

@@ -42,9 +42,23 @@ function messageOf(error) {
     }
 }
 
+/**
+ * The name of an error's type. A subclass that sets no `name` inherits "Error", so its class says more.
+ * @param {any} error anything that was thrown
+ * @returns {string}
+ */
+function typeOf(error) {
+    try {
+        const names = error instanceof Object || error?.stack ? [error.stack && error.name !== "Error" && error.name, error.constructor?.name] : [];
+        return names.find((name) => typeof name === "string" && /^[\w$]+$/.test(name)) ?? typeof error;
+    } catch {
+        return typeof error;
+    }
+}
+
 /** @param {string} text */
 function withoutControls(text) {
     return text.replace(/\p{Cc}/gu, " ");
 }
 
-module.exports = { BatonError, DeniedError, InvalidError, LockLostError, NotStarted, UnavailableError, messageOf, withoutControls };
+module.exports = { BatonError, DeniedError, InvalidError, LockLostError, NotStarted, UnavailableError, messageOf, typeOf, withoutControls };

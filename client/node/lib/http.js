@@ -155,7 +155,7 @@ class Connections {
         const body = request.body ? JSON.stringify(request.body) : "";
         const token = this.config.token();
         const headers = {
-            "user-agent": "baton-node/1.0.0",
+            "user-agent": this.config.userAgent,
             ...(body && { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
             ...(token && { authorization: `Bearer ${token}` }),
             ...(request.key && { "idempotency-key": request.key }),

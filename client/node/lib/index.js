@@ -1,10 +1,11 @@
 "use strict";
 
-const { Baton, currentLock } = require("./client.js");
+const { Baton } = require("./client.js");
 const { BatonError, DeniedError, InvalidError, LockLostError, UnavailableError } = require("./errors.js");
 const { Locked, watchScheduler } = require("./nestjs.js");
 const { RunCoordinator } = require("./node-cron.js");
 const { escapeName } = require("./request.js");
+const { currentLock } = require("./run.js");
 
 // Node.js derives the named exports for `import` from this literal.
 module.exports = {

@@ -14,7 +14,7 @@ const MAX_CANCELLED_REPORT_MS = 300_000;
 /** A success that is reported late still prevents another attempt. */
 const SUCCESS_OVERTIME_MS = 60_000;
 
-/** @typedef {{outcome: "succeeded" | "failed" | "abandoned", reason?: string, message?: string, output?: string}} Ending */
+/** @typedef {{outcome: "succeeded" | "failed" | "abandoned", reason?: string, exitCode?: number, message?: string, output?: string}} Ending */
 
 /** @param {string} text */
 function truncate(text) {
@@ -30,7 +30,7 @@ class Lease {
     /**
      * @param {import("./http.js").Connections} connections
      * @param {string} id
-     * @param {import("./http.js").Response} response
+     * @param {{body: any}} response
      */
     constructor(connections, id, { body }) {
         if (body.schedule_id !== id || body.holder !== connections.config.holder || !(body.token > 0 && body.ttl_ms > 0)) {
@@ -38,6 +38,7 @@ class Lease {
         }
         this.connections = connections;
         this.id = id;
+        this.grant = body;
         this.path = `/locks/${id}`;
         /** @type {number} */
         this.token = body.token;
@@ -79,6 +80,11 @@ class Lease {
         return Array.isArray(holders) && !holders.some((holder) => holder?.token === this.token && !holder.revoking);
     }
 
+    /** When the job is told to stop. The last quarter of the TTL is left for that. */
+    get cancelAt() {
+        return this.deadline - this.ttlMs / 4;
+    }
+
     /** @param {"lock_lost" | "revoked" | "deadline"} code */
     lost(code) {
         const what = { lock_lost: "is lost", revoked: "was revoked", deadline: "could not be renewed in time" }[code];
@@ -113,18 +119,27 @@ class Lease {
                 await sleep(200);
             }
         } while (now() < until && !(callerSignal?.aborted && now() >= began + MAX_CANCELLED_REPORT_MS));
-        config.log("warn", `schedule ${this.id}: the outcome (${ending.outcome}) was not reported: ${why}`);
+        this.warnUnreported(ending, why);
         return false;
+    }
+
+    /**
+     * @param {Ending} ending
+     * @param {string} why
+     */
+    warnUnreported({ outcome }, why) {
+        this.connections.config.log("warn", `schedule ${this.id}: the outcome (${outcome}) was not reported: ${why}`);
     }
 
     /**
      * @param {Ending} ending
      * @param {number} timeoutMs
      */
-    async release({ outcome, reason, message, output }, timeoutMs) {
+    async release({ outcome, reason, exitCode, message, output }, timeoutMs) {
         const path = `${this.path}?token=${this.token}&outcome=${outcome}`;
         const text = output ?? truncate(message ?? "");
-        const details = (reason ? `&reason=${reason}` : "") + (text ? `&message=${encodeURIComponent(text)}` : "");
+        const details = (reason ? `&reason=${reason}` : "") + (exitCode === undefined ? "" : `&exit_code=${exitCode}`)
+            + (text ? `&message=${encodeURIComponent(text)}` : "");
         const response = await call(this.connections, { method: "DELETE", path: path + details, timeoutMs });
         // A proxy may limit the URL's length, and the outcome matters more than the details.
         return details && [400, 414].includes(response.status) ? call(this.connections, { method: "DELETE", path, timeoutMs }) : response;

@@ -2,10 +2,11 @@
 
 // node-cron tells a coordinator only "NAME:INSTANT". The expression and the result come from the task of that name.
 
+const { AsyncResource } = require("node:async_hooks");
 const { EventEmitter } = require("node:events");
 const { guard } = require("./client.js");
 const { HOUR, translateNodeCron } = require("./dialect.js");
-const { InvalidError, NotStarted } = require("./errors.js");
+const { BatonError, InvalidError, NotStarted } = require("./errors.js");
 const { checkOptions } = require("./request.js");
 const { runScheduled, withdrawRemoved, withoutTimetable } = require("./scheduled.js");
 const { firstPassOf, zoneOf } = require("./zone.js");
@@ -73,11 +74,13 @@ function relayOf(source, event) {
 class Execution {
     /** @type {import("../index").Lock | undefined} */
     lock;
+    /** @type {AsyncResource | undefined} the async context of the guarded call */
+    context;
     /** @type {Promise<unknown> | undefined} settles when the outcome is reported */
     reported;
     /** @type {(() => void)[]} */
     #unsubscribe = [];
-    /** @type {(error?: unknown) => void} */
+    /** @type {(error?: unknown, result?: unknown) => void} */
     end = () => {};
 
     /**
@@ -85,9 +88,9 @@ class Execution {
      * @param {Date} planned
      */
     constructor(task, planned) {
-        /** @type {Promise<void>} */
+        /** @type {Promise<unknown>} */
         this.ended = new Promise((resolve, reject) => {
-            this.end = (error) => (error === undefined ? resolve() : reject(error));
+            this.end = (error, result) => (error === undefined ? resolve(result) : reject(error));
         });
         this.ended.catch(() => {});
         /** @type {any} */
@@ -95,15 +98,15 @@ class Execution {
         const on = (/** @type {string} */ event, /** @type {(execution: any) => void} */ handle) =>
             this.#listen(task, event, ({ date, execution }) => date.getTime() === planned.getTime() && handle(execution));
         on("execution:started", (execution) => (inline = task.forkProcess ? undefined : execution));
-        on("execution:finished", () => this.end());
-        on("execution:failed", (execution) => this.end(execution?.error ?? new Error("the task failed")));
+        on("execution:finished", (execution) => this.end(undefined, execution?.result));
+        on("execution:failed", (execution) => this.end(execution?.error ?? new BatonError("the task failed")));
         // A background task's process waits only 5 s for shouldRun.
         on("execution:skipped", () => this.end(new NotStarted()));
         for (const event of ["task:stopped", "task:destroyed"]) {
             this.#listen(task, event, () => inline && !inline.startedAt && this.end(new NotStarted())); // during maxRandomDelay
         }
         if (task.forkProcess) {
-            this.#listen(task.forkProcess, "close", () => this.end(this.lock ? new Error("the task's process exited") : new NotStarted()));
+            this.#listen(task.forkProcess, "close", () => this.end(this.lock ? new BatonError("the task's process exited") : new NotStarted()));
         }
     }
 
@@ -158,7 +161,22 @@ class RunCoordinator {
             if ((task.runner ?? task).runCoordinator === this && !this.#unfinished.has(task)) {
                 this.#unfinished.set(task, new Set());
                 onRemoval(task, () => setImmediate(() => this.#withdraw(task)));
+                this.#runInContext(task);
             }
+        }
+    }
+
+    /**
+     * node-cron calls the task's function outside the guarded call, where a process.exit() wouldn't count as the job's own.
+     * @param {any} task
+     */
+    #runInContext({ name, runner }) {
+        const onMatch = runner?.onMatch;
+        if (onMatch) {
+            runner.onMatch = (/** @type {Date} */ date, /** @type {unknown} */ execution) => {
+                const context = this.#running.get(`${name}:${date.toISOString()}`)?.context;
+                return context ? context.runInAsyncScope(onMatch, runner, date, execution) : onMatch.call(runner, date, execution);
+            };
         }
     }
 
@@ -193,6 +211,7 @@ class RunCoordinator {
         return new Promise((resolve, reject) => {
             const run = (/** @type {import("../index").Lock} */ lock) => {
                 execution.lock = lock;
+                execution.context = new AsyncResource("baton-lock");
                 this.#running.set(key, execution);
                 resolve(true);
                 return execution.ended;

@@ -2,7 +2,7 @@
 
 // The end of an error's stack, as `reportOutput` sends it: masked, harmless as text, and within the limit of a message.
 
-const { messageOf } = require("./errors.js");
+const { messageOf, typeOf } = require("./errors.js");
 
 const MAX_MESSAGE_BYTES = 1024;
 const MAX_CAUSES = 4;
@@ -82,7 +82,7 @@ function traceOf(error) {
         const lines = typeof error?.stack === "string" ? error.stack.split("\n") : [];
         const trace = lines.slice(lines.findLastIndex((/** @type {string} */ line) => !line.startsWith("    at ")) + 1).reverse();
         for (let depth = 0, link = error; depth === 0 || (link && depth <= MAX_CAUSES); depth++, link = link?.cause) {
-            trace.push(`${depth > 0 ? "caused by " : ""}${link?.name ? `${link.name}: ` : ""}${messageOf(link)}`);
+            trace.push(`${depth > 0 ? "caused by " : ""}${link?.name ? `${typeOf(link)}: ` : ""}${messageOf(link)}`);
         }
         return trace.map((/** @type {string} */ line) => line.replace(/^ {4}at /, "at ")).join("\n");
     } catch {

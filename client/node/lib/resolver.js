@@ -140,4 +140,4 @@ class Resolver {
     }
 }
 
-module.exports = { Resolver };
+module.exports = { Resolver, lastKnown };

@@ -1,5 +1,6 @@
 // What the conformance suite cannot express. test_node_package.py runs this with a real node at BATON_ENDPOINT.
 const assert = require("node:assert/strict");
+const { execFileSync } = require("node:child_process");
 const { once } = require("node:events");
 const http = require("node:http");
 const net = require("node:net");
@@ -30,19 +31,26 @@ async function withPolicy(job, policy) {
     return JOB_PREFIX + job;
 }
 
-it("does not mistake a lock for held after the event loop was blocked", async () => {
-    const [looking, blind] = [await withPolicy("looking", { safety_margin_ms: 0 }), await withPolicy("blind", { safety_margin_ms: 0 })];
-    let seen, bystander;
-    const nested = ({ signal }) => assert.rejects(baton.withLock(blind, { ttlMs: 3000 }, () => {
+it("keeps its locks while the event loop is blocked", async () => {
+    const [outer, inner] = [await withPolicy("outer", { safety_margin_ms: 0 }), await withPolicy("inner", { safety_margin_ms: 0 })];
+    let bystander;
+    const result = await baton.withLock(outer, { ttlMs: 3000 }, () => baton.withLock(inner, { ttlMs: 3000 }, ({ signal }) => {
         bystander = new Baton({ logger, timeoutMs: 3000 }).withLock(`${JOB_PREFIX}bystander`, () => {});
-        block(3000);
-        seen = signal.aborted;
-    }), LockLostError);
-    await assert.rejects(baton.withLock(looking, { ttlMs: 3000 }, nested), (error) => error.code === "deadline" && !error.cause);
+        block(3500);
+        return signal.aborted;
+    }));
+    assert.deepEqual(result.value, { ran: true, value: false });
     assert.equal((await bystander).ran, true, "a request does not time out while the loop is blocked");
-    assert.equal(seen, true);
-    const [finished] = await runs(blind);
-    assert.equal(finished.late_outcome ?? finished.outcome, "succeeded", "a job that was never told to stop has finished");
+});
+
+it("notices a lost lock while the event loop is blocked", async () => {
+    const name = `${JOB_PREFIX}taken`;
+    await assert.rejects(baton.withLock(name, { ttlMs: 600_000 }, ({ signal, token }) => {
+        execFileSync(process.execPath, ["-e", `fetch("${BATON_ENDPOINT}/locks/${name}?token=${token}", { method: "DELETE" })`]);
+        for (;; block(10)) {
+            signal.throwIfAborted();
+        }
+    }), (error) => error instanceof LockLostError && error.code === "lock_lost");
 });
 
 describe("baton-lock", { concurrency: true }, () => {
@@ -70,7 +78,7 @@ describe("baton-lock", { concurrency: true }, () => {
             signal.throwIfAborted();
         }), reason);
         const [firing] = (await api(`/schedules/${name}/firings`)).firings;
-        assert.deepEqual([firing.state, firing.reason, firing.message], ["failed", "interrupted", "shutdown"]);
+        assert.deepEqual([firing.state, firing.reason, firing.message], ["failed", "interrupted", "Error"]);
     });
 
     it("stands by and takes over a failed attempt", async () => {
@@ -82,6 +90,15 @@ describe("baton-lock", { concurrency: true }, () => {
             throw new RangeError("first attempt");
         }), RangeError);
         assert.deepEqual(await standby, { ran: true, value: 2 });
+    });
+
+    it("records no success for work that the function only returns", async () => {
+        const [generator, array] = [`${JOB_PREFIX}generator`, `${JOB_PREFIX}array`];
+        await assert.rejects(baton.withLock(generator, () => (async function* () {})()), /generator/);
+        await assert.rejects(baton.withLock(array, () => [sleep(1), sleep(20).then(() => Promise.reject(new RangeError("secret")))]), RangeError);
+        const [[refused], [awaited]] = [await runs(generator), await runs(array)];
+        assert.deepEqual([refused.outcome, awaited.outcome, awaited.message], ["failed", "failed", "RangeError"]);
+        assert.match(refused.message, /^a generator would run/);
     });
 
     it("takes the default TTL from a policy that needs more", async () => {
@@ -115,7 +132,7 @@ describe("baton-lock", { concurrency: true }, () => {
         await once(proxy, "listening");
         process.env.http_proxy = process.env.https_proxy = `127.0.0.1:${proxy.address().port}`;
         process.env.no_proxy = "other.test";
-        for (const endpoints of ["baton.test", "https://baton.test", BATON_ENDPOINT]) {
+        for (const endpoints of ["http://baton.test:7420", "https://baton.test", BATON_ENDPOINT]) {
             assert.equal((await new Baton({ endpoints, caFile: TLS_CA }).withLock(`${JOB_PREFIX}proxied`, () => {})).ran, true);
         }
         assert.deepEqual([...targets], ["http://baton.test:7420", "baton.test:443"]);

@@ -1,0 +1,150 @@
+"use strict";
+
+// Runs a function under its lease, and decides which outcome is reported.
+
+const { AsyncLocalStorage } = require("node:async_hooks");
+const { types } = require("node:util");
+const { now } = require("./clock.js");
+const { BatonError, InvalidError, LockLostError, NotStarted, UnavailableError, typeOf } = require("./errors.js");
+const { watchExit } = require("./exit.js");
+const { Keeper } = require("./keeper.js");
+const { lastLines } = require("./output.js");
+
+/**
+ * @typedef {import("../index").Lock} Lock
+ * @typedef {import("./lease.js").Ending} Ending
+ * @typedef {{value: any} | {error: unknown}} Settled
+ */
+
+/** @type {AsyncLocalStorage<Lock[]>} the locks of the enclosing calls, innermost first */
+const enclosing = new AsyncLocalStorage();
+
+function generatorError() {
+    return new InvalidError("a generator would run after the lock is released; guard a function that iterates over it");
+}
+
+/**
+ * Waits for the work that a function's value stands for, or refuses the value.
+ * @param {any} value
+ */
+async function finished(value) {
+    // By its methods, because a compiler may have replaced the generator. A proxy may claim to have any method.
+    const isIterable = !types.isProxy(value) && (value?.[Symbol.iterator] ?? value?.[Symbol.asyncIterator]);
+    if (isIterable && typeof value.next === "function" && typeof value.throw === "function") {
+        throw generatorError();
+    }
+    const promises = Array.isArray(value) ? value.filter(types.isPromise) : []; // as from items.map(async ...)
+    await Promise.allSettled(promises);
+    await Promise.all(promises);
+    return value;
+}
+
+/**
+ * The text of a program's error may hold a secret, so it is sent only on request.
+ * @param {unknown} error
+ * @param {boolean | undefined} reportOutput
+ */
+function describe(error, reportOutput) {
+    if (reportOutput && !(error instanceof LockLostError)) {
+        return { output: lastLines(error) };
+    }
+    return { message: error instanceof BatonError ? error.message : typeOf(error) };
+}
+
+/**
+ * A function that was told to stop may have returned early, so it never counts as a success.
+ * @param {Settled} settled
+ * @param {AbortSignal | undefined} aborted
+ * @param {boolean | undefined} reportOutput
+ * @returns {Ending}
+ */
+function endingOf(settled, aborted, reportOutput) {
+    if ("error" in settled && settled.error instanceof NotStarted) {
+        return { outcome: "abandoned" };
+    }
+    if (aborted) {
+        return { outcome: "failed", reason: "interrupted", ...describe(aborted.reason, reportOutput) };
+    }
+    return "error" in settled ? { outcome: "failed", ...describe(settled.error, reportOutput) } : { outcome: "succeeded" };
+}
+
+/**
+ * The exit code is a job's result only if that job chose to exit.
+ * @param {Lock} lock
+ * @param {number} exitCode
+ * @param {string | undefined} stopSignal
+ * @returns {Ending}
+ */
+function endingByExit(lock, exitCode, stopSignal) {
+    if (stopSignal || !enclosing.getStore()?.includes(lock)) {
+        return { outcome: "failed", reason: "interrupted", message: `the process exited ${stopSignal ? `after ${stopSignal}` : "while the job ran"}` };
+    }
+    return { outcome: exitCode === 0 ? "succeeded" : "failed", exitCode };
+}
+
+/**
+ * @param {Settled} settled
+ * @param {AbortSignal} signal
+ * @param {LockLostError | false} lostAtEnd a loss that the function wasn't told of
+ */
+function resultOf(settled, signal, lostAtEnd) {
+    const lost = signal.reason instanceof LockLostError ? signal.reason : lostAtEnd;
+    if (lost) {
+        throw "error" in settled && settled.error !== lost ? new LockLostError(lost.message, lost.code, { cause: settled.error }) : lost;
+    }
+    if ("error" in settled) {
+        throw settled.error;
+    }
+    signal.throwIfAborted();
+    return settled.value;
+}
+
+/**
+ * @param {import("./lease.js").Lease} lease
+ * @param {(lock: Lock) => unknown} fn
+ * @param {import("../index").LockOptions} options
+ */
+async function runUnder(lease, fn, { signal: callerSignal, reportOutput }) {
+    const keeper = new Keeper(lease);
+    const { signal } = keeper;
+    if (callerSignal?.aborted || signal.aborted) {
+        keeper.stopWatching();
+        keeper.stopRenewing();
+        await lease.abandon();
+        callerSignal?.throwIfAborted();
+        throw new UnavailableError("the lock ran out before the function could start: the event loop was blocked");
+    }
+    const lock = Object.freeze({ scheduleId: lease.id, token: lease.token, occurrence: lease.occurrence, attempt: lease.attempt, signal });
+    /** @type {import("./exit.js").Running} */
+    const run = {
+        lease,
+        endingAtExit: (code) => (signal.aborted ? endingOf({ value: code }, signal, reportOutput) : endingByExit(lock, code, run.stopSignal)),
+    };
+    const stopWatchingExit = watchExit(run);
+    try {
+        const forward = () => keeper.cancel(callerSignal?.reason);
+        callerSignal?.addEventListener("abort", forward);
+        const locks = [lock, ...(enclosing.getStore() ?? [])];
+        /** @type {Settled} */
+        const settled = await enclosing.run(locks, async () => finished(await fn(lock))).then((value) => ({ value }), (error) => ({ error }));
+        callerSignal?.removeEventListener("abort", forward);
+        const ending = endingOf(settled, keeper.stopWatching() ? signal : undefined, reportOutput);
+        const overran = now() >= lease.deadline;
+        run.endingAtExit = () => ending;
+        const revoked = await lease.report(ending, callerSignal);
+        return resultOf(settled, signal, (revoked || overran) && lease.lost(revoked ? "revoked" : "deadline"));
+    } finally {
+        keeper.stopRenewing(); // Only now, because another job may block the event loop during the report.
+        stopWatchingExit();
+    }
+}
+
+function currentLock() {
+    const lock = enclosing.getStore()?.[0];
+    if (!lock) {
+        throw new InvalidError("currentLock() was called outside of withLock or a @Locked method");
+    }
+    return lock;
+}
+
+module.exports = { currentLock, generatorError, runUnder };

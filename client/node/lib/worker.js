@@ -1,0 +1,73 @@
+"use strict";
+
+// The program of the worker thread. thread.js starts it and sends the orders.
+
+const { workerData } = require("node:worker_threads");
+const { useClock } = require("./clock.js");
+const { unpackConfig } = require("./config.js");
+const { messageOf } = require("./errors.js");
+const { Connections } = require("./http.js");
+const { Lease } = require("./lease.js");
+const { renewUntil } = require("./renewal.js");
+const { lastKnown } = require("./resolver.js");
+
+/**
+ * @typedef {object} Copy a lease as plain data
+ * @property {ReturnType<typeof import("./config.js").packConfig>} config
+ * @property {any} grant
+ * @property {number} deadline
+ * @property {typeof lastKnown} addresses
+ *
+ * @typedef {object} Order about the lease with this key. With neither `renew` nor `release`, it ends the renewals.
+ * @property {number} key
+ * @property {Copy} [renew]
+ * @property {{ending: import("./lease.js").Ending, done: Int32Array}} [release] `done` is set and notified afterwards
+ *
+ * @typedef {object} News about the lease with this key
+ * @property {number} key
+ * @property {{deadline: number, preferred: number, addresses: typeof lastKnown}} [renewed]
+ * @property {any} [lost] the code of the LockLostError
+ * @property {["debug" | "warn" | "error", string]} [log]
+ */
+
+/** @type {import("node:worker_threads").MessagePort} */
+const port = workerData.port;
+/** @type {Map<number, {lease: Lease, stopped: AbortController}>} */
+const held = new Map();
+
+/**
+ * @param {number} key
+ * @param {Copy} copy
+ */
+function startRenewing(key, { config: packed, grant, deadline, addresses }) {
+    const tell = (/** @type {Omit<News, "key">} */ news) => port.postMessage({ key, ...news });
+    const config = unpackConfig(packed, (level, line) => tell({ log: [level, line] }));
+    const lease = Object.assign(new Lease(new Connections(config), grant.schedule_id, { body: grant }), { deadline });
+    const stopped = new AbortController();
+    addresses.forEach((known, host) => lastKnown.set(host, known));
+    held.set(key, { lease, stopped });
+    const onRenewed = () => tell({ renewed: { deadline: lease.deadline, preferred: config.preferred, addresses: lastKnown } });
+    void renewUntil(lease, stopped.signal, (error) => tell({ lost: error.code }), onRenewed);
+}
+
+/**
+ * @param {Lease} lease
+ * @param {NonNullable<Order["release"]>} order
+ */
+async function release(lease, { ending, done }) {
+    await lease.release(ending, lease.connections.config.timeoutMs).catch((error) => lease.warnUnreported(ending, messageOf(error)));
+    Atomics.store(done, 0, 1);
+    Atomics.notify(done, 0);
+}
+
+useClock(workerData.clock);
+port.on("message", (/** @type {Order} */ order) => {
+    const entry = held.get(order.key);
+    if (order.renew) {
+        startRenewing(order.key, order.renew);
+    } else if (entry) {
+        held.delete(order.key);
+        entry.stopped.abort();
+        void (order.release ? release(entry.lease, order.release) : entry.lease.connections.close());
+    }
+});

@@ -1,0 +1,76 @@
+// What needs a process of its own. test_node_package.py runs this with a real node at BATON_ENDPOINT.
+const assert = require("node:assert/strict");
+const { execFile } = require("node:child_process");
+const { describe, it } = require("node:test");
+const { buildSync } = require("esbuild");
+
+const { BATON_ENDPOINT, JOB_PREFIX } = process.env;
+const HEADER = `
+    const baton = new (require("baton-lock").Baton)();
+    const job = (name, fn, options) => baton.withLock(process.env.JOB_PREFIX + name, { cron: "@yearly", ...options }, fn);
+    const forever = () => new Promise(() => {});`;
+
+/**
+ * @param {string[]} args
+ * @returns {Promise<{status: number | string, stderr: string}>}
+ */
+function node(...args) {
+    return new Promise((resolve) => execFile(process.execPath, args, (error, _, stderr) => resolve({ status: error?.code ?? error?.signal ?? 0, stderr })));
+}
+
+/** @param {string} name */
+async function result(name) {
+    const read = async (/** @type {string} */ list) => (await (await fetch(`${BATON_ENDPOINT}/schedules/${JOB_PREFIX}${name}/${list}`)).json())[list];
+    const [[run], firings] = [await read("runs"), await read("firings")];
+    return [run.outcome, run.exit_code ?? firings[0].reason].join(" ").trim();
+}
+
+/** @param {string} name */
+async function allowShortTtl(name) {
+    await fetch(`${BATON_ENDPOINT}/schedules/${JOB_PREFIX}${name}`, { method: "PUT", body: '{"safety_margin_ms": 0}' });
+}
+
+describe("a process", { concurrency: 3 }, () => {
+    it("reports its exit code for the jobs that called process.exit, and interrupts the others", async () => {
+        await node("-e", `${HEADER}
+            new Promise((started) => job("other", () => forever(started())))
+                .then(() => job("outer", () => job("inner", () => forever(setTimeout(() => process.exit(0))))));`);
+        assert.deepEqual(await Promise.all(["inner", "outer", "other"].map(result)), ["succeeded 0", "succeeded 0", "failed interrupted"]);
+    });
+
+    it("reports the exit code of a node-cron task", async () => {
+        const { status } = await node("-e", `${HEADER}
+            const cron = require("node-cron");
+            cron.setRunCoordinator(new (require("baton-lock").RunCoordinator)(baton, cron));
+            cron.schedule("* * * * * *", () => process.exit(3), { name: process.env.JOB_PREFIX + "task", distributed: true });`);
+        assert.deepEqual([status, await result("task")], [3, "failed 3"]);
+    });
+
+    it("interrupts a job whose own signal handler exits", async () => {
+        await node("-e", `${HEADER} job("handled", () => forever(process.on("SIGINT", () => process.exit(0)).kill(process.pid, "SIGINT")));`);
+        assert.equal(await result("handled"), "failed interrupted");
+    });
+
+    it("still dies of a signal that it no longer handles", async () => {
+        const script = `${HEADER} process.on("SIGTERM", forever); job("killed", () => forever(process.off("SIGTERM", forever).kill(process.pid)));`;
+        assert.equal((await node("-e", script)).status, "SIGTERM");
+    });
+
+    it("renews in the worker thread when it is bundled", async () => {
+        await allowShortTtl("bundled");
+        const contents = `${HEADER} job("bundled", () => require("node:child_process").execSync("sleep 3.5"), { ttlMs: 3000 });`;
+        buildSync({ stdin: { contents, resolveDir: __dirname }, bundle: true, minify: true, keepNames: true, platform: "node", outfile: "out/bundle.cjs" });
+        assert.deepEqual(await node("out/bundle.cjs"), { status: 0, stderr: "" });
+        assert.equal(await result("bundled"), "succeeded");
+    });
+
+    const flag = ["--permission", "--experimental-permission"].find((name) => process.allowedNodeEnvironmentFlags.has(name));
+    it("renews on the event loop if it may not start a thread", { skip: !flag }, async () => {
+        await allowShortTtl("confined");
+        const script = `${HEADER} job("confined", () => new Promise((done) => setTimeout(done, 3500)), { ttlMs: 3000 });`;
+        const network = process.allowedNodeEnvironmentFlags.has("--allow-net") ? ["--allow-net"] : [];
+        const { status, stderr } = await node(flag, "--allow-fs-read=*", ...network, "-e", script);
+        assert.match(stderr, /locks are renewed on the event loop/);
+        assert.deepEqual([status, await result("confined")], [0, "succeeded"]);
+    });
+});
