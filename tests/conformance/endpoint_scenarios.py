@@ -59,6 +59,23 @@ def test_bad_certificates(driver: Driver) -> None:
 
 
 @marks.takes(2)
+def test_the_ca_file_may_hold_an_intermediate_ca(driver: Driver) -> None:
+    """Another CA below the same root stays untrusted."""
+    root = Issuer("company CA")
+    own, sibling = Issuer("cluster CA", root), Issuer("other CA", root)
+
+    def chain(issuer: Issuer) -> tuple[bytes, bytes]:
+        certificate, key = issuer.issue()
+        return certificate + issuer.certificate.read_bytes(), key
+
+    with WebServer(chain(own)) as with_chain, WebServer(own.issue()) as without_chain, WebServer(chain(sibling)) as stranger:
+        *trusting, refusing = [driver.start(f"{server.url}/frozen", "job", ca_file=str(own.certificate)) for server in (with_chain, without_chain, stranger)]
+        for call in trusting:
+            call.finish("skipped", code="frozen")
+        unreachable(refusing, "certificate", "certificate")
+
+
+@marks.takes(2)
 def test_an_endpoint_that_seems_wrong_is_retried(driver: Driver) -> None:
     """A maintenance page may follow a node's response, or a proxy's 502. A load balancer may have a bad node, and a waiter has time."""
     with WebServer() as server:

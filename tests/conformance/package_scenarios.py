@@ -1,6 +1,7 @@
 """What the language packages decide alike, and libbaton leaves to its caller."""
 
 import pathlib
+import re
 import threading
 import time
 
@@ -131,6 +132,32 @@ def test_each_host_waits_for_its_turn_until_the_window_ends(driver: Driver) -> N
         equal(waiter.wait("started")["occurrence"], ledger.name(planned), "the occurrence")
 
 
+def test_each_host_without_cron_waits_for_its_turn(driver: Driver) -> None:
+    node, name = shared_node(), unique("job")
+    held = ledger.granted(node.acquire(f"{name}@other", holder="other", constraints={"job": name}))
+    waiters = []
+    for holder, occurrence in (("unnamed", None), ("named", ledger.name(time.time()))):
+        waiters.append(driver.start(url(node), name, None, holder=holder, occurrence=occurrence, each_host={}))
+        waiters[-1].send(do="return")
+        wait_waiting(node, f"{name}@{holder}", 1)
+    driver.start(url(node), name, None, holder="impatient", wait_ms=200, each_host={}).finish("skipped", code="group_full")
+    ledger.release(node, held)
+    for waiter in waiters:
+        waiter.ends("ran")
+
+
+def test_the_text_of_an_error_stays_on_the_host(driver: Driver) -> None:
+    """No mask would recognize this password."""
+    node, name, message = shared_node(), unique("job"), "mysql -phunter2 has failed"
+    with FaultyProxy(node) as proxy:
+        call = driver.start(proxy.url, name)
+        call.send(do="fail", message=message)
+        call.ends("failed", message=message)
+    check(b"hunter2" not in proxy.requests, f"the text was sent: {proxy.requests}")
+    (run,) = runs(node, name)
+    check(run["outcome"] == "failed" and re.fullmatch(r"[\w.]+|the function returned an error", run["message"]), f"the run: {run}")
+
+
 def test_report_output_sends_the_last_lines_masked(driver: Driver) -> None:
     node, secret = shared_node(), "first half\nsecond half"
 
@@ -152,6 +179,7 @@ def test_report_output_sends_the_last_lines_masked(driver: Driver) -> None:
     text = reported('\n{"secret": {"password": "a b"}} bearer token: password: c key=pass="d e" UID=sa;PWD=f "PWD": "g" "PWD": "/srv"')
     check(text.endswith('{"secret": *** *** bearer *** *** *** key=*** UID=sa;PWD=*** "PWD": *** "PWD": "/srv"'), f"the end of {text!r}")
     equal(reported("€" * 400 + secret + "€" * 338 + "!"), "€€***" + "€" * 338 + "!", "a line that is cut where the secret was")
+    check(reported("full: 9% & a+b?").endswith("full: 9% & a+b?"), "characters that a URL reserves are changed")
     equal(reported("x" * 2000 + "\nexit 1"), "x" * 1017 + "\nexit 1", "a long line before a short one")
 
 
@@ -167,6 +195,16 @@ def test_variables_may_come_from_a_windows_env_file(driver: Driver) -> None:
     token = call.wait("started")["token"]
     equal(holders(node, name), [("host-a", token)], "holders")
     call.finish()
+
+
+def test_no_proxy_may_name_a_network(driver: Driver) -> None:
+    """No client uses a proxy for 127.0.0.1, so the test's node is addressed as 0.0.0.0. The proxy responds with a skip."""
+    node = shared_node()
+    with FaultyProxy(node) as proxy:
+        proxy.intercept = lambda _: RESPONSES["frozen"]
+        for networks, result in (("10.0.0.0/8, fd00::/8, 0.0.0.0/8", "ran"), ("10.0.0.0/8,0.0.1.0/24", "skipped")):
+            env = {"http_proxy": proxy.url, "HTTP_PROXY": proxy.url, "no_proxy": networks, "NO_PROXY": networks}
+            driver.start(f"http://0.0.0.0:{node.http_port}", unique("job"), env).finish(result)
 
 
 def test_other_refusals_are_not_skips(driver: Driver) -> None:

@@ -18,7 +18,7 @@ def test_each_host_takes_its_turn_and_a_failure_halts_the_others(driver: Driver)
 
     first = start("a")
     first.wait("started")
-    start("b").finish("skipped", code="group_full", blocked_by="parallel")
+    start("b", wait_ms=200).finish("skipped", code="group_full", blocked_by="parallel")
     second = start("b", wait_ms=100000)
     wait_waiting(node, f"{name}@b", 1)
     first.finish()

@@ -75,17 +75,6 @@ def test_names_are_escaped_alike(driver):
         call.finish()
 
 
-def test_an_error_is_recorded_and_passed_on(driver):
-    node, name = shared_node(), unique("job")
-    message = "full: 9% & a+b? " + "€" * 400
-    call = driver.start(url(node), name)
-    call.send(do="fail", message=message)
-    call.ends("failed", message=message)
-    (run,) = runs(node, name)
-    equal(run["outcome"], "failed", "the outcome")
-    check(re.search(r"full: 9% & a\+b\? €{300,}(…|\.\.\.)?$", run["message"]), f"the message: {run}")
-
-
 def test_a_freeze_is_a_skip(driver):
     node, name = shared_node(), unique("frozen")
     response = node.request("PUT", f"/freezes/{name}", {"reason": "test", "actor": "ops", "ttl_ms": 600000})
@@ -228,7 +217,7 @@ def test_the_outcome_is_reported_after_an_outage(driver):
     with FaultyProxy(node) as proxy, FaultyProxy(node) as without_route:
         call = driver.start(proxy.url, name, timeout_ms=3000)
         call.wait("started")
-        failing = driver.start(without_route.url, failing_name, timeout_ms=3000)
+        failing = driver.start(without_route.url, failing_name, timeout_ms=3000, report_output=True)
         failing.wait("started")
         proxy.fault, without_route.intercept = "reset", lambda _: RESPONSES["404"]
         call.send(do="return")
