@@ -132,7 +132,7 @@ def test_by_default_a_run_succeeds_only_once_its_background_work_has_finished() 
             options = ["--ttl", "1m", "--success-codes", "3", "--directory", str(home), "--max-runtime", "3s" if cause == "max_runtime" else "0s"]
             run = Run(shared_cluster().nodes[0], name, "sh", "-c", f"{GATE} go & exit 3", options=options)
             if cause != "max_runtime":
-                wait_for(lambda: "waiting for its background work (timeout" in run.err, "the wait is logged")
+                wait_for(lambda run=run: "waiting for its background work (timeout" in run.err, "the wait is logged")
             if cause == "finished":
                 (home / "go").touch()
             elif cause != "max_runtime":
