@@ -24,6 +24,8 @@ enum {
     CPU_LIMIT_S = 1800,  /* per seed; ends a busy loop */
     COVERING_SEEDS = 16, /* a run of this many seeds must produce every kind of event */
     NIGHT_SEEDS = 4,     /* a run of this many seeds must have a firing in a maintenance night */
+    ADVICE_SEEDS = 4,    /* in a run of this many seeds, JUDGED_PERCENT of the followed advice must be judged */
+    JUDGED_PERCENT = 50,
 };
 
 static const char usage[] =
@@ -270,6 +272,12 @@ static bool totals_print(const struct totals *totals, const struct options *opti
     }
     if (seeds >= NIGHT_SEEDS && options->fleet.event == NULL && totals->night_firings == 0) {
         printf("FAILED: no firing came due in a maintenance night\n");
+        is_covered = false;
+    }
+    if (seeds >= ADVICE_SEEDS && options->fleet.event == NULL &&
+        (totals->judged_advice < seeds || 100 * totals->judged_advice < JUDGED_PERCENT * totals->followed_advice)) {
+        printf("FAILED: too little advice was judged: at least %d%% must be, and one command for each seed\n",
+               JUDGED_PERCENT);
         is_covered = false;
     }
     printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs, %" PRIu64 " reboots, of which %" PRIu64 " failed\n",

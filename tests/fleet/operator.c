@@ -1,5 +1,5 @@
 /* The simulated operator, who types one command at a time. Now and then the operator reads the status, repairs the
- * faults, and follows "Next:". */
+ * faults, and follows "Next:" step by step. */
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +7,9 @@
 
 #include "fleet.h"
 
-enum { WORDS_MAX = 16 };
+#define READING_MS (3 * MINUTE_MS) /* how long the operator waits for status to reflect a repair or a step */
+
+enum { WORDS_MAX = 16, VISIT_STEPS = 4 };
 
 struct command {
     struct command *next;
@@ -24,6 +26,8 @@ static struct {
     struct command *queue;
     struct command *waiting; /* the commands in the background */
     bool is_typing;
+    bool has_changed; /* the newest step of advice did more than read */
+    int steps_left;   /* in this visit */
 } operator;
 
 /* ---- what a command line means ---- */
@@ -247,11 +251,18 @@ static bool is_problem(const struct finding *finding)
            strcmp(finding->state, "paused") != 0 && strcmp(finding->state, "rebooting") != 0;
 }
 
+static void advice_follow(void *arg);
+
+/* Once the commands are typed, the operator reads the status again if they have changed anything. No fault begins
+ * meanwhile. */
 static void advice_await(void *arg)
 {
-    events_hold(operator.queue != NULL);
+    bool goes_on = operator.has_changed && operator.steps_left> 0;
+    events_hold(operator.queue != NULL || goes_on);
     if (operator.queue != NULL) {
         after(5 * SECOND_MS, advice_await, arg);
+    } else if (goes_on) {
+        after(READING_MS, advice_follow, NULL);
     }
 }
 
@@ -264,6 +275,7 @@ static void advice_enqueue(const char *commands, char *name)
         struct command *command = operator_enqueue(line);
         command->action.is_advice = true;
         command->action.advised_for = name;
+        operator.has_changed |= command->action.verb != VERB_READ;
         rest = end != NULL ? end + strlen(" && ") : NULL;
         if (command->waits) {
             command->rest = rest;
@@ -289,7 +301,8 @@ static bool advice_is_under_way(const struct finding *finding)
     return false;
 }
 
-/* A failed host that is gone or no longer has the job cannot retry, so the operator goes on without its success. */
+/* A failed host that is gone or no longer has the job cannot retry, so the operator goes on without its success.
+ * Excuse: decides-waiver. */
 static bool waiver_follow(const struct finding *finding)
 {
     if (strstr(finding->next, "baton history") != finding->next) {
@@ -308,7 +321,7 @@ static bool waiver_follow(const struct finding *finding)
 }
 
 /* If a retry is still late minutes after the repair, the agent may have dropped it. So the operator triggers the job
- * instead of running the advised `baton history`. */
+ * instead of running the advised `baton history`. Excuse: decides-retry. */
 static bool late_retry_follow(const struct finding *finding)
 {
     if (strstr(finding->next, "baton history") != finding->next ||
@@ -321,7 +334,7 @@ static bool late_retry_follow(const struct finding *finding)
 
 /* Departs from "Next:" where it can't help. "Next:" assumes that the fault is repaired, but a retired host never is.
  * And a retry that skip_if has skipped must be triggered again. Returns whether the operator typed an alternative
- * command. */
+ * command. Excuse: decides-skip, decides-without. */
 static bool alternative_follow(const struct finding *finding)
 {
     if (strstr(finding->cause, "skipped by skip_if") != NULL &&
@@ -355,6 +368,8 @@ static void advice_follow(void *arg)
 {
     (void)arg;
     const struct status *status = probe_newest();
+    operator.has_changed = false;
+    operator.steps_left--;
     for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
         const struct finding *first = status->findings;
         while (first < finding && (!is_problem(first) || strcmp(first->next, finding->next) != 0)) {
@@ -369,7 +384,7 @@ static void advice_follow(void *arg)
 }
 
 /* Removes the retired hosts. This waits for an hour of the calm period, so that the advice about those hosts is tested
- * first. */
+ * first. Excuse: decides-removal. */
 static void dead_hosts_remove(const struct status *status)
 {
     for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
@@ -381,7 +396,7 @@ static void dead_hosts_remove(const struct status *status)
 }
 
 /* If status shows a problem, the operator repairs all faults, waits 3 minutes for status to reflect that, and follows
- * the advice. No fault begins meanwhile. */
+ * the advice step by step. No fault begins meanwhile. */
 static void operator_visit(void *arg)
 {
     (void)arg;
@@ -394,7 +409,8 @@ static void operator_visit(void *arg)
         events_repair();
         dead_hosts_remove(probe_newest());
         events_hold(true);
-        after(3 * MINUTE_MS, advice_follow, NULL);
+        operator.steps_left = VISIT_STEPS;
+        after(READING_MS, advice_follow, NULL);
     }
 }
 

@@ -1,85 +1,14 @@
-/* Promise 5, for the advice. Once the fault is repaired, the command after "Next:" clears the problem when run as
- * printed. And `resume --halt` warns if a dead host's lock will halt the job later. */
+/* Promise 5, for the advice: following "Next:" step by step ends in green. The judge does not predict what a step
+ * achieves. It only checks that the same step is not advised again once the faults are repaired and nothing is left to
+ * wait for or decide, and that no problem outlasts the calm period.
+ *
+ * Also, `resume --halt` warns if a dead host's lock will halt the job later. */
 #include <string.h>
 
 #include "chances.h"
 #include "verdict.h"
 
-/* The cause's text is not compared, because it may contain a duration that changes between probes. */
-static bool finding_equals(const struct finding *a, const struct finding *b)
-{
-    return b != NULL && strcmp(a->state, b->state) == 0 && strcmp(a->code, b->code) == 0 &&
-           strcmp(a->next, b->next) == 0;
-}
-
-/* Whether the trigger command depends on this firing to clear the problem. `trigger --remaining` opens no firing if its
- * hosts are still going to run. It then depends on the newest firing, and on all that are open. */
-static bool action_relies_on(const struct action *action, const struct firing *firing, bool is_newest)
-{
-    return action->trigger != 0 ? firing->id.trigger == action->trigger
-                                : is_newest || firing->closes_ms > action->began_ms;
-}
-
-/* Whether the advice triggers a parent too, and does not wait for it. */
-static bool advice_overtakes_parent(const struct history *history, const struct firing *firing, const char *advice)
-{
-    for (int i = 0; i < firing->spec->parent_count; i++) {
-        const char *command = strstr(advice, history->journal->jobs[firing->spec->parents[i]]);
-        const char *wait = command != NULL ? strstr(command, "--wait") : NULL;
-        if (command != NULL && (wait == NULL || wait > command + strcspn(command, "&"))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether an advised trigger could not start because other runs filled its window. The judge accepts that, unless the
- * advised commands caused it by starting a parent without waiting for it. Excuse: crowded-out. */
-static bool turn_meets_runs(const struct history *history, const struct firing *firing, int turn, const char *advice)
-{
-    return turn_is_crowded_out(history, firing, turn) && !advice_overtakes_parent(history, firing, advice);
-}
-
-/* Whether a host that is away, a pause or a drain has held the job or an ancestor back in this period. Excuse: not-repaired. */
-static bool job_is_held_back(const struct history *history, int index, struct span period)
-{
-    const struct job *job = &history->jobs[index];
-    const unsigned holds = HOLDS_UNHEARD | HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN);
-    for (int i = 0; i < history->journal->machine_count; i++) {
-        if (spans_touch(job->members[history->machines[i].host].listed.possibly, period.from_ms, period.to_ms) &&
-            holds_find_first(job->holds[i], holds, period.from_ms) < period.to_ms) {
-            return true;
-        }
-    }
-    for (int i = 0; job->version_count > 0 && i < job->versions[0].spec->parent_count; i++) {
-        if (job_is_held_back(history, job->versions[0].spec->parents[i], period)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns when all turns of the triggered firing have ended, or NEVER if a fault or other runs may have kept one from
- * succeeding. Excuse: not-repaired. */
-static int64_t firing_find_effect(const struct history *history, const struct firing *firing, const char *advice,
-                                  bool *has_run)
-{
-    int64_t effect_ms = firing->due_ms;
-    bool is_held_back = firing->due_ms < history->calm_ms &&
-                        job_is_held_back(history, firing->job, (struct span){firing->due_ms, firing->closes_ms});
-    for (int i = 0; i < MACHINES_MAX; i++) {
-        const struct turn *turn = &firing->turns[i];
-        if (turn->is_possible && turn->recorded_ms == NEVER &&
-            (turn->attempts > 0 || is_held_back || turn_meets_runs(history, firing, i, advice))) {
-            return NEVER;
-        }
-        if (turn->is_possible) {
-            effect_ms = time_max(effect_ms, turn_find_end(firing, i));
-            *has_run &= turn->attempts > 0;
-        }
-    }
-    return effect_ms;
-}
+/* ---- new faults ---- */
 
 /* The jobs and hosts on which a problem depends. */
 struct reach {
@@ -144,10 +73,9 @@ static bool entry_touches(const struct history *history, const struct journal_en
     }
 }
 
-/* Whether a fault or a command has affected the finding's job or host between the entry and `until_ms`, and so may have
- * caused the same problem again. Excuse: not-repaired. */
-static bool finding_has_news(const struct history *history, const struct finding *finding,
-                             const struct journal_entry *entry, int64_t until_ms)
+/* Returns when a fault or a command first affects the finding's job or host after the probe, or NEVER. From then on,
+ * the finding may be back for a new reason. Excuse: not-repaired. */
+static int64_t finding_find_news(const struct history *history, const struct finding *finding, int64_t probed_ms)
 {
     const struct journal *journal = history->journal;
     const int job = history_find_job(history, finding->name);
@@ -155,140 +83,59 @@ static bool finding_has_news(const struct history *history, const struct finding
     const bool is_of_cluster = strcmp(finding->kind, "cluster") == 0;
     struct reach reach = {0};
     if (job != NONE) {
-        reach_add_job(&reach, history, job, (struct span){entry->at_ms, until_ms});
+        reach_add_job(&reach, history, job, (struct span){probed_ms, journal->end_ms});
     } else if (host != NONE) {
         reach.hosts[host] = true;
     }
-    for (entry++; entry < journal->entries + journal->entry_count && entry->at_ms <= until_ms; entry++) {
-        if (entry_touches(history, entry, &reach) || (is_of_cluster && entry->kind == ENTRY_NODE)) {
-            return true;
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        const struct journal_entry *entry = &journal->entries[i];
+        if (entry->at_ms >= probed_ms &&
+            (entry_touches(history, entry, &reach) || (is_of_cluster && entry->kind == ENTRY_NODE))) {
+            return entry->at_ms;
         }
     }
-    return false;
+    return NEVER;
 }
 
-/* Whether a fault or a command has affected the finding's job or host between the probe that gave the advice and
- * `entry`, in which the operator follows that advice. */
-static bool finding_is_stale(const struct history *history, const struct finding *finding,
-                             const struct journal_entry *entry, int64_t probed_ms)
-{
-    const struct journal_entry *before_probe = entry;
-    while (before_probe > history->journal->entries && before_probe->at_ms >= probed_ms) {
-        before_probe--;
-    }
-    return finding_has_news(history, finding, before_probe, entry->at_ms);
-}
+/* ---- what is left to wait for or decide ---- */
 
-/* Returns when the command has taken full effect. A run that the command has stopped keeps its lock for a while. */
-static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, const char *advice,
-                                  bool *has_run)
+/* Returns when a run of the job or of an ancestor is under way, or is due and going to start. Status gets 2 minutes
+ * to show each result. Excuse: run-pending. */
+static struct spans job_find_pending(const struct history *history, int index)
 {
-    const struct action *action = entry->action;
-    if (action->verb == VERB_TRIGGER) {
-        const struct job *job = &history->jobs[action->job];
-        size_t count = job_count_firings(job, action->began_ms);
-        int64_t end_ms = 0;
-        for (size_t i = 0; i < count; i++) {
-            if (action_relies_on(action, &job->firings[i], i + 1 == count)) {
-                end_ms = time_max(end_ms, firing_find_effect(history, &job->firings[i], advice, has_run));
-            }
-        }
-        return end_ms != 0 ? end_ms : NEVER;
+    struct spans pending = {0};
+    if (index == NONE) {
+        return pending;
     }
-    int64_t effect_ms = entry->at_ms;
-    for (size_t i = 0; action->job != NONE && i < history->jobs[action->job].grant_count; i++) {
-        const struct run *run = history->jobs[action->job].grants[i]->run;
-        if (run->revoked_ms >= action->began_ms && run->revoked_ms <= entry->at_ms) {
-            effect_ms = time_max(effect_ms, run->unlocked_ms);
-        }
-    }
-    return effect_ms;
-}
-
-/* Returns when the grant's firing was due. `grant->firing` is NULL while the hosts' files disagree, but the run still
- * has the planned time or the trigger's number. */
-static int64_t grant_find_due(const struct history *history, const struct grant *grant)
-{
-    if (grant->firing != NULL) {
-        return grant->firing->due_ms;
-    }
-    const struct run *run = grant->run;
-    for (size_t i = history->journal->entry_count; run->firing.trigger != 0 && i-- > 0;) {
-        const struct action *action = entry_find_action(&history->journal->entries[i], VERB_TRIGGER);
-        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger &&
-            action->began_ms <= run->granted_ms) {
-            return action->began_ms;
-        }
-    }
-    return run->firing.planned_ms != 0 ? time_min(run->firing.planned_ms, run->granted_ms) : run->granted_ms;
-}
-
-/* Returns when the runs of all firings that were due by `at_ms` have ended. The repair or the advice may unblock such
- * firings. Excuse: where-to-look. */
-static int64_t job_find_backlog_end(const struct history *history, const struct job *job, int64_t at_ms)
-{
-    int64_t end_ms = at_ms;
+    const struct job *job = &history->jobs[index];
     for (size_t i = 0; i < job->grant_count; i++) {
-        const struct grant *grant = job->grants[i];
-        if (grant_find_due(history, grant) <= at_ms) {
-            end_ms = time_max(end_ms, grant->run->unlocked_ms);
-        }
+        const struct run *run = job->grants[i]->run;
+        spans_add(history->arena, &pending, time_min(run_find_due(history->journal, run), run->granted_ms),
+                  time_add(run->unlocked_ms, GRACE_MS));
     }
-    return end_ms;
+    for (int i = 0; job->version_count > 0 && i < job->versions[0].spec->parent_count; i++) {
+        pending = spans_unite(history->arena, pending, job_find_pending(history, job->versions[0].spec->parents[i]));
+    }
+    return pending;
 }
 
-/* Whether a host was still running at the end of the round, while another host had not started. */
-static bool round_is_cut_short(const struct firing *firing)
+/* The job or host that the advice's last word names. */
+static const char *finding_name_shown(const struct finding *finding)
 {
-    bool is_running = false;
-    bool is_waiting = false;
-    for (const struct turn *turn = firing->turns; turn < firing->turns + MACHINES_MAX; turn++) {
-        is_running |= turn->unlocked_ms > firing->closes_ms;
-        is_waiting |= turn->is_possible && turn->attempts == 0;
-    }
-    return is_running && is_waiting;
+    const char *space = strrchr(finding->next, ' ');
+    return space != NULL ? space + 1 : "";
 }
 
-/* The latest due time of the firings that the advice relies on. Without a `window`, the next firing ends a round that is under way,
- * and the hosts that were waiting run in the new round. Excuse: default-window. */
-static int64_t job_find_last_due(const struct job *job, int64_t at_ms)
+/* Whether the advice is `baton status JOB`, and leads to a job that is paused, or to a problem with a step of its own.
+ * That step is judged instead. Jobs that only point at each other lead nowhere. Excuse: other-job-first. */
+static bool finding_awaits_job(const struct history *history, const struct finding *finding, const struct probe *probe)
 {
-    for (size_t i = 0; i < job_count_firings(job, at_ms); i++) {
-        const struct firing *firing = &job->firings[i];
-        if (firing->id.trigger == 0 && !spec_has_window(firing->spec) && firing->closes_ms > at_ms &&
-            round_is_cut_short(firing)) {
-            return firing->closes_ms;
-        }
+    int hops = 0;
+    for (; finding_is_problem(finding) && strstr(finding->next, "baton status ") == finding->next; hops++) {
+        const int shown = history_find_job(history, finding_name_shown(finding));
+        finding = shown != NONE && hops < JOBS_MAX ? probe->jobs[shown] : NULL;
     }
-    return at_ms;
-}
-
-static struct breach breach_make_for_advice(const struct history *history, const char *rule,
-                                            const struct journal_entry *entry, const struct finding *finding)
-{
-    const struct action *action = entry->action;
-    struct breach breach = {.rule = rule,
-                            .job = history_find_job(history, action->advised_for),
-                            .machine = action->machine,
-                            .from_ms = action->began_ms - GRACE_MS,
-                            .at_ms = entry->at_ms};
-    const char *verb = strstr(finding->next, "baton ");
-    breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
-    breach_tag_if(&breach, action->verb == VERB_READ, "changes-nothing");
-    if (action->machine != NONE) {
-        const struct host *host = &history->hosts[history->machines[action->machine].host];
-        breach_tag_if(&breach, spans_contain(host->forgotten.possibly, entry->at_ms), "host-forgotten");
-    }
-    breach_tag_finding(&breach, finding);
-    const struct job_spec *spec =
-        breach.job != NONE ? job_find_spec(&history->jobs[breach.job], entry->at_ms, entry->at_ms) : NULL;
-    if (spec != NULL) {
-        breach_tag_spec(&breach, spec);
-    }
-    if (breach.job != NONE) {
-        breach_tag_declarers(&breach, history);
-    }
-    return breach;
+    return hops > 0 && finding != NULL && (finding_is_problem(finding) || strcmp(finding->state, "paused") == 0);
 }
 
 /* Whether the job is a rolling job whose round needs a host that is away and not drained. */
@@ -305,31 +152,17 @@ static bool job_lacks_host(const struct history *history, const struct job *job,
     return false;
 }
 
-/* Whether the job `shown` is an ancestor of the job at `index`, and lacks a host. */
-static bool job_awaits_host_of_ancestor(const struct history *history, int index, int shown, int64_t at_ms)
-{
-    const struct job_spec *spec = job_find_spec(&history->jobs[index], at_ms, at_ms);
-    for (int i = 0; spec != NULL && i < spec->parent_count; i++) {
-        const int parent = spec->parents[i];
-        if (parent == shown ? job_lacks_host(history, &history->jobs[parent], at_ms)
-                            : job_awaits_host_of_ancestor(history, parent, shown, at_ms)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether the problem can only end when a missing host returns. Read-only advice relies on that repair, which a retired
  * host never gets. Excuse: where-to-look, clone-gone. */
 static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
 {
-    int named = history_find_host(history, strrchr(finding->next, ' ') + 1);
+    int named = history_find_host(history, finding_name_shown(finding));
     if (named != NONE) {
         return spans_contain(history->hosts[named].away.surely, at_ms);
     }
     int job = history_find_job(history, finding->name);
-    const int shown = history_find_job(history, strrchr(finding->next, ' ') + 1);
-    if (job != NONE && job_awaits_host_of_ancestor(history, job, shown, at_ms)) {
+    const int shown = history_find_job(history, finding_name_shown(finding));
+    if (shown != NONE && shown != job && job_lacks_host(history, &history->jobs[shown], at_ms)) {
         return true;
     }
     const char *member = strrchr(finding->next, '@');
@@ -358,7 +191,7 @@ static bool finding_shows_hold(const struct history *history, const struct findi
         return false;
     }
     if (strstr(finding->next, "baton hosts ") == finding->next) {
-        const int host = history_find_host(history, strrchr(finding->next, ' ') + 1);
+        const int host = history_find_host(history, finding_name_shown(finding));
         return host != NONE && spans_contain(history->hosts[host].drained.possibly, at_ms);
     }
     struct reach reach = {0};
@@ -372,35 +205,8 @@ static bool finding_shows_hold(const struct history *history, const struct findi
     return is_paused && strstr(finding->next, "baton freezes") == finding->next;
 }
 
-/* Whether `after` is a different problem from `before`: it has other advice, and another cause or another host.
- * Excuse: another-problem. */
-static bool finding_is_another(const struct history *history, const struct finding *before, const struct finding *after)
-{
-    bool differs = strcmp(before->code, after->code) != 0 || strcmp(before->kind, "job") != 0;
-    for (int i = 0; i < history->journal->machine_count; i++) {
-        const char *host = history->journal->hosts[i];
-        differs |= finding_names_host(after, host) && !finding_names_host(before, host);
-    }
-    return differs && strcmp(before->next, after->next) != 0;
-}
-
-/* Whether a run that was under way at the start of the period has failed within it, and halted the job. The advice
- * could not foresee that halt, which may keep the advised trigger from starting. */
-static bool job_is_halted_by_earlier_run(const struct job *job, struct span period)
-{
-    for (size_t i = 0; i < job->grant_count; i++) {
-        const struct run *run = job->grants[i]->run;
-        if (run->granted_ms <= period.from_ms && run->unlocked_ms > period.from_ms &&
-            run->unlocked_ms <= period.to_ms && job->grants[i]->succeeded_ms == NEVER &&
-            spans_contain(job->halted.surely, run->unlocked_ms + EDGE_MS)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether other runs kept the job or an ancestor from starting a turn that was open in this period. Before the period,
- * that turn may have been waiting for the repair, such as a trigger of its parent. Excuse: crowded-out. */
+/* Whether other runs kept the job or an ancestor from starting a turn that was open in this period.
+ * Excuse: crowded-out. */
 static bool job_is_crowded_out(const struct history *history, int index, struct span period)
 {
     const struct job *job = &history->jobs[index];
@@ -408,8 +214,7 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
         const struct firing *firing = &job->firings[i];
         for (int turn = 0; turn < MACHINES_MAX && firing->closes_ms >= period.from_ms; turn++) {
             if (firing->turns[turn].is_possible && firing->turns[turn].attempts == 0 &&
-                (turn_is_crowded_out(history, firing, turn) ||
-                 turn_is_crowded_out_since(history, firing, turn, period.from_ms))) {
+                turn_is_crowded_out(history, firing, turn)) {
                 return true;
             }
         }
@@ -422,93 +227,85 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
     return false;
 }
 
-/* Checks that the advice has cleared the problem. `finding` comes from the probe at `probed_ms`. Returns false if the
- * effect can't be judged. */
-static bool advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
-                                const struct finding *finding, int64_t probed_ms)
+/* ---- the steps ---- */
+
+/* The last command of a finding's advice, as the operator typed it. */
+struct step {
+    const struct journal_entry *entry;
+    const struct finding *finding;
+    int64_t probed_ms; /* when status gave the advice */
+};
+
+static struct breach breach_make_for_step(const struct history *history, const char *rule, const struct step *step,
+                                          int64_t at_ms)
 {
-    const struct history *history = verdict->history;
-    const struct action *action = entry->action;
-    bool has_run = true;
-    int job = history_find_job(history, finding->name);
-    int64_t effect_ms = action_find_effect(history, entry, finding->next, &has_run);
-    if (job != NONE) {
-        const int64_t last_due_ms = job_find_last_due(&history->jobs[job], entry->at_ms);
-        effect_ms = time_max(effect_ms, job_find_backlog_end(history, &history->jobs[job], last_due_ms));
+    const struct action *action = step->entry->action;
+    struct breach breach = {.rule = rule,
+                            .job = history_find_job(history, action->advised_for),
+                            .machine = action->machine,
+                            .from_ms = action->began_ms - GRACE_MS,
+                            .at_ms = at_ms};
+    const char *verb = strstr(action->line, "baton ");
+    breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
+    breach_tag_finding(&breach, step->finding);
+    const struct job_spec *spec = breach.job != NONE ? job_find_spec(&history->jobs[breach.job], at_ms, at_ms) : NULL;
+    if (spec != NULL) {
+        breach_tag_spec(&breach, spec);
+        breach_tag_declarers(&breach, history);
     }
-    /* While a run of the job or of an ancestor is waiting or under way, the advice only shows it. That run may have ended
-     * by the time the operator follows the advice. Excuse: run-pending. */
-    int64_t awaited_ms = 0;
-    bool was_pending = false;
-    if (action->verb == VERB_READ && action->job != NONE) {
-        awaited_ms = job_find_backlog_end(history, &history->jobs[action->job], entry->at_ms);
-        was_pending = awaited_ms > entry->at_ms ||
-                      job_find_backlog_end(history, &history->jobs[action->job], probed_ms) > probed_ms;
-    }
-    size_t last = probes_search(history, time_add(time_max(effect_ms, awaited_ms), GRACE_MS));
-    if (last == history->probe_count) {
-        return false;
-    }
-    bool has_changed = false; /* checked in every probe, since a later firing can bring the first advice back */
-    for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {
-        const struct finding *shown = probe_find_problem(&history->probes[i], finding->name);
-        if (shown == NULL) {
-            return true;
-        }
-        has_changed |= strcmp(finding->next, shown->next) != 0;
-    }
-    if (finding_has_news(history, finding, entry, history->probes[last].at_ms) ||
-        finding_shows_hold(history, finding, probed_ms) ||
-        (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
-        return false;
-    }
-    const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
-    int64_t last_ms = history->probes[last].at_ms;
-    bool is_new = strcmp(finding->next, left->next) != 0;
-    bool is_pending_again =
-        was_pending && has_changed && job_find_backlog_end(history, &history->jobs[action->job], last_ms) > last_ms;
-    /* If the operator repaired a fault after reading the status, the old advice is obsolete and is not judged.
-     * Excuse: not-repaired. */
-    bool has_moved_on =
-        is_pending_again || (is_new && (was_pending || finding_is_stale(history, finding, entry, probed_ms)));
-    const struct span period = {entry->at_ms, last_ms};
-    bool may_have_another = has_run || (job != NONE && job_is_halted_by_earlier_run(&history->jobs[job], period));
-    if (has_moved_on || (may_have_another && finding_is_another(history, finding, left)) ||
-        (job != NONE && job_is_crowded_out(history, job, period))) {
-        return false;
-    }
-    struct breach breach = breach_make_for_advice(history, "5.advice-does-not-clear", entry, finding);
-    breach.at_ms = last_ms;
-    breach_tag(&breach, finding_equals(finding, left) ? "unchanged" : "changed");
-    if (action->verb == VERB_TRIGGER) {
-        breach_tag(&breach, has_run ? "trigger-succeeded" : "trigger-lost");
-    }
-    verdict_report(verdict, &breach, "After \"%s\", status still says that %s is %s: %s", action->line, left->name,
-                   left->state, left->cause);
-    return true;
+    return breach;
 }
 
-/* Whether `command` is the last command of the advice. The effect is judged only after that one. */
+/* Reads the probes after the step until the problem is gone, and reports a step that is advised again although nothing
+ * is left to wait for or decide. Other advice is a further step, which is judged when the operator follows it.
+ * Returns whether the step was judged: it led to green, to a further step or to a breach. Excuse: further-step. */
+static bool step_judge(const struct verdict *verdict, const struct step *step)
+{
+    const struct history *history = verdict->history;
+    const struct action *action = step->entry->action;
+    const int job = history_find_job(history, step->finding->name);
+    const int64_t news_ms = finding_find_news(history, step->finding, step->probed_ms);
+    struct spans pending =
+        spans_unite(history->arena, job_find_pending(history, job), job_find_pending(history, action->job));
+    spans_add(history->arena, &pending, step->entry->at_ms, step->entry->at_ms + GRACE_MS);
+    bool has_led_on = false;
+    for (const struct probe *probe = history->probes + probes_search(history, step->entry->at_ms);
+         probe < history->probes + history->probe_count && probe->at_ms < news_ms; probe++) {
+        const struct finding *left = probe_find_problem(probe, step->finding->name);
+        if (left == NULL) {
+            return true;
+        }
+        if (spans_contain(pending, probe->at_ms)) {
+            continue;
+        }
+        if (strcmp(left->next, step->finding->next) != 0) {
+            has_led_on = true;
+            continue;
+        }
+        if (finding_awaits_job(history, left, probe) || finding_shows_hold(history, left, probe->at_ms) ||
+            (action->verb == VERB_READ && finding_awaits_host(history, left, probe->at_ms))) {
+            continue;
+        }
+        if (job != NONE && job_is_crowded_out(history, job, (struct span){step->entry->at_ms, probe->at_ms})) {
+            return false;
+        }
+        struct breach breach = breach_make_for_step(history, "5.advice-leads-nowhere", step, probe->at_ms);
+        breach_tag(&breach, has_led_on ? "circle" : "unchanged");
+        verdict_report(verdict, &breach, "After \"%s\", status advises the same again, because %s is %s: %s",
+                       action->line, left->name, left->state, left->cause);
+        return true;
+    }
+    return has_led_on;
+}
+
+/* Whether `command` is the last command of the advice. */
 static bool advice_ends_with(const struct finding *finding, const char *command)
 {
     const char *last = strrchr(finding->next, '&');
     return strcmp(last != NULL ? last + strlen("& ") : finding->next, command) == 0;
 }
 
-/* Whether the job has already been triggered since the probe. The operator follows all advice of one probe, and the
- * advice for a parent and for its child may both trigger the parent. */
-static bool advice_is_outdated(const struct history *history, const struct journal_entry *entry, int64_t probed_ms)
-{
-    const int job = entry->action->job;
-    for (; entry > history->journal->entries && entry[-1].at_ms >= probed_ms; entry--) {
-        const struct action *earlier = entry_find_action(entry - 1, VERB_TRIGGER);
-        if (earlier != NULL && earlier->job == job) {
-            return true;
-        }
-    }
-    return false;
-}
-
+/* Excuse: overtaken. */
 static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry,
                                 struct judge_counts *counts)
 {
@@ -518,18 +315,24 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     const struct finding *finding =
         next > 0 ? probe_find_problem(&history->probes[next - 1], action->advised_for) : NULL;
     if (finding == NULL || next == history->probe_count || !advice_ends_with(finding, action->line)) {
-        return; /* an earlier command may have changed the advice */
+        return;
+    }
+    const struct step step = {entry, finding, history->probes[next - 1].at_ms};
+    const struct finding *left = probe_find_problem(&history->probes[next], finding->name);
+    const bool is_change = action->verb != VERB_READ;
+    bool is_judged = false;
+    if (action->exit_code == 0 || !is_change) {
+        is_judged = step_judge(verdict, &step);
+    } else if (left != NULL && strcmp(left->next, finding->next) == 0) {
+        struct breach breach = breach_make_for_step(history, "5.advice-fails", &step, entry->at_ms);
+        verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
+        is_judged = true;
     }
     counts->followed_advice++;
-    if (action->exit_code == 0 || action->verb == VERB_READ) {
-        counts->judged_advice += advice_judge_effect(verdict, entry, finding, history->probes[next - 1].at_ms);
-    } else if (finding_equals(finding, probe_find_problem(&history->probes[next], finding->name)) &&
-               !advice_is_outdated(history, entry, history->probes[next - 1].at_ms)) {
-        counts->judged_advice++;
-        struct breach breach = breach_make_for_advice(history, "5.advice-fails", entry, finding);
-        verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
-    }
+    counts->judged_advice += is_judged;
 }
+
+/* ---- `resume --halt` ---- */
 
 static void resume_judge_warning(const struct verdict *verdict, const struct journal_entry *entry)
 {
@@ -555,8 +358,10 @@ static void resume_judge_warning(const struct verdict *verdict, const struct jou
     }
 }
 
+/* ---- the calm period ---- */
+
 /* Reports a problem that lasts from `from_ms` to the end of the journal. By then, the operator has repaired every fault
- * and followed all advice for hours. */
+ * and followed all advice for hours. Excuse: red-for-a-while. */
 static void calm_judge_finding(const struct verdict *verdict, const struct finding *finding, int64_t from_ms)
 {
     const struct history *history = verdict->history;
@@ -574,8 +379,9 @@ static void calm_judge_finding(const struct verdict *verdict, const struct findi
         return;
     }
     bool only_reads = strstr(finding->next, "baton trigger") == NULL && strstr(finding->next, "baton resume") == NULL;
-    if (breach.job != NONE && finding->next[0] != '\0' && only_reads &&
-        finding_awaits_host(history, finding, breach.at_ms)) {
+    if (finding_awaits_job(history, finding, &history->probes[history->probe_count - 1]) ||
+        (breach.job != NONE && finding->next[0] != '\0' && only_reads &&
+         finding_awaits_host(history, finding, breach.at_ms))) {
         return;
     }
     breach_tag(&breach, finding->kind);

@@ -120,6 +120,7 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
     return causes;
 }
 
+/* Excuse: any-obstacle. */
 unsigned turn_find_miss_causes(const struct history *history, const struct firing *firing, int turn, int64_t until_ms)
 {
     if (turn_is_skipped_by_pause(history, firing, turn)) {
@@ -155,7 +156,7 @@ unsigned turn_find_causes(const struct history *history, const struct firing *fi
 }
 
 /* Returns an upper bound for the overrun limit of a run without an estimate. The real limit depends on which successes
- * the service retains. */
+ * the service retains. Excuse: overrun-limit. */
 static int64_t grant_find_longest_limit(const struct job *job, size_t index)
 {
     const struct grant *grant = job->grants[index];

@@ -14,7 +14,7 @@ struct spans firing_find_free(const struct history *history, const struct firing
 {
     struct arena *arena = history->arena;
     const struct job *job = &history->jobs[firing->job];
-    int64_t until_ms = time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS, firing->settled_until_ms);
+    int64_t until_ms = time_min(firing_find_last_start(firing), firing->settled_until_ms);
     struct spans chances = spans_make(arena, firing->due_ms, until_ms);
     struct spans retrying = member_find_retries(history, firing, history->machines[machine].host).surely;
     for (int hold = 0; hold < HOLD_COUNT; hold++) {
@@ -208,8 +208,7 @@ struct chance turn_find_chance(const struct history *history, const struct firin
 static struct spans machine_find_waiting(const struct history *history, const struct firing *firing, int machine,
                                          unsigned holds)
 {
-    int64_t until_ms = time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS,
-                                firing_find_patience(history, firing, machine));
+    int64_t until_ms = time_min(firing_find_last_start(firing), firing_find_patience(history, firing, machine));
     struct spans waiting = spans_make(history->arena, firing->due_ms, until_ms);
     for (int hold = 0; hold < HOLD_COUNT; hold++) {
         if ((holds & HOLD_BIT(hold)) != 0) {
@@ -283,13 +282,8 @@ static struct spans job_find_busy(const struct history *history, int index, int 
 
 bool turn_is_crowded_out(const struct history *history, const struct firing *firing, int turn)
 {
-    return turn_is_crowded_out_since(history, firing, turn, firing->due_ms);
-}
-
-bool turn_is_crowded_out_since(const struct history *history, const struct firing *firing, int turn, int64_t from_ms)
-{
     struct arena *arena = history->arena;
-    const struct span rest = {time_max(from_ms, firing->due_ms), firing->closes_ms};
+    const struct span window = {firing->due_ms, firing->closes_ms};
     bool is_busy = false;
     for (int i = 0; i < history->journal->machine_count; i++) {
         if (!turn_has_machine(history, firing, turn, i) ||
@@ -297,13 +291,12 @@ bool turn_is_crowded_out_since(const struct history *history, const struct firin
             continue;
         }
         int awaited = history->jobs[firing->job].has_stages ? NONE : i;
-        struct spans busy = job_find_busy(history, firing->job, awaited, rest);
-        struct spans waiting = spans_intersect(arena, spans_make(arena, rest.from_ms, rest.to_ms),
-                                               machine_find_waiting(history, firing, i, HOLDS_UNHEARD));
+        struct spans busy = job_find_busy(history, firing->job, awaited, window);
+        struct spans waiting = machine_find_waiting(history, firing, i, HOLDS_UNHEARD);
         if (spans_delay(arena, spans_subtract(arena, waiting, busy), GRACE_MS + firing->spec->jitter_ms).count > 0) {
             return false;
         }
-        is_busy |= busy.count > 0 && (from_ms <= firing->due_ms || waiting.count > 0);
+        is_busy |= busy.count > 0;
     }
     return is_busy;
 }

@@ -65,7 +65,4 @@ bool turn_is_left_out(const struct history *history, const struct firing *firing
  * start. */
 bool turn_is_crowded_out(const struct history *history, const struct firing *firing, int turn);
 
-/* Like turn_is_crowded_out, but for the time from `from_ms` on. The turn must still have been waiting then. */
-bool turn_is_crowded_out_since(const struct history *history, const struct firing *firing, int turn, int64_t from_ms);
-
 #endif

@@ -23,7 +23,7 @@ static void evidence_add(struct arena *arena, struct evidence *evidence, unsigne
 }
 
 /* The service can't know that an agent will return and start a lost firing. So status may rightly report a firing that
- * starts late as missed, for as long as the machine that starts it could not reach the service. */
+ * starts late as missed, for as long as the machine that starts it could not reach the service. Excuse: late-return. */
 static void evidence_add_late_start(const struct history *history, struct evidence *evidence, const struct grant *grant)
 {
     const struct firing *firing = grant->firing;
@@ -60,7 +60,7 @@ static void evidence_add_firing(const struct history *history, struct evidence *
 }
 
 /* The judge doesn't know a job's firings while its definition is unsettled, or how a one-off run affects the job. Any
- * cause is then accepted until all hosts have succeeded. Excuse: unsettled. */
+ * cause is then accepted until all hosts have succeeded. Excuse: unsettled, one-off. */
 static void evidence_add_unknown(const struct history *history, struct evidence *evidence, const struct job *job,
                                  struct span span, unsigned causes)
 {
@@ -207,6 +207,7 @@ static void job_report_false_cause(const struct verdict *verdict, int index, con
                    finding->state, finding->cause);
 }
 
+/* Excuse: cause-lingers. */
 static void job_judge_causes(const struct verdict *verdict, int index)
 {
     const struct history *history = verdict->history;

@@ -32,6 +32,11 @@ int64_t spec_find_on_time(const struct job_spec *spec)
     return ON_TIME_MS + spec->jitter_ms + spec->wait_ms;
 }
 
+int64_t firing_find_last_start(const struct firing *firing)
+{
+    return firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS;
+}
+
 bool firing_reruns_older(const struct firing *later, const struct firing *firing)
 {
     const struct job_spec *spec = firing->spec;
@@ -175,7 +180,7 @@ static void firing_add_grant(struct firing *firing, struct grant *grant)
 }
 
 /* Returns the round that a `trigger --remaining` continues: the newest one for all hosts. Returns NULL if the journal
- * can't tell. */
+ * can't tell. Excuse: rerun. */
 static const struct firing *firing_find_continued(const struct job *job, const struct firing *firing)
 {
     for (size_t i = job_count_firings(job, firing->due_ms + EDGE_MS); i-- > 0;) {
@@ -189,7 +194,7 @@ static const struct firing *firing_find_continued(const struct job *job, const s
 }
 
 /* Limits the turns of a `trigger --remaining` to the hosts that have not succeeded in the newest round. A host that may
- * still run in that round is not required to run the trigger. */
+ * still run in that round is not required to run the trigger. Excuse: remaining. */
 static void firing_keep_remaining(const struct job *job, struct firing *firing)
 {
     const struct firing *round = firing_find_continued(job, firing);

@@ -9,6 +9,27 @@ bool run_is_attempt(const struct run *run)
     return run->started_ms != NEVER || (run->lock_end != LOCK_RETURNED && run->command_end != COMMAND_NOT_FOUND);
 }
 
+const struct journal_entry *run_find_trigger(const struct journal *journal, const struct run *run)
+{
+    for (size_t i = journal->entry_count; run->firing.trigger != 0 && i-- > 0;) {
+        const struct action *action = entry_find_action(&journal->entries[i], VERB_TRIGGER);
+        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger &&
+            action->began_ms <= run->granted_ms) {
+            return &journal->entries[i];
+        }
+    }
+    return NULL;
+}
+
+int64_t run_find_due(const struct journal *journal, const struct run *run)
+{
+    const struct journal_entry *trigger = run_find_trigger(journal, run);
+    if (trigger != NULL) {
+        return trigger->at_ms;
+    }
+    return run->firing.planned_ms != 0 ? run->firing.planned_ms : NEVER;
+}
+
 /* Returns until when the command counts as running. The promises count a frozen or cut-off host, and a revoked run,
  * only until the lock ends. Excuse: lock-expired. */
 static int64_t run_find_command_end(const struct history *history, const struct run *run)

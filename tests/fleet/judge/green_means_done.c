@@ -96,6 +96,7 @@ static void problem_report(const struct verdict *verdict, const struct problem *
                    probe->status->exit_code, finding != NULL ? finding->cause : "");
 }
 
+/* Excuse: just-after-outage. */
 static void problem_judge(const struct verdict *verdict, const struct problem *problem)
 {
     const struct history *history = verdict->history;
@@ -116,7 +117,7 @@ static void problem_judge(const struct verdict *verdict, const struct problem *p
 /* ---- the newest firing ---- */
 
 /* Returns when this firing stops being the newest: another one comes due, or a one-off run may have made up for it. A
- * rerun of an older firing doesn't count. Excuse: not-newest. */
+ * rerun of an older firing doesn't count. Excuse: not-newest, made-up, one-off. */
 static int64_t turn_find_successor(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -153,7 +154,7 @@ static int64_t turn_find_successor(const struct history *history, const struct f
 
 /* Returns when it is certain that no host will ask for the firing again. Every host that might ask was connected, and
  * either the job's keys let it give up, or it did not start during 2 minutes in which it could have.
- * Excuse: not-yet-lost, planned-reboot. */
+ * Excuse: not-yet-lost, planned-reboot, unheard-host. */
 static int64_t turn_find_abandonment(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job_spec *spec = firing->spec;
@@ -248,6 +249,7 @@ static void turn_judge_retries(const struct verdict *verdict, const struct firin
     }
 }
 
+/* Excuse: override, rerun. */
 static void turn_judge_outcome(const struct verdict *verdict, const struct firing *firing, int index)
 {
     const struct history *history = verdict->history;
@@ -332,7 +334,7 @@ static void job_judge_problems(const struct verdict *verdict, int index)
     }
 }
 
-/* Excuse: rebooting. */
+/* Excuse: rebooting, clone-report. */
 static void machine_judge_problems(const struct verdict *verdict, int index)
 {
     struct arena *arena = verdict->history->arena;

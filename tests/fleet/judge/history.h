@@ -5,7 +5,7 @@
  * true, and when it is possibly true. A rule demands something only for what is surely true.
  *
  * The judge's terms (journal.h has those that it shares with the simulator):
- *   excuse    a documented case in which the judge reports nothing. Comments name it as in excuses.txt
+ *   excuse    a situation in which the judge reports nothing. Comments name it as in excuses.txt
  *   member    a job on one host. In a rolling job, that is a participant
  *   turn      a host's part of a round, or the whole firing of a job that is not rolling
  *   claimed   of a job's definition: an agent or the service may be using it
@@ -17,6 +17,7 @@
 
 #include "spans.h"
 
+/* Excuse: close-call. */
 #define EDGE_MS     (2 * SECOND_MS)  /* clock skew and the latency of a request */
 #define NOTICE_MS   (45 * SECOND_MS) /* 30 s without a heartbeat, the 10 s between two, and a retry */
 #define GRACE_MS    (2 * MINUTE_MS)  /* the 2 minutes that promises 4 and 5 allow */
@@ -267,6 +268,13 @@ struct stage_range member_find_stages(const struct member *member, int64_t from_
 /* Whether the grant used up one of its firing's attempts. */
 bool run_is_attempt(const struct run *run);
 
+/* The entry of the `baton trigger` that opened the run's firing, or NULL. */
+const struct journal_entry *run_find_trigger(const struct journal *journal, const struct run *run);
+
+/* Returns when the run's firing was due, also while the hosts' files disagree. For a trigger, that is when the command
+ * that opened it ended. Returns NEVER if the run belongs to no firing. */
+int64_t run_find_due(const struct journal *journal, const struct run *run);
+
 /* Returns when the reboot that the turn waited for was ordered, possibly by another job, or NEVER. */
 int64_t grant_find_reboot(const struct history *history, const struct grant *grant);
 
@@ -284,6 +292,9 @@ bool spec_waits_for_window(const struct job_spec *spec);
 
 /* For how long after its planned time a firing counts as on time. */
 int64_t spec_find_on_time(const struct job_spec *spec);
+
+/* The last instant at which the estimate and the margin still fit into the firing's window. */
+int64_t firing_find_last_start(const struct firing *firing);
 
 /* Whether `later` reruns a firing that is older than `firing`. */
 bool firing_reruns_older(const struct firing *later, const struct firing *firing);

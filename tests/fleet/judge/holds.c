@@ -100,7 +100,7 @@ static int64_t group_find_pause(const struct history *history, int group)
 }
 
 /* Returns when the group's slot is possibly taken. The journal doesn't record the group of a one-off run, so such a run
- * counts for every group. */
+ * counts for every group. Excuse: one-off. */
 static struct spans group_find_full(const struct history *history, int group)
 {
     struct locks locks = {0};

@@ -233,7 +233,7 @@ static void host_derive_away(struct history *history, int index)
     host->away.possibly = spans_latch(arena, spans_unite(arena, host->away.possibly, silent), known_up);
 }
 
-/* The time of an outage may or may not count toward `forget_after`. */
+/* The time of an outage may or may not count toward `forget_after`. Excuse: forgetting. */
 static void host_derive_forgetting(struct history *history, int index)
 {
     struct arena *arena = history->arena;

@@ -17,7 +17,7 @@ static const struct grant *firing_find_holder(const struct history *history, con
 
 /* Returns the turn's first success in a later firing that is a trigger, or with `is_triggered` false, a planned one. A
  * trigger replaces the parent's firing and so unblocks the child, as the guide says. A planned firing does so only once
- * the ledger has dropped the old record. */
+ * the ledger has dropped the old record. Excuse: made-up. */
 static int64_t turn_find_later_success(const struct history *history, const struct firing *firing, int turn,
                                        bool is_triggered)
 {

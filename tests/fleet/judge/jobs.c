@@ -162,7 +162,8 @@ static struct spans member_find_listing(const struct history *history, int job, 
     return spans_latch(arena, spans_delay(arena, spans_subtract(arena, declared, withdrawn), NOTICE_MS), withdrawn);
 }
 
-/* When one host has dropped the job, and those that still have it are away. The operator may mean to remove the job. */
+/* When one host has dropped the job, and those that still have it are away. The operator may mean to remove the job.
+ * Excuse: being-removed. */
 static struct spans job_find_removals(const struct history *history, int index)
 {
     struct arena *arena = history->arena;

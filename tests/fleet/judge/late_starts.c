@@ -6,19 +6,6 @@
 
 #define EARLY_MS MINUTE_MS
 
-/* Returns when the run's firing was due. For a trigger, that is when the command that opened it ended. Returns NEVER if
- * the run belongs to no firing. */
-static int64_t run_find_due(const struct journal *journal, const struct run *run)
-{
-    for (size_t i = 0; i < journal->entry_count && run->firing.trigger != 0; i++) {
-        const struct action *action = entry_find_action(&journal->entries[i], VERB_TRIGGER);
-        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger) {
-            return journal->entries[i].at_ms;
-        }
-    }
-    return run->firing.planned_ms != 0 ? run->firing.planned_ms : NEVER;
-}
-
 /* How late a firing may start. Excuse: default-window. */
 static int64_t spec_find_slack(const struct job_spec *spec, struct firing_id id)
 {
@@ -90,7 +77,7 @@ static void grant_judge_skipped_round(const struct verdict *verdict, const struc
 
 /* Checks that an agent that starts later doesn't run a firing that a pause has skipped: it has to ask the service. An
  * agent that was running when the firing came due is exempt, since it may not have heard of the pause, as when it was
- * cut off. Excuse: wrong-clock. */
+ * cut off. Excuse: wrong-clock, unheard-host. */
 static void grant_judge_skipped_firing(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;

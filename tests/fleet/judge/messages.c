@@ -45,7 +45,7 @@ const struct finding *subject_find_finding(struct subject subject, const struct 
     return subject.job != NONE ? probe->jobs[subject.job] : probe->hosts[subject.host];
 }
 
-/* Excuse: silent-job. */
+/* Excuse: silent-job, host-acknowledged. */
 struct spans subject_find_untold(const struct history *history, struct subject subject)
 {
     struct arena *arena = history->arena;

@@ -16,7 +16,8 @@ static bool grant_precedes_stop(const struct grant *grant, int64_t at_ms)
            turn->cancelled_ms <= time_min(at_ms, turn->recorded_ms);
 }
 
-/* Whether the text names the holder of a run that has this cause, and that no later success has made up for. */
+/* Whether the text names the holder of a run that has this cause, and that no later success has made up for.
+ * Excuse: one-off. */
 static bool cause_names_holder(const struct history *history, const struct job *job, const struct finding *finding,
                                int64_t at_ms)
 {
@@ -94,7 +95,7 @@ static bool host_may_have_halted(const struct history *history, int host, int64_
     return false;
 }
 
-/* The cause of a miss need not name a host. */
+/* The cause of a miss need not name a host. Excuse: miss-without-host. */
 static bool miss_names_true_hosts(const struct history *history, const struct job *job, const struct finding *finding,
                                   int64_t at_ms)
 {

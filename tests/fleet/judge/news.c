@@ -84,7 +84,7 @@ static bool thread_repeats_firing(struct thread thread)
 }
 
 /* Whether the job may have failed during `span`. Probes show only lasting problems, so this also looks for a run that
- * failed between two probes. */
+ * failed between two probes. Excuse: between-probes. */
 static bool job_may_have_failed(const struct history *history, int index, struct span span)
 {
     const struct job *job = &history->jobs[index];
@@ -117,7 +117,7 @@ static bool notifier_has_stopped(const struct history *history, struct span span
 }
 
 /* Checks that the last notice doesn't repeat a problem that has recovered. Only jobs and hosts are checked, because the
- * journal lacks the nodes' health problems. */
+ * journal lacks the nodes' health problems. Excuse: node-health. */
 static void thread_judge_repeat(const struct verdict *verdict, struct thread thread)
 {
     const struct history *history = verdict->history;
@@ -227,6 +227,7 @@ static bool problem_is_shown_throughout(const struct history *history, const str
     return true;
 }
 
+/* Excuse: between-probes. */
 static void thread_judge_recovery(const struct verdict *verdict, struct thread thread)
 {
     const struct history *history = verdict->history;

@@ -117,7 +117,7 @@ static void grant_judge_retry(const struct verdict *verdict, const struct grant 
 /* ---- the order of hosts ---- */
 
 /* Whether only the lack of a slot has kept the host from starting, for 2 minutes or since the round began.
- * Excuse: asks-late. */
+ * Excuse: asks-late, clone-turn. */
 static bool host_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct turn *turn = &firing->turns[host];
@@ -244,7 +244,7 @@ static void grant_judge_check(const struct verdict *verdict, const struct grant 
 }
 
 /* Checks that no outage stops the command of a job with `reboot_if` and the default TTL before `verify_timeout` has
- * passed. */
+ * passed. Excuse: own-limit. */
 static void grant_judge_upgrade(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;

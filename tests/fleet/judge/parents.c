@@ -2,6 +2,7 @@
 
 #include "chances.h"
 
+/* Excuse: parent-in-doubt. */
 const struct firing *parent_find_firing(const struct history *history, int parent, const struct firing *child)
 {
     const struct job *job = &history->jobs[parent];
@@ -94,12 +95,8 @@ static bool firing_is_ended_by_pause(const struct history *history, const struct
     return job_has_hold(history, firing->job, HOLD_PAUSE, (struct span){firing->due_ms, until_ms});
 }
 
-static int64_t firing_find_last_start(const struct firing *firing)
-{
-    return firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS;
-}
-
-/* Whether a host was still waiting out a pause of the firing when it became too late to start the firing or `child`. */
+/* Whether a host was still waiting out a pause of the firing when it became too late to start the firing or `child`.
+ * Excuse: parent-in-pause. */
 static bool firing_waits_in_pause(const struct history *history, const struct firing *firing,
                                   const struct firing *child)
 {
@@ -147,6 +144,7 @@ bool parents_excuse_loss(const struct history *history, const struct firing *chi
     return ancestors_excuse_loss(history, child, (struct span){child->due_ms, child->due_ms});
 }
 
+/* Excuse: parent-outlasts. */
 bool parents_had_closed(const struct history *history, const struct firing *child)
 {
     for (int i = 0; i < child->spec->parent_count; i++) {

@@ -49,6 +49,7 @@ static struct spans node_find_faults(const struct history *history, int node)
     return machine != NONE ? spans_subtract(history->arena, down, history->machines[machine].restarting) : down;
 }
 
+/* Excuse: fault-near-reboot. */
 static struct reboots reboots_find(const struct history *history)
 {
     struct arena *arena = history->arena;
@@ -83,7 +84,7 @@ static bool miss_is_explained(const struct history *history, const struct firing
     const struct job_spec *spec = firing->spec;
     int64_t until_ms = time_min(firing->closes_ms, at_ms);
     bool has_window = spec->window_ms > 0 || spec->period_ms == 0 || firing->id.trigger != 0;
-    bool is_closed = at_ms + EDGE_MS >= firing->closes_ms - spec->estimate_ms - MARGIN_MS;
+    bool is_closed = at_ms + EDGE_MS >= firing_find_last_start(firing);
     bool yields_to_runs =
         !spec->is_rolling || (is_closed && (spec->parallel.amount != PARALLEL_ALL || spec->has_reboot_if));
     bool is_explained = spec->parent_count > 0 || (has_window && is_closed);
@@ -97,7 +98,7 @@ static bool miss_is_explained(const struct history *history, const struct firing
 }
 
 /* Whether the firing justifies the alert: a turn has failed, for example by giving up its wait to reboot, or was missed
- * for a reason other than a reboot. Promise 4 judges the failures themselves. */
+ * for a reason other than a reboot. Promise 4 judges the failures themselves. Excuse: fault-near-reboot. */
 static bool firing_explains_alert(const struct history *history, const struct reboots *reboots,
                                   const struct firing *firing, int64_t at_ms)
 {

@@ -51,13 +51,8 @@ static void reboot_judge_majority(const struct verdict *verdict, const struct gr
 
 static bool run_is_forced(const struct journal *journal, const struct run *run)
 {
-    for (size_t i = 0; i < journal->entry_count && run->firing.trigger != 0; i++) {
-        const struct action *action = entry_find_action(&journal->entries[i], VERB_TRIGGER);
-        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger && action->is_forced) {
-            return true;
-        }
-    }
-    return false;
+    const struct journal_entry *trigger = run_find_trigger(journal, run);
+    return trigger != NULL && trigger->action->is_forced;
 }
 
 /* Excuse: override. */
@@ -118,6 +113,7 @@ static struct spans wait_find_reasons(const struct history *history, const struc
     return has_node ? spans_unite(arena, reasons, degraded) : reasons;
 }
 
+/* Excuse: disturbed-wait. */
 static bool wait_is_disturbed(const struct history *history, const struct grant *grant, int64_t until_ms)
 {
     const struct run *run = grant->run;

@@ -56,7 +56,8 @@ static bool grant_was_next(const struct job *job, const struct grant *grant, int
     return true;
 }
 
-/* Whether the grant is an attempt of a firing that its machine had been waiting to run since before this instant. */
+/* Whether the grant is an attempt of a firing that its machine had been waiting to run since before this instant.
+ * Excuse: unheard-host. */
 static bool grant_was_awaited(const struct history *history, const struct grant *grant, int64_t at_ms)
 {
     const struct firing *firing = grant->firing;
@@ -70,7 +71,7 @@ static bool grant_was_awaited(const struct history *history, const struct grant 
            !spans_touch(machine->mistimed, firing->due_ms, run->granted_ms);
 }
 
-/* `--remaining` leaves out the hosts that are going to run. */
+/* `--remaining` leaves out the hosts that are going to run. Excuse: remaining. */
 static bool command_adds_run(const struct command *command)
 {
     return command_is(command, "trigger") && command->job != NONE && strstr(command->line, "--remaining") == NULL;
@@ -90,15 +91,14 @@ static bool command_repeats_waiting_run(const struct history *history, const str
 }
 
 /* Whether this attempt is its turn's newest and has failed, and its firing may still get another. Status can't tell
- * whether a host is waiting for that retry, so it doesn't matter whether the retry ever starts. */
+ * whether a host is waiting for that retry, so it doesn't matter whether the retry ever starts. Excuse: retry-begun. */
 static bool grant_awaits_retry(const struct history *history, const struct grant *grant, int64_t at_ms)
 {
     const struct firing *firing = grant->firing;
     const struct run *run = grant->run;
     if (firing == NULL || !run_is_attempt(run) || run->revoked_ms != NEVER ||
         time_add(run->unlocked_ms, EDGE_MS) > at_ms ||
-        at_ms + EDGE_MS >
-            time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS, firing->settled_until_ms)) {
+        at_ms + EDGE_MS > time_min(firing_find_last_start(firing), firing->settled_until_ms)) {
         return false;
     }
     const struct job *job = &history->jobs[firing->job];
@@ -289,7 +289,7 @@ static bool finding_judge(const struct verdict *verdict, const struct finding *f
 }
 
 /* Checks that the problem of a paused job names the admin who set the pause, or a drain that also blocks the job, and
- * advises no trigger. Returns whether a breach was reported. */
+ * advises no trigger. Returns whether a breach was reported. Excuse: drain-named. */
 static bool finding_judge_pause(const struct verdict *verdict, const struct finding *finding, int64_t at_ms)
 {
     const int job = history_find_job(verdict->history, finding->name);

@@ -978,13 +978,6 @@ static void advice_changes_nothing(struct builder *builder, bool is_broken)
     add_advice(builder, 100, VERB_READ);
 }
 
-static void advice_changes_cause(struct builder *builder, bool is_broken)
-{
-    add_probes(builder, 90, 101, "failing", "exit_code");
-    add_probes(builder, 101, END, is_broken ? "failing" : "ok", "nobody_asked");
-    add_advice(builder, 100, VERB_RESUME_HALT);
-}
-
 static void fault_follows_advice(struct builder *builder, bool is_broken)
 {
     add_probes(builder, 90, END, "failing", "exit_code");
@@ -997,98 +990,61 @@ static void advise(struct builder *builder, int from, int to, const char *next)
     add_probes(builder, from, to, "failing", "exit_code")->findings->next = builder_copy_text(builder, next);
 }
 
-/* The advised trigger never starts. That is right only if the turn of a, which was already under way, halts the job. */
-static void earlier_turn_fails_after_advice(struct builder *builder, bool is_broken)
+static void add_look(struct builder *builder, int job, const char *line)
 {
-    make_rolling(builder->job);
-    builder->job->stops_on_error = !is_broken;
-    add_run(builder, JOB, A, 60, 105, COMMAND_FAILED);
-    add_event(builder, 80, ENTRY_CALM, NONE, true);
-    add_probes(builder, 90, 106, "failing", "stage");
+    struct action *look = add_advice(builder, 100, VERB_READ);
+    look->job = job;
+    look->line = builder_copy_text(builder, line);
+}
+
+static void advice_goes_in_circle(struct builder *builder, bool is_broken)
+{
+    advise(builder, 90, 101, "baton trigger job");
+    add_advice(builder, 100, VERB_TRIGGER);
+    advise(builder, 101, 110, "baton trigger other");
+    advise(builder, 110, END, is_broken ? "baton trigger job" : "baton trigger job@a");
+}
+
+static void advised_run_fails(struct builder *builder, bool is_broken)
+{
+    advise(builder, 90, is_broken ? END : 110, "baton trigger job");
+    add_probes(builder, is_broken ? END : 110, END, "ok", "");
     add_advice(builder, 100, VERB_TRIGGER)->trigger = 1;
-    advise(builder, 106, END, "baton trigger job@a");
+    add_run(builder, JOB, A, 105, 110, is_broken ? COMMAND_FAILED : COMMAND_SUCCEEDED)->firing =
+        (struct firing_id){.trigger = 1};
 }
 
-/* The operator reads the advice at minute 96 and follows it at 100. It is right only if the run was under way at 96. */
-static void run_ends_before_advice_is_followed(struct builder *builder, bool is_broken)
-{
-    add_run(builder, JOB, A, 60, is_broken ? 80 : 98, COMMAND_FAILED);
-    advise(builder, 90, 97, "baton history job");
-    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
-    advise(builder, 101, END, "baton trigger job");
-}
-
-/* The advice changes once the pending run has ended. The first advice may return only if another run is pending. */
-static void advice_returns_after_pending_run(struct builder *builder, bool is_broken)
-{
-    add_run(builder, JOB, A, 60, 98, COMMAND_FAILED);
-    advise(builder, 90, 97, "baton history job");
-    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
-    advise(builder, 101, 102, "baton trigger job");
-    if (!is_broken) {
-        add_run(builder, JOB, A, 102, 130, COMMAND_FAILED)->firing = (struct firing_id){0};
-    }
-    advise(builder, 102, END, "baton history job");
-}
-
-/* The operator reads the advice at minute 96, and repairs a job at 99. Only a repair of this job explains the new advice. */
-static void repair_precedes_old_advice(struct builder *builder, bool is_broken)
-{
-    advise(builder, 90, 97, "baton history job");
-    add_action(builder, 99, VERB_RESUME_HALT, is_broken ? OTHER : JOB, NONE);
-    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
-    advise(builder, 101, END, "baton trigger job");
-}
-
-/* The run is for a planned time that is not in the job's agreed timetable. The judge waits for that run only if it was
- * already due when the advice was followed. */
-static void advice_awaits_unsettled_firing(struct builder *builder, bool is_broken)
+/* The advice may show the history only while a run is due, and not until a later firing clears the problem. */
+static void advice_awaits_run(struct builder *builder, bool is_broken)
 {
     advise(builder, 90, 120, "baton history job");
     add_probes(builder, 120, END, "ok", "");
-    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
+    add_look(builder, JOB, "baton history job");
     add_run(builder, JOB, A, 110, 120, COMMAND_SUCCEEDED)->firing.planned_ms = minute(is_broken ? 110 : 95);
 }
 
-/* The job is triggered while the hosts' files disagree. The judge waits for the run only if the trigger was already
- * open when the advice was followed. */
-static void advice_awaits_unsettled_trigger(struct builder *builder, bool is_broken)
+static void advice_shows_parent(struct builder *builder, bool is_broken)
 {
-    static struct job_file edited;
-    edited = builder->file;
-    edited.jobs[JOB].attempts++;
-    add_entry(builder, 80, (struct journal_entry){.kind = ENTRY_AGENT_RELOADED, .machine = B, .file = &edited});
-    advise(builder, 90, 120, "baton history job");
-    add_probes(builder, 120, END, "ok", "");
-    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
-    add_action(builder, is_broken ? 109 : 85, VERB_TRIGGER, JOB, NONE)->trigger = 1;
-    add_run(builder, JOB, A, 110, 120, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    make_child(builder);
+    struct status *status = add_probes(builder, 90, END, "failing", "dependency");
+    struct finding *findings = arena_allocate(&builder->arena, 2, sizeof *findings);
+    findings[0] = findings[1] = *status->findings;
+    findings[0].next = builder_copy_text(builder, "baton status other");
+    findings[1].name = builder_copy_text(builder, "other");
+    findings[1].state = builder_copy_text(builder, is_broken ? "ok" : "failing");
+    *status = (struct status){.exit_code = 1, .findings = findings, .finding_count = 2};
+    add_look(builder, OTHER, "baton status other");
 }
 
 /* Host c never returns. The advice may keep showing the parent only if that parent needs c. */
-static void show_parent_without_host(struct builder *builder)
-{
-    make_child(builder);
-    add_event(builder, 50, ENTRY_AGENT_KILLED, C, true);
-    advise(builder, 90, END, "baton history other");
-    struct action *look = add_advice(builder, 100, VERB_READ);
-    look->job = OTHER;
-    look->line = builder_copy_text(builder, "baton history other");
-}
-
 static void advice_shows_parent_that_lacks_host(struct builder *builder, bool is_broken)
 {
-    show_parent_without_host(builder);
-    if (!is_broken) {
-        make_rolling(builder->other);
-    }
-}
-
-static void advice_shows_parent_of_drained_host(struct builder *builder, bool is_broken)
-{
-    show_parent_without_host(builder);
+    make_child(builder);
     make_rolling(builder->other);
+    add_event(builder, 50, ENTRY_AGENT_KILLED, C, true);
     add_action(builder, 70, VERB_DRAIN, NONE, is_broken ? C : B);
+    advise(builder, 90, END, "baton history other");
+    add_look(builder, OTHER, "baton history other");
 }
 
 static void advice_revokes(struct builder *builder, bool is_broken)
@@ -1172,43 +1128,7 @@ static void advice_shows_absent_pause(struct builder *builder, bool is_broken)
 {
     add_action(builder, 80, VERB_PAUSE, is_broken ? OTHER : JOB, NONE);
     advise(builder, 90, END, "baton freezes");
-    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton freezes");
-}
-
-/* The child has waited for its failed parent, whose trigger may then take the rest of the child's window. */
-static void advised_parent_fills_window(struct builder *builder, bool is_broken)
-{
-    make_child(builder);
-    add_run(builder, OTHER, A, 60, 61, COMMAND_FAILED);
-    advise(builder, 90, END, "baton trigger other");
-    struct action *trigger = add_advice(builder, 100, VERB_TRIGGER);
-    trigger->job = OTHER;
-    trigger->trigger = 1;
-    trigger->line = builder_copy_text(builder, "baton trigger other");
-    add_run(builder, OTHER, A, 100, is_broken ? 105 : 125, COMMAND_SUCCEEDED)->firing =
-        (struct firing_id){.trigger = 1};
-}
-
-/* The advice releases the child's round at minute 105. If a is still running at the next firing, b and c had no turn yet, and
- * get it in the next round. */
-static void next_round_completes_advice(struct builder *builder, bool is_broken)
-{
-    make_rolling(builder->job);
-    make_child(builder);
-    builder->job->period_ms = HOUR_MS;
-    builder->job->offset_ms = 0;
-    builder->job->window_ms = 0;
-    add_run(builder, OTHER, A, 60, 61, COMMAND_FAILED);
-    advise(builder, 90, 160, "baton trigger other");
-    add_probes(builder, 160, END, "ok", "");
-    struct action *trigger = add_advice(builder, 100, VERB_TRIGGER);
-    trigger->job = OTHER;
-    trigger->trigger = 1;
-    trigger->line = builder_copy_text(builder, "baton trigger other");
-    add_run(builder, OTHER, A, 100, 105, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
-    add_run(builder, JOB, A, 110, is_broken ? 112 : 125, COMMAND_SUCCEEDED);
-    add_run(builder, JOB, B, 125, 140, COMMAND_SUCCEEDED)->firing.planned_ms = minute(120);
-    add_run(builder, JOB, C, 140, 160, COMMAND_SUCCEEDED)->firing.planned_ms = minute(120);
+    add_look(builder, NONE, "baton freezes");
 }
 
 static void advice_leaves_out_fallen_host(struct builder *builder, bool is_broken)
@@ -1596,17 +1516,13 @@ static const struct test_case cases[] = {
     CASE(window_closes_after_recovery, "5.reboot-raises-alert", "message"),
     CASE(waiting_host_is_a_problem, "5.reboot-raises-alert", "status"),
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
-    CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
-    CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
-    CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
-    CASE(earlier_turn_fails_after_advice, "5.advice-does-not-clear", "trigger-lost"),
-    CASE(run_ends_before_advice_is_followed, "5.advice-does-not-clear", "changed"),
-    CASE(advice_returns_after_pending_run, "5.advice-does-not-clear", "unchanged"),
-    CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
-    CASE(advice_awaits_unsettled_firing, "5.advice-does-not-clear", "unchanged"),
-    CASE(advice_awaits_unsettled_trigger, "5.advice-does-not-clear", "unchanged"),
-    CASE(advice_shows_parent_that_lacks_host, "5.advice-does-not-clear", "child"),
-    CASE(advice_shows_parent_of_drained_host, "5.advice-does-not-clear", "child"),
+    CASE(advice_changes_nothing, "5.advice-leads-nowhere", "cause-exit_code"),
+    CASE(fault_follows_advice, "5.advice-leads-nowhere", "unchanged"),
+    CASE(advice_goes_in_circle, "5.advice-leads-nowhere", "circle"),
+    CASE(advised_run_fails, "5.advice-leads-nowhere", "next-is-trigger"),
+    CASE(advice_awaits_run, "5.advice-leads-nowhere", "unchanged"),
+    CASE(advice_shows_parent, "5.advice-leads-nowhere", "next-is-status"),
+    CASE(advice_shows_parent_that_lacks_host, "5.advice-leads-nowhere", "child"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
@@ -1617,9 +1533,7 @@ static const struct test_case cases[] = {
     CASE(advice_undrains_spare_host, "5.advice-defeats-drain", "next-is-undrain"),
     CASE(advice_ends_timed_drain, "5.advice-defeats-drain", "next-is-undrain"),
     CASE(problem_omits_pause, "5.pause-not-shown", "cause-overdue"),
-    CASE(advice_shows_absent_pause, "5.advice-does-not-clear", "next-is-freezes"),
-    CASE(advised_parent_fills_window, "5.advice-does-not-clear", "child"),
-    CASE(next_round_completes_advice, "5.advice-does-not-clear", "rolling"),
+    CASE(advice_shows_absent_pause, "5.advice-leads-nowhere", "next-is-freezes"),
     CASE(advice_leaves_out_fallen_host, "5.advice-passes-missing-host", "next-is-resume"),
     CASE(advice_overtakes_canary, "5.advice-passes-missing-host", "next-is-trigger"),
     CASE(problem_outlasts_calm, "5.red-after-calm", "job"),
