@@ -12242,6 +12242,10 @@ components:
         agentless:
           description: Only if no agent has the job, so that the keys of an agent's file don't apply to it.
           type: boolean
+        host_failed:
+          description: Only for `JOB@HOST`, while a failure of that host counts towards `max_failures`. A trigger for the host then
+            waits neither for the job's halt nor for its parents.
+          type: boolean
         scripted:
           description: Only if no agent has the job, and its last acquire let the service name the firing, as a form with `cron` does.
             Such a script gets a trigger when it next runs, but no rerun unless it sends `reruns`.

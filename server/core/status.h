@@ -323,7 +323,8 @@ struct job_status {
     int64_t usual_ms;
     struct constraints constraints; /* the constraints in force */
     struct halt_status halt;
-    bool is_halted; /* halted by one of its own hosts, rather than through its group */
+    bool is_halted;       /* halted by one of its own hosts, rather than through its group */
+    bool has_host_failed; /* the id is JOB@HOST, and a failure of that host counts towards max_failures */
     /* The next three pointers point into the `job_summary`. */
     const struct round *round;       /* the newest running round, or else the newest; it may be a retry */
     const struct round *whole_round; /* like `round`, but among rounds for all hosts; includes its retries */

@@ -107,14 +107,6 @@ static void start_advise(const struct request *request, const json_t *job, const
     }
 }
 
-/* Whether `id` is the JOB@HOST whose failure has caused `halt`. Its trigger doesn't wait for the job's parents. */
-static bool is_retry_of_halt(const char *id, const json_t *halt)
-{
-    char failed[2 * BATON_NAME_MAX + 2];
-    (void)snprintf(failed, sizeof failed, "%s@%s", result_string(halt, "job"), result_string(halt, "host"));
-    return strcmp(id, failed) == 0;
-}
-
 /* Returns whether the trigger has to wait for an obstacle. */
 static bool obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
 {
@@ -129,10 +121,13 @@ static bool obstacles_warn(const struct request *request, const json_t *job, con
     }
     json_decref(overview);
     const json_t *halt = json_object_get(job, "halt");
-    bool retries = trigger->is_for_remaining
-                       ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
-                       : result_has_string(halt, "host", strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL);
-    if (!retries) {
+    const char *host = strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL;
+    bool is_retry = field_flag(job, "host_failed"); /* a retry waits neither for the halt nor for parents */
+    /* A halt never blocks the host that has caused it, even in another job of the group. */
+    bool passes_halt = trigger->is_for_remaining
+                           ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
+                           : is_retry || result_has_string(halt, "host", host);
+    if (!passes_halt) {
         waits |= status_item_warn_of_halt(job, lead);
     }
     const json_t *hosts = json_object_get(job, "hosts");
@@ -150,7 +145,7 @@ static bool obstacles_warn(const struct request *request, const json_t *job, con
      * state, so there is no warning about them. */
     if (trigger->firing != NULL) {
         rerun_warn(job, id);
-    } else if (!is_retry_of_halt(id, halt)) {
+    } else if (!is_retry) {
         waits |= parents_warn(request, job);
     }
     return waits || !has_host;

@@ -294,6 +294,7 @@ static void put_job_fields(struct json_writer *json, const struct job_status *jo
     render_ack(json, "acknowledgement", job->ack);
     put_constraints(json, &job->constraints);
     put_halt(json, &job->halt);
+    json_put_flag_if_set(json, "host_failed", job->has_host_failed);
     render_round(json, "round", job->whole_round);
     struct advice advice = job_advice(job);
     if (advice_size(&advice) > 0 || advice.purpose != NULL) {

@@ -220,6 +220,7 @@ static void describe_halt(struct derivation *derivation, const struct permit *pe
     in_force.group = status->group;
     const struct job_halt halt = job_find_halt(table, job, &in_force, slice_of(NULL));
     status->is_halted = job_is_halted(table, job);
+    status->has_host_failed = !slice_equal(status->id, job) && table->draft.image.rolling.halt.token != 0;
     status->halt = (struct halt_status){0};
     if (halt.code == OUTCOME_DONE) {
         return;

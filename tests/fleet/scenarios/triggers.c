@@ -66,6 +66,24 @@ SCENARIO(trigger_waits_for_the_result)
     expect_contains(errors_of(child), "waits until report has succeeded");
 }
 
+/* The halt names only one of the failed hosts, and a failure within `max_failures` causes no halt at all. */
+SCENARIO(the_retry_of_any_failed_host_gets_no_warning)
+{
+    static const char yaml[] = "jobs: [{job: dump, cron: '0 3 * * *', shell: work 1s},"
+                               " {job: roll, after: dump, hosts: each, parallel: 2, max_failures: 1, shell: roll}]";
+    program_install(EVERY_HOST, "roll", SECOND_MS, 1);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:05");
+    expect_json(http("GET /status/roll"), "{'halt': {'host': 'a'}}");
+    baton_ok("pause dump --for 1h");
+    program_install(EVERY_HOST, "roll", SECOND_MS, 0);
+    expect_lacks(errors_of(baton("trigger roll@b --wait")), "waits");
+    expect_json(http("GET /status/roll"), "{'halt': null}");
+    expect_lacks(errors_of(baton("trigger roll@a --wait")), "waits");
+    expect_contains(errors_of(baton("trigger roll@a")), "waits until dump has succeeded");
+}
+
 SCENARIO(a_declined_trigger_says_how_long_it_waits)
 {
     static const struct {
