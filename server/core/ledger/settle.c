@@ -167,13 +167,18 @@ static bool is_skip_in_stage(const struct lock_table *table, enum firing_reason 
     return reason == FIRING_REASON_SKIPPED && table->draft.image.rolling.constraints.staging != STAGING_NONE;
 }
 
+static bool note_fits(const struct lock_table *table, struct slice message, struct refusal_cause cause)
+{
+    return table->draft.image.has_timetable &&
+           table_has_room(table, (struct table_growth){.bytes = message.len + cause.halting_host.len});
+}
+
 /* Stores `message`, which explains the record's reason, as the timetable's note, and so replaces the previous note.
  * Does nothing if there is no message or no timetable, or if the table has no room. */
 static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message,
                       struct refusal_cause cause)
 {
-    if (slice_is_present(message) && table->draft.image.has_timetable &&
-        table_has_room(table, (struct table_growth){.bytes = message.len + cause.halting_host.len})) {
+    if (slice_is_present(message) && note_fits(table, message, cause)) {
         int64_t wall_ms = table->numbers.rules_version >= RULES_VERSION_CAUSES ? table->numbers.wall_ms : 0;
         table->draft.image.timetable.note =
             (struct refusal_note){message, record->planned_s, record->trigger, record->reason, cause, wall_ms};
@@ -474,37 +479,31 @@ static bool note_giving_up(const struct lock_table *table, struct firing_image *
     return record->is_given_up != was_given_up;
 }
 
-/* Whether a repeated decline must replace the timetable's note, although the record's reason stays `declined`. This
- * applies to a participant that gets its stage from a command, if the message or its cause has changed. `baton status`
- * reads the note to find out whether the stage command has failed or the job's condition does not hold. */
+/* Whether a refusal must change the timetable's note, although the record already has the refusal's reason. */
 static bool note_is_outdated(const struct lock_table *table, const struct firing_image *record,
                              const struct firing_request *request)
 {
     const struct schedule_image *image = &table->draft.image;
     const struct refusal_note *note = &image->timetable.note;
+    bool has_message = slice_is_present(request->message);
+    if (table->numbers.rules_version >= RULES_VERSION_UNSTORED_NOTES && has_message &&
+        !note_fits(table, request->message, request->cause)) {
+        return false;
+    }
+    /* A job's own pause and a parent's pause both give the reason `frozen`, and only the second has a message. The note
+     * of a newer firing is kept, or two waiting firings would take it from each other with every request. */
+    if (record->reason == FIRING_REASON_FROZEN) {
+        bool is_of_newer = note->planned_s != record->planned_s ? note->planned_s > record->planned_s
+                                                                : note->trigger > record->trigger;
+        return table->numbers.rules_version >= RULES_VERSION_PAUSE_NOTES && !is_of_newer &&
+               firing_has_paused_parent(&table->draft, record) != has_message;
+    }
+    /* If a participant gets its stage from a command, `baton status` reads the note of a decline to find out whether
+     * that command has failed or the job's condition does not hold. */
     bool differs = !slice_equal(note->message, request->message) ||
                    note->cause.has_stage_failed != request->cause.has_stage_failed;
     return image->rolling.constraints.staging == STAGING_REPORTED && record->reason == FIRING_REASON_DECLINED &&
-           note->planned_s == record->planned_s && note->trigger == record->trigger &&
-           slice_is_present(request->message) && differs;
-}
-
-/* A job's own pause and a parent's pause both give the reason `frozen`, and only the second has a message. So if one
- * follows the other, the note must change although the reason stays. Returns whether it has. The note of a newer firing
- * is kept, or two waiting firings would take it from each other with every request. */
-static bool note_follow_pause(struct lock_table *table, const struct firing_image *record,
-                              const struct firing_request *request)
-{
-    struct refusal_note *note = &table->draft.image.timetable.note;
-    bool is_of_newer =
-        note->planned_s != record->planned_s ? note->planned_s > record->planned_s : note->trigger > record->trigger;
-    if (table->numbers.rules_version < RULES_VERSION_PAUSE_NOTES || is_of_newer ||
-        firing_has_paused_parent(&table->draft, record) == slice_is_present(request->message)) {
-        return false;
-    }
-    *note = (struct refusal_note){0};
-    keep_note(table, record, request->message, request->cause);
-    return true;
+           note->planned_s == record->planned_s && note->trigger == record->trigger && has_message && differs;
 }
 
 static enum reason_source source_of_refusal(const struct lock_table *table, const struct firing_request *request,
@@ -551,13 +550,16 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
         has_changed |=
             table->numbers.rules_version >= RULES_VERSION_TICK_REASONS && draft->image.timetable.idle_since_s != 0;
         bool hides_loss = reason == FIRING_REASON_FROZEN && was_lost_before_pause(table, record);
-        if (record->reason != reason ? !hides_loss && firing_offer_reason(record, source, reason)
-                                     : note_is_outdated(table, record, request)) {
+        if (record->reason != reason && !hides_loss && firing_offer_reason(record, source, reason)) {
             keep_note(table, record, request->message, request->cause);
             has_changed = true;
         }
-        if (reason == FIRING_REASON_FROZEN && record->reason == reason) {
-            has_changed |= note_follow_pause(table, record, request);
+        if (record->reason == reason && note_is_outdated(table, record, request)) {
+            if (reason == FIRING_REASON_FROZEN) { /* the job's own pause has no message to replace the note with */
+                draft->image.timetable.note = (struct refusal_note){0};
+            }
+            keep_note(table, record, request->message, request->cause);
+            has_changed = true;
         }
     }
     if (has_changed) {

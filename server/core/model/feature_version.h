@@ -185,6 +185,8 @@
 #define RULES_VERSION_FORWARDED_TERM     11u
 /* A firing that the cluster from before a restore may have run is refused and closed (ledger/lost_periods.h). */
 #define RULES_VERSION_DOUBTED_FIRINGS    11u
+/* A repeated refusal changes nothing, and so needs no log entry, if there is no room to store its message. */
+#define RULES_VERSION_UNSTORED_NOTES     11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -325,6 +325,25 @@ static void firings_that_wait_for_a_paused_parent_do_not_take_turns_at_the_messa
     fixture_close(&f);
 }
 
+static void a_refusal_whose_message_has_no_room_changes_nothing(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (uint32_t version = RULES_VERSION_UNSTORED_NOTES - 1; version <= RULES_VERSION_UNSTORED_NOTES; version++) {
+        firings_open_under(&f, version, hourly);
+        firings_tick_at(&f, 0);
+        (void)table_open_draft(f.table, slice_of("job"));
+        assert_true(refuse_for_pause(&f, 0, OWN_PAUSE));
+        uint64_t state_bytes = f.table->state_bytes;
+        f.table->state_bytes = LIMIT_STATE_BYTES;
+        assert_int_equal(refuse_for_pause(&f, 0, PARENT_PAUSE), version < RULES_VERSION_UNSTORED_NOTES);
+        f.table->state_bytes = state_bytes;
+        assert_true(refuse_for_pause(&f, 0, PARENT_PAUSE));
+        assert_true(has_paused_parent(&f, 0));
+        fixture_close(&f);
+    }
+}
+
 static void the_search_for_a_paused_ancestor_visits_64_jobs(void **state)
 {
     (void)state;
@@ -393,6 +412,7 @@ int main(void)
         cmocka_unit_test(a_cycle_through_the_job_does_not_hide_its_paused_parent),
         cmocka_unit_test(the_message_of_a_paused_firing_follows_its_last_refusal),
         cmocka_unit_test(firings_that_wait_for_a_paused_parent_do_not_take_turns_at_the_message),
+        cmocka_unit_test(a_refusal_whose_message_has_no_room_changes_nothing),
         cmocka_unit_test(the_search_for_a_paused_ancestor_visits_64_jobs),
         cmocka_unit_test(a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_state_has_room),
     };
