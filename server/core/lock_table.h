@@ -142,16 +142,24 @@ uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice i
  * table's next change. */
 const struct member_change *lock_table_member_change(const struct lock_table *table);
 
+/* The cause of OUTCOME_TURN_PAUSE. */
+enum turn_pause {
+    TURN_PAUSE_NONE,
+    TURN_PAUSE_OWN,     /* the pause after the participant's own turn, which holds back nobody else */
+    TURN_PAUSE_SHARED,  /* pauses occupy the remaining slots of the job or its group */
+    TURN_PAUSE_ROLLOUT, /* the wait for the hosts of a new job (ledger/rollout.h), which leaves the slots free */
+};
+
 /* A preview of the outcome that an acquire would have at the current state time. The leader's wait queue uses it to
  * decide which waiter to propose. Probing changes nothing, and the result is only a hint: apply may still refuse an
  * acquire whose probe says DONE. */
 struct probe {
-    enum outcome_code code; /* DONE: a new grant, or a repeat of an idempotency key */
-    uint64_t remaining_ms;  /* if outcome_is_delay(code): the time until the refusal ends */
-    uint64_t free_slots;    /* DONE: how many grants the schedule and its group have room for */
-    bool is_repeat;         /* DONE: the key's grant is still live, so no slot is needed */
-    bool is_full;           /* LOCK_HELD: every slot is taken, so any holder would be refused */
-    bool is_own_turn_pause; /* TURN_PAUSE: the pause holds back only this participant, and not the whole job */
+    enum outcome_code code;     /* DONE: a new grant, or a repeat of an idempotency key */
+    uint64_t remaining_ms;      /* if outcome_is_delay(code): the time until the refusal ends */
+    uint64_t free_slots;        /* DONE: how many grants the schedule and its group have room for */
+    bool is_repeat;             /* DONE: the key's grant is still live, so no slot is needed */
+    bool is_full;               /* LOCK_HELD: every slot is taken, so any holder would be refused */
+    enum turn_pause turn_pause; /* TURN_PAUSE */
     /* How many more grants the whole rolling job has room for, given its `parallel` setting, its group and the pauses
      * between turns. UINT64_MAX: the job is not rolling. */
     uint64_t free_job_slots;

@@ -43,17 +43,17 @@ struct acquisition {
     const struct table_drain *drain;   /* DRAINED */
     struct slice blocking_job;         /* this and the next: as in struct blocker_view */
     struct slice blocking_host;
-    bool is_own_turn_pause;
-    bool restates;           /* in a preview: the request's constraints are invalid, or would change the state */
-    uint64_t minimum_ms;     /* TTL_TOO_SHORT, TTL_TOO_LONG */
-    uint64_t remaining_ms;   /* if outcome_is_delay(code): the time until the refusal ends */
-    bool is_overlap_skip;    /* LOCK_HELD */
-    bool is_retry_delay;     /* COOLING_DOWN */
-    bool is_below_floor;     /* OCCURRENCE_DONE */
-    bool is_in_doubt;        /* ATTEMPTS_EXHAUSTED */
-    bool is_too_early;       /* OUTSIDE_WINDOW: the requested instant is far in the future */
-    int64_t next_s;          /* OUTSIDE_WINDOW */
-    int64_t refused_wall_ms; /* this and the next: as in struct acquire_notes */
+    enum turn_pause turn_pause; /* TURN_PAUSE */
+    bool restates;              /* in a preview: the request's constraints are invalid, or would change the state */
+    uint64_t minimum_ms;        /* TTL_TOO_SHORT, TTL_TOO_LONG */
+    uint64_t remaining_ms;      /* if outcome_is_delay(code): the time until the refusal ends */
+    bool is_overlap_skip;       /* LOCK_HELD */
+    bool is_retry_delay;        /* COOLING_DOWN */
+    bool is_below_floor;        /* OCCURRENCE_DONE */
+    bool is_in_doubt;           /* ATTEMPTS_EXHAUSTED */
+    bool is_too_early;          /* OUTSIDE_WINDOW: the requested instant is far in the future */
+    int64_t next_s;             /* OUTSIDE_WINDOW */
+    int64_t refused_wall_ms;    /* this and the next: as in struct acquire_notes */
     uint64_t start_left_ms;
 
     const struct policy *policy; /* points to `stored_policy`, or to a default */

@@ -137,9 +137,10 @@ uint64_t acquire_count_shared_slots(const struct acquisition *acquisition)
     return of_job < of_group ? of_job : of_group;
 }
 
-static bool refuse_turn_pause(struct acquisition *acquisition, uint64_t end_ms)
+static bool refuse_turn_pause(struct acquisition *acquisition, enum turn_pause cause, uint64_t end_ms)
 {
     acquisition->code = OUTCOME_TURN_PAUSE;
+    acquisition->turn_pause = cause;
     acquisition->remaining_ms = end_ms - acquisition->table->numbers.now_ms;
     return true;
 }
@@ -152,7 +153,8 @@ static bool refuses_slots(struct acquisition *acquisition, struct slots slots, e
         return true;
     }
     return count_free(table, slots) == 0 &&
-           refuse_turn_pause(acquisition, pool_first(table, slots.turn_pauses, table->numbers.now_ms + 1)->value);
+           refuse_turn_pause(acquisition, TURN_PAUSE_SHARED,
+                             pool_first(table, slots.turn_pauses, table->numbers.now_ms + 1)->value);
 }
 
 bool acquire_refuses_shared_slots(struct acquisition *acquisition)
@@ -160,8 +162,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
     const struct constraints *in_force = &acquisition->in_force;
     uint64_t pause_end_ms = acquisition->draft->image.rolling.pause_end_ms;
     if (pause_end_ms > acquisition->table->numbers.now_ms) {
-        acquisition->is_own_turn_pause = true;
-        return refuse_turn_pause(acquisition, pause_end_ms);
+        return refuse_turn_pause(acquisition, TURN_PAUSE_OWN, pause_end_ms);
     }
     if (slice_is_present(in_force->job) &&
         refuses_slots(acquisition, slots_of_job(acquisition),

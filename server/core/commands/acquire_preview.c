@@ -33,9 +33,8 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
 {
     struct acquisition acquisition = {.table = table, .command = command, .is_preview = true};
     acquire_decide(&acquisition, false);
-    *probe = (struct probe){.code = acquisition.code,
-                            .remaining_ms = acquisition.remaining_ms,
-                            .is_own_turn_pause = acquisition.is_own_turn_pause};
+    *probe = (struct probe){
+        .code = acquisition.code, .remaining_ms = acquisition.remaining_ms, .turn_pause = acquisition.turn_pause};
     probe->is_repeat = acquisition.code == OUTCOME_DONE && acquisition.repeated;
     if (acquisition.policy != NULL) { /* NULL if the request was refused as malformed */
         probe->group = acquisition.in_force.group;

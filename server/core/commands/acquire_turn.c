@@ -112,7 +112,11 @@ bool acquire_refuses_rollout(struct acquisition *acquisition)
 {
     bool may_wait = acquisition->command->is_provisional && follows_stages(acquisition);
     acquisition->remaining_ms = may_wait ? rollout_wait_ms(acquisition->table, &acquisition->turn) : 0;
-    return acquisition->remaining_ms > 0 && refuse_turn(acquisition, OUTCOME_TURN_PAUSE);
+    if (acquisition->remaining_ms == 0) {
+        return false;
+    }
+    acquisition->turn_pause = TURN_PAUSE_ROLLOUT;
+    return refuse_turn(acquisition, OUTCOME_TURN_PAUSE);
 }
 
 /* True if the participants that come before this one in the order need all free slots of the job or of the group. A

@@ -64,6 +64,7 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
         wait_queue_recheck(replica->waiters, waiter->queue);
     }
     waiter->awaits_stage = awaits_stage;
+    waiter->awaits_rollout = probe.turn_pause == TURN_PAUSE_ROLLOUT;
     if (is_refusal_by_constraints(probe.code)) {
         waiter_join_rotation(replica->waiters, waiter);
     }
@@ -150,18 +151,10 @@ static bool may_be_retry_delay(const struct replica *replica, const struct waite
     return lock_table_plan(replica->table, waiter->command.schedule_id, &plan) && plan.definition.retry_delay_ms > 0;
 }
 
-/* True if pauses occupy the remaining slots of the waiter's job or group. The wait for the hosts of a new job
- * (core/ledger/rollout.h) has the same code, but leaves the slots free, and doesn't apply to every waiter. */
-static bool is_shared_pause(const struct probe *said)
-{
-    bool has_job_slot = said->free_job_slots > 0 && said->free_job_slots != UINT64_MAX;
-    return said->code == OUTCOME_TURN_PAUSE && !said->is_own_turn_pause && !has_job_slot;
-}
-
 static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, const struct probe *said)
 {
     struct wait_queue *queue = waiter->queue;
-    bool is_shared = is_shared_pause(said);
+    bool is_shared = said->turn_pause == TURN_PAUSE_SHARED;
     queue->has_met_turn_pause |= is_shared;
     if (queue->group != NULL) {
         queue->group->has_blocked |= is_shared;
@@ -281,12 +274,15 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
 /* ---- queues and groups ---- */
 
 /* Returns the waiter to probe after `passed`, or NULL. A round is ordered by stage. So if `passed` awaits an earlier
- * stage, the later waiters of its round that did so at their last probe still do, and are skipped. */
+ * stage, the later waiters of its round that did so at their last probe still do, and are skipped. The same
+ * holds for the wait for the hosts of a new job, which ends for the whole round at once. */
 static struct waiter *waiter_behind(const struct waiter *passed)
 {
     for (struct chain_link *link = passed->place.next; link != NULL; link = link->next) {
         struct waiter *waiter = OWNER_OF(link, struct waiter, place);
-        if (!passed->awaits_stage || !waiter->awaits_stage || waiter->order.round != passed->order.round) {
+        bool waits_alike =
+            (passed->awaits_stage && waiter->awaits_stage) || (passed->awaits_rollout && waiter->awaits_rollout);
+        if (!waits_alike || waiter->order.round != passed->order.round) {
             return waiter;
         }
     }

@@ -124,6 +124,7 @@ struct waiter {
     bool is_rotating;         /* it has joined `rotating` */
     bool was_next;            /* it was its queue's `next` when it last left the PARKED state */
     bool awaits_stage;        /* its last probe found that an earlier stage of the round must go first */
+    bool awaits_rollout;      /* its last probe found that it must wait for the other hosts of a new job */
     struct operation *own;    /* the operation submitted on this node; NULL if a follower forwarded the acquire */
     struct chain_link origin; /* in `own` or `foreign` */
     uint64_t member_id;       /* the follower that forwarded it, or the leader that it went to */

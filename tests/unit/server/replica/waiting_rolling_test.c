@@ -355,6 +355,34 @@ static void the_rollout_of_a_new_job_holds_back_only_its_turns(void **state)
     assert_uint_in_range(cluster_now_ms(&r->cluster) - began_ms, 10000 - LATE_MS, 10000 + LATE_MS);
 }
 
+static void a_release_probes_few_waiters_of_a_new_job(void **state)
+{
+    struct round *r = *state;
+    const struct waiters *waiters = r->leader->replica->waiters;
+    const unsigned last = 40;
+    report_agent(r, "late", "other\n");
+    r->acquire.constraints.parallel = PARALLEL_ALL;
+    r->acquire.constraints.staging = STAGING_FIXED;
+    r->acquire.is_provisional = true;
+    for (unsigned i = 0; i <= last; i++) {
+        char host[16];
+        char jobs[32];
+        (void)snprintf(host, sizeof host, "h%u", i);
+        (void)snprintf(jobs, sizeof jobs, "job@%s\n", host);
+        report_agent(r, host, jobs);
+    }
+    enqueue(r, 0, last);
+    r->acquire = (struct acquire_command){.has_ttl = true, .ttl_ms = 600000};
+    start(r, last + 1);
+    without_ticks(r);
+    uint64_t looks = waiters->n_looks;
+    finish(r, last + 1, RUN_SUCCEEDED);
+    expect_waits(r, 0);
+    assert_uint_in_range(waiters->n_looks - looks, 1, 5);
+    cluster_run(&r->cluster, 10000);
+    expect_all(r, 0, last, OUTCOME_DONE);
+}
+
 /* ---- what makes room ---- */
 
 static void pauses_that_end_together_free_all_their_slots(void **state)
@@ -664,6 +692,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_of_a_later_stage, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),
         cmocka_unit_test_setup_teardown(the_rollout_of_a_new_job_holds_back_only_its_turns, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_release_probes_few_waiters_of_a_new_job, setup, teardown),
         cmocka_unit_test_setup_teardown(pauses_that_end_together_free_all_their_slots, setup, teardown),
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),
         cmocka_unit_test_setup_teardown(the_most_careful_member_raises_parallel_and_leaves, setup, teardown),
