@@ -134,7 +134,7 @@ func (c *Client) newSession() *session {
 	// net/http lets a dial or handshake outlive its request, so connections are tied to the session.
 	alive, cancel := context.WithCancel(context.Background())
 	transport := &http.Transport{
-		Proxy:                 http.ProxyFromEnvironment,
+		Proxy:                 proxyFor,
 		TLSClientConfig:       &tls.Config{RootCAs: c.roots(), MinVersion: tls.VersionTLS12},
 		TLSHandshakeTimeout:   c.timeout,
 		ExpectContinueTimeout: hedgeAfter / 2,
@@ -206,7 +206,7 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 }
 
 func failureOf(err error, outgoing *http.Request) *failure {
-	proxy, _ := http.ProxyFromEnvironment(outgoing)
+	proxy, _ := proxyFor(outgoing)
 	var lookup *net.DNSError
 	var network *net.OpError
 	switch {

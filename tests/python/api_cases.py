@@ -90,6 +90,21 @@ class Sync(Case):
             self.assertRaises(ValueError, submit, int, "x")
         self.assertEqual(self.runs("outcome"), [("failed",), ("succeeded",)])
 
+    def test_a_returned_list_of_futures_ends_under_the_lock(self) -> None:
+        def submit():
+            futures[:] = pool.submit(time.sleep, 0.1), pool.submit(int, "x"), pool.submit(time.sleep, 0.1)
+            return futures
+
+        async def submit_async():
+            return submit()
+
+        futures = []
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for call in (client.lock(self.name)(submit), lambda: asyncio.run(client.lock(self.name)(submit_async)())):
+                self.assertRaises(ValueError, call)
+                self.assertTrue(all(future.done() for future in futures))
+        self.assertEqual(self.runs("outcome"), [("failed",)] * 2)
+
     def test_invalid_options(self):
         for options in ({"ttl": 0}, {"ttl": "1m"}, {"wait": -1}, {"max_runtime": -1}, {"wait": 3601}, {"attempts": 2}, {"every": 1, "attempts": 0},
                         {"cron": "@daily", "every": 1}, {"occurrence": datetime(2026, 1, 1)}, {"occurrence": "a b"}):  # fmt: skip
@@ -109,6 +124,17 @@ class Sync(Case):
         with unittest.mock.patch.dict(os.environ, http_proxy="http://proxy.test", no_proxy="a.test,10.0.0.1/8, fd00::/8 [2001:db8::1],11.0.0.0/99"):
             for host, is_direct in (("10.1.2.3", True), ("[fd12::1]", True), ("[2001:db8::1]", True), ("11.0.0.1", False), ("b.test", False)):
                 self.assertEqual(baton_client._config.Endpoint.parse(host).proxy() is None, is_direct, host)
+
+    def test_the_proxy_is_chosen_as_by_libcurl(self) -> None:
+        for variables, endpoint, proxy in (
+            ({"HTTP_PROXY": "a"}, "http://n.test", None),
+            ({"HTTP_PROXY": "a", "ALL_PROXY": "b"}, "http://n.test", "b"),
+            ({"HTTPS_PROXY": "a", "https_proxy": ""}, "https://n.test", "a"),
+            ({"all_proxy": "a", "NO_PROXY": "x .N.test"}, "http://a.n.test", None),
+            ({"all_proxy": "a", "no_proxy": "n.test"}, "http://an.test", "a"),
+        ):
+            with unittest.mock.patch.dict(os.environ, variables, clear=True):
+                self.assertEqual(getattr(baton_client._config.Endpoint.parse(endpoint).proxy(), "hostname", None), proxy, variables)
 
     def test_exits_and_interruptions(self):
         for error in (SystemExit(0), SystemExit(2), KeyboardInterrupt(), SystemExit("a secret")):
@@ -646,6 +672,19 @@ class Celery(Case):
             self.assertEqual(self.redeliver(task).code, "lock_held")
             raise KeyError
         self.assertEqual((self.redeliver(task).code, self.calls), ("attempts_exhausted", []))
+
+    def test_a_retry_that_raises_nothing_fails_the_attempt(self) -> None:
+        @self.app.task(name=self.name, shared=False, bind=True)
+        @self.guard
+        def task(this):
+            if this.request.retries:
+                this.delay()  # another message is no retry
+            else:
+                this.retry(throw=False)
+
+        self.redeliver(task, id="message", called_directly=False, delivery_info={})
+        self.redeliver(task, id="message", retries=1, headers={"baton_firings": {f"{self.name} @firing": self.runs("occurrence")[0][0]}})
+        self.assertEqual(self.runs("outcome", "message"), [("succeeded", None), ("failed", "Retry")])
 
     def test_a_redelivered_retry_runs_once(self) -> None:
         task = self.task(9, autoretry_for=(KeyError,))

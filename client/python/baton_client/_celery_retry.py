@@ -42,6 +42,14 @@ def _expected_retries(task: Any) -> int:
     return MAX_DECLARED_RETRIES if limit is None else min(int(limit), MAX_DECLARED_RETRIES)
 
 
+def _on_publish(headers: Json | None, body: Any, **_: object) -> None:
+    """Notes that the running task has sent its own retry. With `throw=False`, no exception shows that."""
+    task = sys.modules["celery._state"].get_current_task()
+    fields = body if isinstance(body, dict) else headers or {}  # the body, in version 1 of Celery's protocol
+    if task is not None and fields.get("id") == task.request.id and fields.get("retries", 0) > task.request.retries:
+        task.request.baton_sent_retry = sys.modules["celery.exceptions"].Retry()
+
+
 def _skip(request: Request, code: str, detail: str) -> Skipped:
     skip = Skip(request.schedule, code, detail)
     log.debug("%s", skip)
@@ -94,6 +102,13 @@ class Delivery:
     def __init__(self, task: Any) -> None:
         self._message, self._expected_retries = task.request, _expected_retries(task)
         self._is_redelivered = bool((task.request.delivery_info or {}).get("redelivered"))
+        self._earlier_retry = self._message.get("baton_sent_retry")
+        sys.modules["celery.signals"].after_task_publish.connect(_on_publish)  # a repeated call changes nothing
+
+    def sent_retry(self) -> BaseException | None:
+        """The failure of a run during which the task asked for a retry. After a success, baton would skip that retry."""
+        retry: BaseException | None = self._message.get("baton_sent_retry")
+        return None if retry is self._earlier_retry else retry
 
     def acquire(self, session: Session, request: Request) -> Lease:
         """Like Acquisition.run."""

@@ -47,13 +47,15 @@ def _default_timeout() -> float:
     return sum(float(number) * UNIT_SECONDS[unit] for number, unit in re.findall(part, text))
 
 
-def _is_in_networks(host: str, no_proxy: str) -> bool:
-    """urllib compares only names, so it overlooks an entry such as 10.0.0.0/8."""
-    for entry in re.split(r"[\s,]+", re.sub(r"[][]", "", no_proxy)):
-        with contextlib.suppress(ValueError):  # the host or the entry is a name
-            if ipaddress.ip_address(host) in ipaddress.ip_network(entry, strict=False):
-                return True
-    return False
+def _first_variable(*names: str) -> str:
+    return next(filter(None, map(os.environ.get, names)), "")
+
+
+def _matches(host: str, entry: str) -> bool:
+    """An entry of no_proxy is `*`, a domain, an address or a network."""
+    with contextlib.suppress(ValueError):  # the host or the entry is a name
+        return ipaddress.ip_address(host) in ipaddress.ip_network(entry, strict=False)
+    return entry == "*" or f".{host.rstrip('.')}".endswith(f".{entry.strip('.')}")
 
 
 @dataclass(frozen=True)
@@ -86,14 +88,13 @@ class Endpoint:
         return cls(url.scheme, host, port or default, url.path.rstrip("/"))
 
     def proxy(self) -> SplitResult | None:
-        """The proxy that the environment names. Loopback addresses never use one."""
+        """The proxy that libcurl would choose. Unlike urllib, it ignores HTTP_PROXY. Loopback addresses never use one."""
         if self.host in ("localhost", "::1") or re.fullmatch(r"127\.[\d.]+", self.host):
             return None
-        import urllib.request  # slow to import
-
-        proxies = urllib.request.getproxies()
-        url = proxies.get(self.scheme) or proxies.get("all")
-        if not url or urllib.request.proxy_bypass(self.host) or _is_in_networks(self.host, proxies.get("no", "")):
+        names = ("https_proxy", "HTTPS_PROXY") if self.scheme == "https" else ("http_proxy",)
+        url = _first_variable(*names, "all_proxy", "ALL_PROXY")
+        exceptions = re.sub(r"[][]", "", _first_variable("no_proxy", "NO_PROXY")).lower().replace(",", " ").split()
+        if not url or any(_matches(self.host.lower(), entry) for entry in exceptions):
             return None
         proxy = urlsplit(url if "://" in url else f"http://{url}")
         if proxy.scheme != "http" or not proxy.hostname:

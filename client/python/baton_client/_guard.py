@@ -91,6 +91,7 @@ class Guard:
             raise RuntimeError("this guard is in use: call client.lock() for each `with`")
 
     def _acquire(self, session: Session, delivery: Delivery | None) -> Lock:
+        self._delivery = delivery
         lease = delivery.acquire(session, self._request) if delivery else Acquisition(session, self._request).run()
         return Lock(lease, self._kill, self._report_output, self._max_runtime)
 
@@ -98,6 +99,12 @@ class Guard:
         self._lock, self._outer = lock, _current.get()
         _current.set(lock)
         return lock
+
+    def _finish(self, error: BaseException | None) -> LockLost | None:
+        failure = _failure(error)
+        if failure is None and self._delivery:
+            failure = self._delivery.sent_retry()
+        return self._lock._finish(failure, _is_interruption(error))
 
     def __enter__(self) -> Lock:
         if self._interrupt and not _interrupt.is_possible():
@@ -117,7 +124,7 @@ class Guard:
         _current.set(self._outer)
         failure = _failure(error)
         try:
-            lost = self._lock._finish(failure, _is_interruption(error))
+            lost = self._finish(error)
         finally:
             self._in_use.release()
         if lost and failure is None:
@@ -167,7 +174,7 @@ class Guard:
         only_ours = self._cancelled_task and getattr(task, "uncancel", int)() <= self._earlier_cancellations
         failure = _failure(error)
         try:
-            future, cancellation = await _in_thread(lambda: self._lock._finish(failure, _is_interruption(error)), lambda: None)
+            future, cancellation = await _in_thread(lambda: self._finish(error), lambda: None)
         finally:
             self._in_use.release()
         lost: LockLost | None = future.result()

@@ -26,7 +26,7 @@ from apscheduler.util import iscoroutinefunction_partial
 from . import _triggers
 from ._client import Client
 from ._errors import BatonError, InvalidArgument, Skip, Unavailable
-from ._request import MAX_WAIT, EachHost, end_before
+from ._request import EachHost, end_before
 
 __all__ = ["AsyncIOExecutor", "JobRefused", "ThreadPoolExecutor"]
 
@@ -181,8 +181,6 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
             timetable.update(attempts=self._attempts, retry_delay=self._retry_delay)
         guard = self._guard(self._prefix + job.id, occurrence=_triggers.occurrence(job.trigger, planned), **timetable)
         guard._request.is_flexible = True
-        if self._each_host and not timetable:
-            guard._request.wait = MAX_WAIT  # for a trigger without a next firing
         if (timetable or self._each_host) and (following := _triggers.next_firing(job.trigger, planned)):
             guard._request.window_end = end_before(planned.timestamp(), following.timestamp())
         return functools.partial(guard(job.func), *job.args, **job.kwargs)
