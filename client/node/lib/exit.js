@@ -15,14 +15,34 @@ const STOP_SIGNALS = ["SIGTERM", "SIGINT"];
 
 /** @type {Set<Running>} */
 const running = new Set();
+let isWatchingKill = false;
 
 /** @param {number} code */
 function onExit(code) {
     releaseAndWait(new Map([...running].map((run) => [run.lease, run.endingAtExit(code & 0xff)])));
 }
 
+/**
+ * After their clean-up, NestJS and others remove their listener and send the signal again. That ends the process without an `exit` event,
+ * so process.kill has to report. A listener would not do: it would keep a process alive whose event loop is blocked.
+ */
+function watchKill() {
+    const { kill } = process;
+    process.kill = (pid, signal = "SIGTERM") => {
+        if (pid === process.pid && STOP_SIGNALS.includes(String(signal)) && process.listenerCount(String(signal)) === 0) {
+            running.forEach((run) => (run.stopSignal = String(signal)));
+            onExit(1);
+        }
+        return kill.call(process, pid, signal);
+    };
+}
+
 /** @param {any} signal */
 function onSignal(signal) {
+    if (!isWatchingKill) {
+        isWatchingKill = true;
+        watchKill();
+    }
     running.forEach((run) => (run.stopSignal = signal));
 }
 

@@ -51,6 +51,11 @@ describe("a process", { concurrency: 3 }, () => {
         assert.equal(await result("handled"), "failed interrupted");
     });
 
+    it("interrupts a job if the signal handler sends its signal again, as that of NestJS does", async () => {
+        const script = `${HEADER} job("resent", () => forever(process.once("SIGTERM", (signal) => process.kill(process.pid, signal)).kill(process.pid)));`;
+        assert.deepEqual([(await node("-e", script)).status, await result("resent")], ["SIGTERM", "failed interrupted"]);
+    });
+
     it("still dies of a signal that it no longer handles", async () => {
         const script = `${HEADER} process.on("SIGTERM", forever); job("killed", () => forever(process.off("SIGTERM", forever).kill(process.pid)));`;
         assert.equal((await node("-e", script)).status, "SIGTERM");
