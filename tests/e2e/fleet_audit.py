@@ -9,6 +9,7 @@ RECOVERY_S = 2.5  # a fault counts for this much longer, since a client backs of
 REPORT_S = 3  # a holder that reaches the service for so long has reported
 EXIT_S = 0.02  # from a job's last line to its exit, including the journal's 10 ms resolution
 STOP_S = 1  # from an agent's SIGTERM to its jobs' stop signal
+DEAD_S = 1  # a killed host stays down for at least so long
 CHANCE_S = 5  # a host that could take a firing for so long in all has taken it
 YIELD_S = 15  # a host whose attempt failed leaves the firing to others for so long, or for half of the remaining window
 YIELD_AGAIN_S = 2  # from its second failure on
@@ -80,9 +81,12 @@ class Audit:
 
     def could_not_report(self, grant, run, until):
         """Between the end of its job and `until`, the holder was dead, paused or cut off."""
+        if grant.outcome == "succeeded":
+            return False
         if self.was_stopped_while_exiting(grant, run):
             return True
-        until = min([until, *(fault.began for fault in self.faults_during(grant, KILLS))])
+        # A kill may still count as going on when the host's new agent starts a run, but it has not hit that run.
+        until = min([until, *(fault.began for fault in self.faults_during(grant, KILLS) if run.started < fault.began + DEAD_S)])
         return self.was_lost(grant) and length(gaps(self.absences[grant.holder], run.ended, until)) < REPORT_S
 
     def has_job_until(self, host, firing):
@@ -163,6 +167,8 @@ class Audit:
             if run is None or run.code != 0:
                 continue
             if number + 1 < len(attempts):
+                if run.ended > attempts[number + 1].began + EXIT_S and not self.faults_during(grant, ("pause",)):
+                    return "it was granted again while a run that completed was still going on"
                 if not self.could_not_report(grant, run, attempts[number + 1].began):
                     return "it ran again although the holder of a completed run could report"
             elif firing.record["state"] != "succeeded" and not self.could_not_report(grant, run, grant.ended):

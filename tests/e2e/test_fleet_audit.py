@@ -104,6 +104,12 @@ def test_a_second_completed_run():
     equal(problem("succeeded", *attempts, faults=[Fault("kill", "host-1", 0.6, 2)]), None, "the holder died")
     rejects(problem("succeeded", *attempts, faults=away((1,), 0.2, 30)), "could report")
     rejects(problem("succeeded", *attempts, faults=[Fault("kill", "host-1", 10, 12)]), "could report")
+    rejects(problem("succeeded", *attempts, faults=[Fault("kill", "host-1", -2, 0.1)]), "could report")  # before the run
+    reported = [("host-1", 0, 0.6, "succeeded", 0), ("host-2", 1, 2, "succeeded", 0)]
+    rejects(problem("succeeded", *reported, faults=away((1,), 0.55, 70)), "could report")
+    together = [("host-1", 0, 0.3, "expired", 0), ("host-2", 0.3, 1, "succeeded", 0)]
+    rejects(problem("succeeded", *together, faults=away((1,), 0.2, 70)), "still going on")
+    equal(problem("succeeded", *together, faults=[Fault("pause", "host-1", 0.2, 70)]), None, "the holder stood still")
 
 
 def test_a_run_that_completes_as_its_agent_stops():
