@@ -12272,8 +12272,8 @@ components:
         round:
           $ref: '#/components/schemas/RoundOrNull'
         next_commands:
-          description: The commands that end its problem or halt, in order, as in `next` of a problem. Absent if there is no advice,
-            and empty if there is only an `alternative`.
+          description: The next step for its problem or halt, as in `next` of a problem. Absent if there is no advice, and empty if
+            there is only an `alternative`.
           type: array
           items:
             type: string
@@ -12344,7 +12344,7 @@ components:
       description: |-
         Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
 
-        `parent`: Only with `dependency`, while a parent has not succeeded. The job that must succeed first, which is that parent or the ancestor that it waits for. It may be running already, so follow `next_commands` instead of triggering it.
+        `parent`: Only with `dependency`, while a parent has not succeeded. That parent, which is one of the jobs in `after`. It may be running already, so follow `next_commands` instead of triggering it.
       title: JobCause
       type: object
       nullable: true
@@ -12372,8 +12372,8 @@ components:
         parent:
           $ref: '#/components/schemas/JobCauseParent'
     JobCauseParent:
-      description: Only with `dependency`, while a parent has not succeeded. The job that must succeed first, which is that parent or
-        the ancestor that it waits for. It may be running already, so follow `next_commands` instead of triggering it.
+      description: Only with `dependency`, while a parent has not succeeded. That parent, which is one of the jobs in `after`. It may
+        be running already, so follow `next_commands` instead of triggering it.
       title: JobCauseParent
       type: object
       required:
@@ -15128,9 +15128,9 @@ components:
           items:
             type: string
         next:
-          description: The commands to run, in order, once the fault is repaired. They are quoted for a shell, and are always safe to
-            run. If no safe command would end the problem, they only show where to look. They end a pause or a drain only if that is
-            itself the problem.
+          description: At most one command, quoted for a shell, which is safe to run once the fault is repaired. It takes one step towards
+            the end of the problem, or shows what to wait for or decide. Read the status again for the step after it. The command ends
+            a pause or a drain only if that is itself the problem. A node of 1.0.0 or earlier may list several, to be run in order.
           type: array
           items:
             type: string

@@ -6951,8 +6951,8 @@ components:
               enum: [stopped, down]
             parent:
               description: >-
-                Only with `dependency`, while a parent has not succeeded. The job that must succeed first, which is that parent
-                or the ancestor that it waits for. It may be running already, so follow `next_commands` instead of triggering it.
+                Only with `dependency`, while a parent has not succeeded. That parent, which is one of the jobs in
+                `after`. It may be running already, so follow `next_commands` instead of triggering it.
               type: object
               additionalProperties: false
               required: [id, rolling]
@@ -7254,7 +7254,7 @@ components:
           oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
         next_commands:
           description: >-
-            The commands that end its problem or halt, in order, as in `next` of a problem. Absent if there is no advice,
+            The next step for its problem or halt, as in `next` of a problem. Absent if there is no advice,
             and empty if there is only an `alternative`.
           type: array
           maxItems: 64
@@ -7564,9 +7564,9 @@ components:
           items: {type: string, maxLength: 256}
         next:
           description: >-
-            The commands to run, in order, once the fault is repaired. They are quoted for a shell, and are always safe to run. If
-            no safe command would end the problem, they only show where to look. They end a pause or a drain only if that is itself
-            the problem.
+            At most one command, quoted for a shell, which is safe to run once the fault is repaired. It takes one step towards the
+            end of the problem, or shows what to wait for or decide. Read the status again for the step after it. The command ends
+            a pause or a drain only if that is itself the problem. A node of 1.0.0 or earlier may list several, to be run in order.
           type: array
           maxItems: 8192
           items: {type: string, maxLength: 4096}

@@ -78,12 +78,12 @@ baton_room(core
         pause_list.c
         restore.c
         status/acknowledgement.c
-        status/ancestors.c
         status/history.c
         status/job.c
         status/job_hosts.c
         status/late_retry.c
         status/lost.c
+        status/parent.c
         status/participant_walk.c
         status/notes.c
         status/notifiers.c

@@ -65,35 +65,6 @@ static inline bool freeze_is_in_force(const struct freeze_view *freeze)
     return slice_is_present(freeze->scope);
 }
 
-#define STATUS_ANCESTORS LIMIT_PARENTS
-
-/* The jobs that keep a child job from starting (status_find_ancestors). Each job is listed after the jobs that it waits
- * for. */
-struct ancestors {
-    struct ancestor {
-        struct slice id;
-        bool is_rolling;
-        bool has_round;   /* the job is rolling, and its newest round is the one that the child depends on */
-        bool is_scripted; /* its `naming` is NAMING_BY_SERVICE */
-        bool is_pending;  /* the job is running or may be waiting to run, so no trigger is advised */
-        bool lacks_host;  /* one of the job's hosts that has a stage is absent */
-        /* One of the job's own ancestors is pending or lacks a host, so a trigger for the job could be missed. */
-        bool has_awaited_ancestor;
-        /* The job may have succeeded in the cluster from before a restore. */
-        bool is_result_unknown;
-        bool may_still_run; /* see job_may_still_run */
-        /* The drain or else the pause that keeps the job from succeeding; hidden if the permit does not cover it. */
-        struct freeze_view hold;
-        struct slice held_host; /* the host that `hold` is about; absent: the whole job is paused */
-    } list[STATUS_ANCESTORS];
-    size_t count;
-};
-
-static inline bool ancestor_needs_trigger(const struct ancestor *ancestor)
-{
-    return !ancestor->is_pending && !ancestor->lacks_host;
-}
-
 /* A firing of a child job. These fields decide which firings of its parents it waits for. */
 struct waiting_firing {
     int64_t at_s;     /* its instant (a rerun: the original's); 0: assume a trigger opened now */
@@ -117,8 +88,7 @@ enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
-    bool may_await_parent; /* `pending.is_waiting` is set, and a parent can be the reason */
-    bool has_open_firing;  /* a firing is open, and an acquire for `@firing` would get it */
+    bool has_open_firing; /* a firing is open, and an acquire for `@firing` would get it */
     /* The name of the newest open firing, which may be a rerun; empty: none is open. */
     char open_firing[FIRING_NAME_BYTES];
     struct slice job;
@@ -132,6 +102,19 @@ struct retry_facts {
     bool has_stage;
     bool has_other_failures;     /* other hosts of the job have failed too */
     struct slice missing_canary; /* a host of an earlier stage that is away; absent: none */
+};
+
+/* A job in a child's `after` that keeps the child from starting. */
+struct blocking_parent {
+    struct slice id; /* absent: there is none */
+    bool is_rolling;
+    bool is_hidden;     /* the permit does not cover the job, so the following fields are not set */
+    bool has_problem;   /* a problem of its own, even if a pause hides it */
+    bool has_round;     /* the job is rolling, and its newest round is the one that the child depends on */
+    bool may_still_run; /* see job_may_still_run */
+    struct pending_run pending;
+    struct freeze_view hold; /* the drain or else the pause that keeps the job from succeeding */
+    struct slice held_host;  /* the host that `hold` is about; absent: the whole job is paused */
 };
 
 struct job_cause {
@@ -152,9 +135,9 @@ struct job_cause {
     struct retry_facts retry;
     bool is_unlisted;     /* `holder` has agents, but none of them lists the job */
     struct slice message; /* CANNOT_START: the error that `holder` reports */
-    /* The jobs that keep this job from starting; there may be none. server/service looks for them if the job is
-     * overdue, has missed a firing with the reason `dependency`, or has `retry.may_await_parent` set. */
-    struct ancestors ancestors;
+    /* Only status_find_parent fills the following fields. */
+    struct blocking_parent parent; /* it blocks the job's waiting firing, or else the trigger that the job needs */
+    bool is_rerun_blocked;         /* a rerun would wait for a parent's firing that has not succeeded */
 };
 
 /* A failed firing that has attempts left becomes a problem if its next attempt is late. This enum tells whether the
@@ -462,20 +445,18 @@ bool job_summary_step(struct job_summary *summary, struct lock_table *table,
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status); /* false: the id is not a job */
 
-struct ancestor_query {
+struct parent_search {
     const struct permit *permit;
-    struct slice after; /* the ids of the child's parents, each followed by a newline */
-    struct waiting_firing child;
+    int64_t rerun_s; /* the instant of the child's firing that should be rerun; 0: none */
     struct status_time now;
     /* Returns a timetable's last instant up to `at_s`, or 0 if there is none. The caller supplies this, because core
      * does not evaluate cron expressions. */
     int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* Finds up to STATUS_ANCESTORS jobs that keep a child job from starting: the parents that the child has to wait for,
- * the parents that these have to wait for, and so on. The search does not continue beyond a job that the permit doesn't
- * cover, or that has no firing waiting and is running the firing that its child needs, or a newer one. */
-struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
+/* Sets `parent` and `is_rerun_blocked` in the cause of a failing job. It looks only at the jobs in `after`, and not at
+ * their own parents. Of several that block the job, it prefers one that the operator can do something about. */
+void status_find_parent(struct lock_table *table, const struct parent_search *search, struct job_status *child);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
 void job_summary_prepare_ack(struct job_summary *summary);

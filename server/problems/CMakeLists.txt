@@ -13,4 +13,5 @@ baton_room(problems
         problem.c
         removal.c
         text.c
+        trigger_filter.c
     LINK baton_core baton_base)

@@ -1,6 +1,6 @@
-/* advice: the actions that end a problem, as data. `baton status` prints each as a command line after "Next:".
+/* advice: the next step towards the end of a problem, as data. `baton status` prints it as a command after "Next:".
  *
- * These actions are meant to be safe. They don't kill a run whose host may be alive, trigger a job that is already
+ * That action must be safe. It doesn't kill a run whose host may be alive, trigger a job that is already
  * waiting to run, or let a rolling job go on past a missing host. A command with such a risk is offered only as the
  * *alternative*, together with a *purpose*: a phrase that says what the command will cause. The same goes for a command
  * that ends or overrides a pause or a drain, unless that pause or drain is itself what is reported: see hold.h. */
@@ -36,7 +36,7 @@ enum advice_verb {
 const char *advice_verb_name(enum advice_verb verb);               /* "trigger", "host rm", … */
 bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: unknown name */
 
-/* One command to advise, such as `baton trigger backup --wait`. Unused fields are absent or 0. */
+/* One command to advise, such as `baton trigger backup`. Unused fields are absent or 0. */
 struct advised_action {
     enum advice_verb verb;
     /* The command's arguments. `job` and `host` together mean the participant JOB@HOST. */
@@ -50,7 +50,7 @@ struct advised_action {
     struct slice prefix;
     struct slice reason;
     int64_t firing_s;
-    bool all, remaining, halt, force, timetable, purge, wait;
+    bool all, remaining, halt, force, timetable, purge;
 };
 
 /* The purposes of the alternatives that give up on an absent host. Each says what the command will cause. */
@@ -66,27 +66,14 @@ void advised_action_render(const struct advised_action *action, struct buffer *l
 
 /* The advice for one problem. It owns copies of its actions' texts. A zeroed struct is empty advice. */
 struct advice {
-    struct buffer actions; /* an array of struct advised_action, in the order in which to run them */
+    bool has_action;
+    struct advised_action action;
     struct advised_action alternative;
     const char *purpose; /* the alternative's purpose, a literal without a colon; NULL: no alternative */
-    bool bars_triggers;  /* the job must not be triggered, so advice_merge adds no actions to this advice */
-    /* The number of leading actions that concern another job, whose failed or missing host has halted this job too.
-     * advice_merge skips them, because that job's problem has its own advice. */
-    size_t n_root_actions;
     struct arena texts;
 };
-void advice_add(struct advice *advice, struct advised_action action);
+void advice_set(struct advice *advice, struct advised_action action);
 void advice_set_alternative(struct advice *advice, const char *purpose, struct advised_action action);
-size_t advice_size(const struct advice *advice);
-struct advised_action *advice_at(const struct advice *advice, size_t position);
-
-/* Whether the last action only shows information. Advice ends that way if no safe command can end the problem. */
-bool advice_only_reads(const struct advice *advice);
-
-/* Adds the advice for a dependent problem to the advice for its cause: appends the actions of `effect` to `advice`, or
- * replaces those of `advice` if advice_only_reads is true for it. Duplicates and the first `effect->n_root_actions` are
- * left out. Does nothing if advice_only_reads is true for `effect`, or if `advice->bars_triggers` is set. */
-void advice_merge(struct advice *advice, const struct advice *effect);
 void advice_close(struct advice *advice);
 
 #endif

@@ -57,7 +57,7 @@ static void cluster_add_capacity(const struct lock_table *table, enum capacity c
                       (unsigned)(permille / 10), capacities[capacity].subject);
     }
     buffer_printf(&entry->text, "%s. %s", capacities[capacity].effect, capacities[capacity].remedy);
-    advice_add(&entry->advice, capacities[capacity].listing);
+    advice_set(&entry->advice, capacities[capacity].listing);
 }
 
 void cluster_add_problems(const struct lock_table *table, struct problem_list *list)
@@ -67,7 +67,7 @@ void cluster_add_problems(const struct lock_table *table, struct problem_list *l
         problem->alert_after_ms = 0;
         buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the pause "
                                       "once no job of the old cluster is running.");
-        advice_add(&problem->advice, (struct advised_action){ADVISE_UNFREEZE, .job = slice_of("*")});
+        advice_set(&problem->advice, (struct advised_action){ADVISE_UNFREEZE, .job = slice_of("*")});
     }
     for (enum capacity capacity = 0; capacity < CAPACITIES; capacity++) {
         cluster_add_capacity(table, capacity, list);
@@ -90,7 +90,7 @@ void cluster_add_notifier_problem(const struct notifier_fault *fault, struct pro
     } else {
         buffer_printf(&problem->text, "no longer works. Start baton notify again.");
     }
-    advice_add(&problem->advice, (struct advised_action){ADVISE_SHOW, .job = fault->id});
+    advice_set(&problem->advice, (struct advised_action){ADVISE_SHOW, .job = fault->id});
     advice_set_alternative(&problem->advice, "To retire the notifier once it is stopped",
                            (struct advised_action){ADVISE_SCHEDULE_RM, .job = fault->id, .purge = true});
 }
@@ -102,7 +102,7 @@ void cluster_add_truncation(struct problem_list *list)
     list->is_truncated = true;
     struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "list_truncated");
     buffer_printf(&problem->text, "Not all hosts or notifiers were checked, because there are too many to list.");
-    advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_HOSTS});
+    advice_set(&problem->advice, (struct advised_action){.verb = ADVISE_HOSTS});
 }
 
 bool freeze_is_old(const struct freeze_view *freeze, int64_t wall_ms)
@@ -115,11 +115,11 @@ void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze
     struct problem *note;
     if (freeze->is_drain) {
         note = problem_list_add_note(list, PROBLEM_OF_HOST, name, "old_drain");
-        advice_add(&note->advice, (struct advised_action){ADVISE_UNDRAIN, .host = name});
+        advice_set(&note->advice, (struct advised_action){ADVISE_UNDRAIN, .host = name});
     } else {
         note = problem_list_add_note(list, PROBLEM_OF_JOB, name, "old_pause");
         bool is_prefix = memchr(name.base, '*', name.len) != NULL;
-        advice_add(&note->advice, (struct advised_action){is_prefix ? ADVISE_UNFREEZE : ADVISE_RESUME, .job = name});
+        advice_set(&note->advice, (struct advised_action){is_prefix ? ADVISE_UNFREEZE : ADVISE_RESUME, .job = name});
     }
     note->since_wall_ms = freeze->created_wall_ms;
     buffer_printf(&note->text, "It has been %s for more than a week, ", freeze->is_drain ? "drained" : "paused");

@@ -8,18 +8,8 @@ static struct hold hold_of_runner(const struct retry_facts *runner, const struct
     return (struct hold){freeze, .job = runner->job, .host = runner->host, .is_host_away = runner->is_away};
 }
 
-/* Returns the hold of the first ancestor that has one. */
-static struct hold hold_of_ancestors(const struct ancestors *ancestors)
-{
-    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        if (freeze_is_in_force(&ancestor->hold)) {
-            return (struct hold){&ancestor->hold, .job = ancestor->id, .host = ancestor->held_host};
-        }
-    }
-    return (struct hold){0};
-}
-
-struct hold hold_find(const struct job_status *job, const struct retry_facts *runner, bool needs_ancestors)
+struct hold hold_find(const struct job_status *job, const struct retry_facts *runner,
+                      const struct blocking_parent *parent)
 {
     if (freeze_is_in_force(&job->absent_host_drain)) {
         return (struct hold){&job->absent_host_drain, .job = job->id, .host = job->absent_host.name};
@@ -27,7 +17,10 @@ struct hold hold_find(const struct job_status *job, const struct retry_facts *ru
     if (runner != NULL && freeze_is_in_force(&runner->drain)) {
         return hold_of_runner(runner, &runner->drain);
     }
-    const struct hold inherited = needs_ancestors ? hold_of_ancestors(&job->cause.ancestors) : (struct hold){0};
+    struct hold inherited = {0};
+    if (parent != NULL && freeze_is_in_force(&parent->hold)) {
+        inherited = (struct hold){&parent->hold, .job = parent->id, .host = parent->held_host};
+    }
     if (inherited.freeze != NULL && inherited.freeze->is_drain) {
         return inherited;
     }
@@ -68,16 +61,10 @@ static struct advised_action action_to_show(const struct hold *hold)
     return (struct advised_action){ADVISE_FREEZES, .job = prefix.len > 0 ? prefix : slice_of(NULL)};
 }
 
-/* Whether `action` triggers a paused job: the job of the hold, or an ancestor that has to run before it. */
-static bool action_can_be_forced(const struct advised_action *action, const struct hold *hold,
-                                 const struct job_status *job)
+/* Whether `action` triggers the job that the hold pauses. */
+static bool action_can_be_forced(const struct advised_action *action, const struct hold *hold)
 {
-    bool is_paused = slice_equal(action->job, hold->job);
-    const struct ancestors *ancestors = &job->cause.ancestors;
-    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
-        is_paused |= slice_equal(action->job, ancestor->id) && freeze_is_in_force(&ancestor->hold);
-    }
-    return !hold->freeze->is_drain && action->verb == ADVISE_TRIGGER && is_paused;
+    return !hold->freeze->is_drain && action->verb == ADVISE_TRIGGER && slice_equal(action->job, hold->job);
 }
 
 static void set_forced_alternative(struct advice *advice, const char *purpose, struct advised_action trigger)
@@ -96,15 +83,14 @@ static void set_ending_alternative(struct advice *advice, const struct hold *hol
 
 /* Chooses the alternative for a job that has a hold. `usual` is the advice that the job would get without the hold. A
  * forced trigger is preferred to ending a pause, because it leaves the other jobs paused. */
-static void choose_alternative(struct advice *advice, const struct hold *hold, const struct job_status *job,
-                               const struct advice *usual)
+static void choose_alternative(struct advice *advice, const struct hold *hold, const struct advice *usual)
 {
     bool has_alternative = usual->purpose != NULL;
     if (hold->is_host_away && has_alternative) { /* an absent host would not run the job even without the hold */
         advice_set_alternative(advice, usual->purpose, usual->alternative);
-    } else if (advice_size(usual) > 0 && action_can_be_forced(advice_at(usual, 0), hold, job)) {
-        set_forced_alternative(advice, "To run only this job in spite of the pause", *advice_at(usual, 0));
-    } else if (has_alternative && action_can_be_forced(&usual->alternative, hold, job)) {
+    } else if (usual->has_action && action_can_be_forced(&usual->action, hold)) {
+        set_forced_alternative(advice, "To run only this job in spite of the pause", usual->action);
+    } else if (has_alternative && action_can_be_forced(&usual->alternative, hold)) {
         set_forced_alternative(advice, "To run only this job in spite of the pause, at the risk of a second run",
                                usual->alternative);
     } else {
@@ -119,13 +105,12 @@ void hold_restrict_advice(const struct hold *hold, const struct job_status *job,
     }
     struct advice restricted = {0};
     if (hold_is_the_problem(hold, job)) {
-        advice_add(&restricted, action_to_end(hold));
+        advice_set(&restricted, action_to_end(hold));
     } else if (job->state == JOB_PAUSED) { /* the job has no problem, and its status already shows the pause */
         set_ending_alternative(&restricted, hold);
     } else {
-        advice_add(&restricted, action_to_show(hold));
-        restricted.bars_triggers = true;
-        choose_alternative(&restricted, hold, job, advice);
+        advice_set(&restricted, action_to_show(hold));
+        choose_alternative(&restricted, hold, advice);
     }
     advice_close(advice);
     *advice = restricted;

@@ -12,19 +12,20 @@
 /* The hold on one job. Its pointers and slices point into the job's struct job_status. */
 struct hold {
     const struct freeze_view *freeze; /* the pause or drain; NULL: there is no hold */
-    struct slice job;                 /* the job that has to run; may be another job, such as an ancestor */
+    struct slice job;                 /* the job that has to run; may be another job, such as a parent */
     struct slice host;                /* the host on which it has to run; absent: any host */
     bool is_host_away;
 };
 
 /* Finds the pause or drain that keeps the job's problem from ending. `runner` describes the job or host that has to run
- * again, and may be NULL. With `needs_ancestors`, that run waits for the job's parents, so their holds count too. A
+ * again, and may be NULL. `parent` is the job that this run waits for, whose hold counts too, or NULL. A
  * drain takes precedence over a pause, because a forced trigger doesn't override a drain. */
-struct hold hold_find(const struct job_status *job, const struct retry_facts *runner, bool needs_ancestors);
+struct hold hold_find(const struct job_status *job, const struct retry_facts *runner,
+                      const struct blocking_parent *parent);
 
 /* Adapts a job's advice to its hold. Does nothing if there is no hold.
  *
- * Normally the advised actions are replaced by one that shows the hold, and a command that ends or overrides the hold
+ * Normally the advised action is replaced by one that shows the hold, and a command that ends or overrides the hold
  * becomes the alternative. A job in the state `paused` gets only that alternative. Ending the hold is advised directly
  * only if the hold is itself the problem: the pause after a restore, or an indefinite drain that leaves the job without
  * a host. */

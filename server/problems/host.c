@@ -33,7 +33,7 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
     append_cause_of_silence(&problem->text, down->certificate_expired_s);
     problem->since_wall_ms = down->image->since_wall_ms;
     problem->is_absence = true;
-    advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = host->name});
+    advice_set(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = host->name});
     if (is_down) {
         advice_set_alternative(&problem->advice, PURPOSE_OF_DRAIN,
                                (struct advised_action){ADVISE_DRAIN, .host = host->name});
@@ -83,7 +83,7 @@ static void add_over_limit(struct problem_list *list, const struct agent_facts *
 static void add_clone(struct problem_list *list, const struct agent_image *agent)
 {
     struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "cloned");
-    advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = agent->host});
+    advice_set(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = agent->host});
     problem->since_wall_ms = agent->cloned_wall_ms;
     buffer_printf(&problem->text,
                   "Two live agents share this host name and the agent name %.*s, as on cloned machines, so they count "

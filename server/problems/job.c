@@ -22,7 +22,7 @@ static void problem_find_root(struct problem *problem, const struct job_status *
     } else if (job_missed_for(job, FIRING_REASON_HALTED)) {
         problem_set_root(problem, PROBLEM_OF_JOB, job->halt.job);
     } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
-        problem_set_root(problem, PROBLEM_OF_JOB, cause->ancestors.list[0].id);
+        problem_set_root(problem, PROBLEM_OF_JOB, cause->parent.id);
     }
 }
 
@@ -89,7 +89,7 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     }
     if (job->n_conflicts > 0) {
         buffer_printf(&note->text, " differs from the one in force.");
-        advice_add(&note->advice, (struct advised_action){ADVISE_SCHEDULE_GET, .job = job->id});
+        advice_set(&note->advice, (struct advised_action){ADVISE_SCHEDULE_GET, .job = job->id});
     } else {
         const struct slice other =
             slice_is_present(job->notes.reference) ? job->notes.reference : slice_of("another host");
@@ -109,7 +109,7 @@ static void note_slow_run(const struct job_status *job, struct problem_list *lis
     append_duration(&note->text, run->usual_ms);
     buffer_printf(&note->text, ".");
     problem_set_host(note, name_copy_get(&run->holder));
-    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+    advice_set(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
 static void note_outlived_lock(const struct job_status *job, struct problem_list *list)
@@ -124,7 +124,7 @@ static void note_outlived_lock(const struct job_status *job, struct problem_list
     append_duration(&note->text, run->held_ms);
     buffer_printf(&note->text, ". Raise the script's ttl or the job's estimate, or two runs can overlap.");
     problem_set_host(note, name_copy_get(&run->holder));
-    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+    advice_set(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
 static void note_closed_firing(const struct job_status *job, struct problem_list *list)
@@ -136,7 +136,7 @@ static void note_closed_firing(const struct job_status *job, struct problem_list
                   "The coming firing %s is already closed, because a host asked for it early, so it will not run. "
                   "Check the hosts' clocks, and trigger the job at that time.",
                   instant);
-    advice_add(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
+    advice_set(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
 }
 
 static void note_skipping_hosts(const struct job_status *job, struct problem_list *list)
@@ -152,7 +152,7 @@ static void note_skipping_hosts(const struct job_status *job, struct problem_lis
     buffer_printf(&note->text, ", and has not succeeded there for over ");
     append_duration(&note->text, hosts->longest.expected_ms);
     buffer_printf(&note->text, ". Check its skip_if, or remove the job from a host that should never run it.");
-    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+    advice_set(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
 static void note_long_lock(const struct job_status *job, struct problem_list *list)
@@ -165,7 +165,7 @@ static void note_long_lock(const struct job_status *job, struct problem_list *li
     buffer_printf(&note->text, ", so it blocks a firing that comes ");
     append_duration(&note->text, job->notes.long_lock.gap_ms);
     buffer_printf(&note->text, " later. Send a shorter ttl than that, or release the lock when the job ends.");
-    advice_add(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
+    advice_set(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
 }
 
 static void note_early_script(const struct job_status *job, struct problem_list *list)
@@ -177,7 +177,7 @@ static void note_early_script(const struct job_status *job, struct problem_list 
                   " before each firing is due, and so gets the firing before it. Check that cron='%.*s' and "
                   "timezone=%.*s match the crontab and the time zone of its hosts.",
                   SLICE_PRINT(job->definition.cron), SLICE_PRINT(job->definition.timezone));
-    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+    advice_set(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
 void job_add_notes(const struct job_status *job, struct problem_list *list)

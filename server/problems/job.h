@@ -1,5 +1,5 @@
 /* job: the problem and the notes of a job. core/status decides the job's state and its cause, and these functions add a
- * code, a text and advice: the commands that the operator should run. They are called while the response of GET /status
+ * code, a text and advice: the command that the operator should run. They are called while the response of GET /status
  * is built. */
 #ifndef BATON_PROBLEMS_JOB_H
 #define BATON_PROBLEMS_JOB_H
@@ -14,10 +14,12 @@ void job_add_notes(const struct job_status *job, struct problem_list *list);
 
 /* ---- job_advice.c ---- */
 
-/* Returns the advised actions for a job, also for one that is paused or about to have a problem. The caller closes the
+/* Returns the advice for a job, also for one that is paused or about to have a problem. The caller closes the
  * result. */
 struct advice job_advice(const struct job_status *job);
 struct hold job_find_hold(const struct job_status *job);
+/* The instant of the firing that `trigger --firing` would repeat to end the problem; 0: the job needs a new firing. */
+int64_t job_firing_to_rerun_s(const struct job_status *job);
 
 /* For tests. job_advice_rule returns the name of the rule that applies to the job, or NULL if none does.
  * job_advice_rule_at returns the name of the rule at `position` in the table of rules, or NULL past its end. */
@@ -58,15 +60,6 @@ static inline bool job_script_may_still_run(const struct job_status *job)
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)
 {
     return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.reason == reason;
-}
-
-/* Whether the problem is a rolling job's turn that never started, for any reason. Only a new trigger makes up for such
- * a turn, and that trigger waits for the job's parents. */
-static inline bool job_missed_turn(const struct job_status *job)
-{
-    const struct job_firing *problem = &job->history.problem;
-    return job->cause.kind == CAUSE_LAST_PROBLEM && slice_is_present(job->constraints.job) && !problem->is_run &&
-           problem->view.record.state == FIRING_MISSED && problem->view.record.rerun_of_s == 0;
 }
 
 #endif

@@ -17,8 +17,8 @@ static struct frame_health_reason reason_of(const struct problem *problem)
     if (problem->host.len > 0) {
         reason.host = buffer_slice(&problem->host);
     }
-    if (advice_size(&problem->advice) > 0) {
-        const struct advised_action *action = advice_at(&problem->advice, 0);
+    if (problem->advice.has_action) {
+        const struct advised_action *action = &problem->advice.action;
         reason.verb = slice_of(advice_verb_name(action->verb));
         reason.action_job = action->job;
         reason.action_host = action->host;
@@ -52,8 +52,8 @@ static void problem_set_defaults(struct problem *problem, struct node_hosts host
     if (problem->host.len == 0 && hosts.table != NULL && hosts.are_visible) {
         problem_set_host(problem, lock_table_node_host(hosts.table, node));
     }
-    if (advice_size(&problem->advice) == 0) {
-        advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_CLUSTER});
+    if (!problem->advice.has_action) {
+        advice_set(&problem->advice, (struct advised_action){.verb = ADVISE_CLUSTER});
     }
 }
 
@@ -71,7 +71,7 @@ static struct problem *list_reason(struct problem_list *list, struct slice name,
     struct advised_action action = {
         .job = reason->action_job, .host = reason->action_host, .node = reason->action_node};
     if (advice_verb_parse(reason->verb, &action.verb)) {
-        advice_add(&problem->advice, action);
+        advice_set(&problem->advice, action);
     }
     return problem;
 }
@@ -97,7 +97,7 @@ static void explain_waiting_reboot(struct problem *problem, struct node_hosts ho
     buffer_printf(&problem->text,
                   " Until it is started or removed, %.*s waits to reboot, so that baton keeps its majority.",
                   SLICE_PRINT(shown));
-    advice_add(&problem->advice, (struct advised_action){ADVISE_START_NODE, .node = node});
+    advice_set(&problem->advice, (struct advised_action){ADVISE_START_NODE, .node = node});
     advice_set_alternative(
         &problem->advice,
         "If it is gone for good, add a new node, then remove this one, which lets the reboot go ahead",

@@ -1,5 +1,6 @@
 /* Merges problems into their root cause, so that GET /status shows the cause once. For example, a host that is down has
- * one entry, which names the jobs that it has stopped. Problems that an operator has acknowledged are not merged. */
+ * one entry, which names the jobs that it has stopped, and advises only the host's next step. Problems that an operator
+ * has acknowledged are not merged. */
 #include "core/model/fleet.h"
 #include "core/status.h"
 #include "problems/problem.h"
@@ -33,7 +34,6 @@ static void problem_merge(struct problem *root, struct problem *effect)
     for (struct slice host; lines_next(&hosts, &host);) {
         problem_add_affected_host(root, host);
     }
-    advice_merge(&root->advice, &effect->advice);
     if (root->is_absence && slice_is_present(effect->advice.alternative.without)) {
         if (!slice_is_present(root->advice.alternative.without)) {
             buffer_printf(&root->text, " Bring that host back first.");

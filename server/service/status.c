@@ -92,15 +92,13 @@ static bool find_job(struct service *service, const struct job_summary *summary,
     if (is_job) {
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
     }
-    if (is_job && (job_missed_for(job, FIRING_REASON_DEPENDENCY) || job_missed_turn(job) ||
-                   job->cause.retry.may_await_parent || job->cause.kind == CAUSE_OVERDUE)) {
-        const struct ancestor_query query = {.permit = summary->permit,
-                                             .after = job->constraints.after,
-                                             .child = job->cause.retry.pending.firing,
+    if (is_job && job->state == JOB_FAILING) {
+        const struct parent_search search = {.permit = summary->permit,
+                                             .rerun_s = job_firing_to_rerun_s(job),
                                              .now = now,
                                              .last_instant_s = find_last_instant_s,
                                              .arg = service};
-        job->cause.ancestors = status_find_ancestors(replica_table(service->replica), &query);
+        status_find_parent(replica_table(service->replica), &search, job);
     }
     return is_job;
 }

@@ -44,10 +44,10 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     shorten_cause_text(&text);
     json_put_text(json, "text", buffer_slice(&text));
     put_agent_unless_up(json, job_missed_for(job, FIRING_REASON_HALTED) ? AGENT_UP : job->cause.agent);
-    if (job_missed_for(job, FIRING_REASON_DEPENDENCY) && job->cause.ancestors.count > 0) {
+    if (job_missed_for(job, FIRING_REASON_DEPENDENCY) && slice_is_present(job->cause.parent.id)) {
         json_begin(json, "parent", '{');
-        json_put_text(json, "id", job->cause.ancestors.list[0].id);
-        json_put_flag(json, "rolling", job->cause.ancestors.list[0].is_rolling);
+        json_put_text(json, "id", job->cause.parent.id);
+        json_put_flag(json, "rolling", job->cause.parent.is_rolling);
         json_end(json, '}');
     }
     json_end(json, '}');
@@ -297,7 +297,7 @@ static void put_job_fields(struct json_writer *json, const struct job_status *jo
     json_put_flag_if_set(json, "host_failed", job->has_host_failed);
     render_round(json, "round", job->whole_round);
     struct advice advice = job_advice(job);
-    if (advice_size(&advice) > 0 || advice.purpose != NULL) {
+    if (advice.has_action || advice.purpose != NULL) {
         render_advice(json, "next_commands", &advice);
     }
     advice_close(&advice);

@@ -19,8 +19,8 @@ void render_advice(struct json_writer *json, const char *key, const struct advic
 {
     struct buffer line = {0};
     json_begin(json, key, '[');
-    for (size_t i = 0; i < advice_size(advice); i++) {
-        advised_action_render(advice_at(advice, i), &line);
+    if (advice->has_action) {
+        advised_action_render(&advice->action, &line);
         json_put_text(json, NULL, buffer_slice(&line));
         buffer_clear(&line);
     }
@@ -81,8 +81,8 @@ static void put_action(struct json_writer *json, const char *key, const struct a
 static void put_actions(struct json_writer *json, const struct advice *advice)
 {
     json_begin(json, "actions", '[');
-    for (size_t i = 0; i < advice_size(advice); i++) {
-        put_action(json, NULL, advice_at(advice, i), NULL);
+    if (advice->has_action) {
+        put_action(json, NULL, &advice->action, NULL);
     }
     json_end(json, ']');
     if (advice->purpose != NULL) {

@@ -144,8 +144,6 @@ size_t job_list_hosts(const struct lock_table *table, struct slice id, struct jo
 
 /* Collects the facts about the schedule `id` that decide whether status advises a trigger. */
 struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name);
-/* Returns an absent host of the rolling job with a stage below `stage`, if there is one. */
-struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage);
 
 /* ---- pending_run.c ---- */
 

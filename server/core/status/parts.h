@@ -71,6 +71,11 @@ enum precedence tally_add(struct part_tally *tally, const struct lock_table *tab
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* ignores a pause of the whole job */
 
+/* ---- scan.c ---- */
+
+/* Whether the job has a problem, even if a pause hides it. It uses the status cache, and overwrites the draft. */
+bool job_has_problem(struct lock_table *table, struct slice id, struct status_time now);
+
 /* ---- overdue.c ---- */
 
 /* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0. For the first two, it also fills `overdue`. */

@@ -67,19 +67,6 @@ static enum retry_state retry_state_of(struct schedule_draft *draft)
     return draft->image.n_grants > 0 ? RETRY_RUNNING : RETRY_NONE;
 }
 
-/* Whether an open firing has a reason that a parent can cause. If a pause has kept the parent from running, the child's
- * reason is `frozen`, also after that pause has ended. */
-static bool schedule_may_await_parent(const struct schedule_image *image)
-{
-    for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
-        if (firing_is_waiting(record) &&
-            (record->reason == FIRING_REASON_DEPENDENCY || record->reason == FIRING_REASON_FROZEN)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether a request for `@firing` would get an open firing. It gets none that an earlier timetable has planned. */
 static bool schedule_has_open_firing(const struct schedule_image *image)
 {
@@ -104,7 +91,8 @@ static void name_open_firing(const struct schedule_image *image, char name[FIRIN
     }
 }
 
-struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage)
+/* Returns an absent host of the rolling job with a stage below `stage`, if there is one. */
+static struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_FAULT, job), 0);
     const struct pool_mark *mark;
@@ -129,7 +117,6 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     const struct schedule_image *image = &table->draft.image;
     facts.pending = schedule_find_pending_run(derivation, id);
     facts.state = retry_state_of(&table->draft);
-    facts.may_await_parent = facts.pending.is_waiting && schedule_may_await_parent(image);
     facts.has_open_firing = schedule_has_open_firing(image);
     name_open_firing(image, facts.open_firing);
     facts.job = schedule_job(image);

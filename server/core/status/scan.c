@@ -363,3 +363,23 @@ bool status_count_step(struct lock_table *table, struct status_scan *scan, struc
     scan->is_done = scan->slot >= table->n_slots;
     return false;
 }
+
+/* ---- one job ---- */
+
+bool job_has_problem(struct lock_table *table, struct slice id, struct status_time now)
+{
+    cache_prepare(table, now);
+    if (!job_is_rolling(table, id)) {
+        const struct table_handle *handle = table_find(table, id);
+        const struct status_entry *entry = handle != NULL ? entry_of(table, handle->slot, now) : NULL;
+        return entry != NULL && entry->state != NO_JOB &&
+               state_is_problem(state_if_overdue((enum job_state)entry->state, entry->flags));
+    }
+    struct derivation derivation = {.table = table, .now = now, .is_brief = true};
+    struct status_scan scan = {0};
+    name_copy_set(&scan.rolling.walk.job, id);
+    while (!scan.rolling.walk.is_done) {
+        participant_walk_step(&scan.rolling.walk, &derivation, rolling_visit, &scan);
+    }
+    return state_is_problem(state_if_overdue(tally_state(&scan.rolling.tally), scan.rolling.tally.flags));
+}

@@ -176,6 +176,7 @@ const VERBS = {
     runs: [showHistory],
     "schedule get": [showDetails],
     show: [showDetails],
+    status: [({ job }) => ({ label: `Show ${job || "all jobs"}`, href: job ? jobUrl(job) : "#" })],
 };
 
 /**

@@ -27,25 +27,26 @@ static void reboot(struct agent *agent)
     agent_launch(agent);
 }
 
-static void expect_only_retry_advised(void)
+/* The list has the job's step only if the job's problem is not merged into that of the host. */
+static void expect_advised(const char *command)
 {
     const json_t *problems = json_object_get(http("GET /status"), "problems");
-    int retries = 0;
+    int offers = 0;
     for (size_t i = 0; i < json_array_size(problems); i++) {
         const json_t *problem = json_array_get(problems, i);
-        bool is_retry = strcmp(json_text(problem, "alternative"), GO_ON) == 0;
-        expect_json(problem, is_retry ? "{'next': ['baton trigger patch@a']}" : "{'next': ['baton hosts a']}");
-        retries += is_retry;
+        bool is_of_patch = strcmp(json_text(problem, "name"), "patch") == 0;
+        expect_json(problem, format("{'next': ['%s']}", is_of_patch ? command : "baton hosts a"));
+        offers += strcmp(json_text(problem, "alternative"), GO_ON) == 0;
     }
-    expect_int(retries, 1);
-    expect_json(http("GET /status/patch"), RETRY);
+    expect_int(offers, 1);
+    expect_json(http("GET /status/patch"), format("{'next_commands': ['%s']}", command));
 }
 
 /* The operator triggers the job while the host is still down. */
 static void expect_recovery(struct agent *canary)
 {
     advance_to("03:10");
-    expect_only_retry_advised();
+    expect_advised("baton trigger patch@a");
     expect_contains(errors_of(baton("trigger patch@a")), "the trigger waits");
     advance_to("03:12");
     expect_json(http("GET /status/patch"), "{'next_commands': ['baton hosts a'], 'alternative': '" GO_ON "'}");
@@ -67,14 +68,29 @@ static void die_in_command(const char *keys)
     advance_to("03:00:30");
     machine_power_off(host("a"));
     advance_to("03:01:10");
-    expect_only_retry_advised();
-    expect_json(http("GET /status/patch@a"), RETRY);
+    expect_advised("baton hosts a"); /* the host still has its lock, and may only be cut off */
+    expect_json(http("GET /status/patch@a"), "{'next_commands': ['baton hosts a']}");
     expect_recovery(canary);
 }
 
 SCENARIO(a_host_that_dies_in_its_command_is_retried)
 {
     die_in_command("on_error: stop");
+}
+
+SCENARIO(a_dead_host_with_another_attempt_is_not_triggered)
+{
+    struct agent *canary = start_canary("attempts: 2");
+    advance_to("03:00:30");
+    machine_power_off(host("a"));
+    for (int minute = 2; minute <= 10; minute++) { /* the lock expires meanwhile */
+        advance_to(format("03:%02d", minute));
+        expect_json(http("GET /status/patch"), "{'next_commands': ['baton hosts a']}");
+    }
+    machine_power_on(host("a"));
+    agent_launch(canary);
+    advance_to("03:12");
+    expect_text(execution_variable(execution("work", 1), "BATON_OCCURRENCE"), occurrence_of("03:00"));
 }
 
 SCENARIO(a_dead_host_is_retried_although_its_failure_is_tolerated)
@@ -113,10 +129,10 @@ SCENARIO(a_host_that_shuts_down_for_good_is_not_among_the_remaining)
     advance_to("03:02");
     agent_stop(canary);
     advance_to("03:10");
-    expect_only_retry_advised();
+    expect_advised("baton trigger patch@a");
     baton_ok("trigger patch");
     advance_to("04:15");
-    expect_only_retry_advised();
+    expect_advised("baton trigger patch@a");
 }
 
 SCENARIO(a_stopped_host_that_has_missed_its_turn_is_not_among_the_remaining)
@@ -296,7 +312,7 @@ SCENARIO(a_paused_parent_is_not_triggered_for_its_child)
                      "       {job: copy, after: dump, window: 5m, shell: work 1s}]");
     advance_to("03:10");
     pause_job("dump");
-    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force --wait");
+    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton resume dump");
 }
 
 SCENARIO(an_overdue_child_shows_the_pause_of_its_parent)
@@ -305,7 +321,7 @@ SCENARIO(an_overdue_child_shows_the_pause_of_its_parent)
                      "       {job: copy, after: dump, expected_every: 5m, shell: work 1s}]");
     pause_job("dump");
     advance_to("03:05");
-    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force --wait");
+    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force");
 }
 
 SCENARIO(only_a_drain_without_an_end_is_ended_for_a_job_without_a_host)
@@ -324,7 +340,7 @@ SCENARIO(an_overdue_child_does_not_lift_a_change_freeze)
                      "jobs: [{job: dump, cron: '@yearly'}, {job: copy, after: dump}]");
     baton_ok("pause '*' --for 1h --actor ann --reason 'change freeze'");
     advance_by(10 * MINUTE_MS);
-    expect_held("copy", "paused by ann: change freeze.", "baton freezes", "baton trigger dump --force --wait");
+    expect_held("dump", "paused by ann: change freeze.", "baton freezes", "baton trigger dump --force");
     baton_ok("trigger dump --force --wait");
     expect_held("copy", "paused by ann: change freeze.", "baton freezes", "baton trigger copy --force");
     baton_ok("trigger copy --force --wait");
@@ -363,36 +379,7 @@ SCENARIO(a_child_shows_the_drain_that_leaves_its_parent_no_host)
     advance_to("03:10");
     baton_ok("drain a --actor bob --reason disk");
     expect_job_held("copy", "Host a is drained by bob: disk.", "baton hosts a", "baton undrain a");
-    expect_job_held("report", "Host a is drained by bob: disk.", "baton hosts a", "baton undrain a");
-}
-
-/* Host a succeeds, b fails and halts the round, and c waits for its turn. */
-SCENARIO(a_child_shows_the_hold_on_a_host_that_its_rolling_parent_needs)
-{
-    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 1h, stage: %d, shell: task},"
-                               "       {job: report, after: roll, window: 5m, shell: work 1s}]";
-    program_install(EVERY_HOST, "task", SECOND_MS, 0);
-    program_install("b", "task", SECOND_MS, 3);
-    agent_start("a", format(yaml, 1));
-    agent_start("b", format(yaml, 2));
-    agent_start("c", format(yaml, 3));
-    advance_to("03:10");
-    pause_job("roll@a");
-    baton_ok("drain c");
-    expect_json(http("GET /status/report"),
-                "{'next_commands': ['baton trigger roll --remaining --wait', 'baton trigger report']}");
-    baton_ok("undrain c");
-    baton_ok("drain b --for 1h --actor bob --reason disk");
-    pause_job("roll@b");
-    expect_job_held("report", "Host b is drained by bob: disk.", "baton hosts b", "baton undrain b");
-    baton_ok("undrain b");
-    expect_job_held("report", "roll@b is paused by ann: test.", "baton freezes roll@b",
-                    "baton trigger roll --remaining --force --wait");
-    program_install("b", "task", SECOND_MS, 0);
-    baton_ok("trigger roll --remaining --force --wait");
-    advance_by(MINUTE_MS);
-    expect_json(http("GET /status/report"), "{'next_commands': ['baton trigger report']}");
-    baton_ok("trigger report --wait");
+    expect_json(http("GET /status/report"), "{'next_commands': ['baton status roll']}");
 }
 
 static void expect_no_trigger_advised_for(int seconds)

@@ -377,7 +377,7 @@ SCENARIO(a_parent_with_a_late_retry_is_not_triggered_for_its_child)
     only_if_set(true);
     advance_to("03:07");
     expect_json(http("GET /status/full"), "{'next_commands': ['baton history full']}");
-    expect_json(http("GET /status/diff"), "{'next_commands': ['baton history full']}");
+    expect_json(http("GET /status/diff"), "{'next_commands': ['baton status full']}");
     program_install("a", "task", SECOND_MS, 0);
     only_if_set(false);
     advance_to("03:09");

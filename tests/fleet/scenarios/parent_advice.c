@@ -1,4 +1,4 @@
-/* Which jobs status advises triggering when a job in `after` has not succeeded. */
+/* What status advises when a job in `after` has not succeeded. */
 #include "scenario.h"
 
 SCENARIO(a_job_or_parent_that_waits_for_its_group_is_not_triggered)
@@ -24,7 +24,7 @@ SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
     program_install("a", "dump", SECOND_MS, 0);
     baton_ok("trigger copy --remaining");
     advance_to("04:05");
-    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump --wait']}");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump']}");
     baton_ok("trigger dump --wait");
     advance_to("04:07");
     expect_int(execution_count("copy"), 1);
@@ -32,7 +32,7 @@ SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
 }
 
 /* `copy` waits for the paused firing of 03:25, which the success of 04:25 does not replace. */
-SCENARIO(a_missed_child_gets_the_trigger_that_its_waiting_parent_needs)
+SCENARIO(a_missed_child_shows_its_waiting_parent)
 {
     agent_start("a", "jobs: [{job: dump, cron: '25 3,4 * * *', shell: work 1s},"
                      "       {job: copy, cron: '0 4 * * *', after: dump, shell: work 1s},"
@@ -40,7 +40,7 @@ SCENARIO(a_missed_child_gets_the_trigger_that_its_waiting_parent_needs)
     advance_to("03:20");
     baton_ok("pause dump --for 20m");
     advance_to("04:40");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history copy']}");
     baton_ok("trigger dump --wait");
     advance_to("04:42");
     expect_firing("copy", "04:00", "{'state': 'succeeded'}");
@@ -64,7 +64,7 @@ SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
 }
 
 /* The run of 03:00 cannot help `mail`, which needs the missed firing of 04:00. */
-SCENARIO(an_older_run_of_a_parent_does_not_hide_the_job_that_it_needs)
+SCENARIO(an_older_run_of_a_parent_does_not_hide_its_problem)
 {
     program_install(EVERY_HOST, "dump", SECOND_MS, 0);
     agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
@@ -73,36 +73,17 @@ SCENARIO(an_older_run_of_a_parent_does_not_hide_the_job_that_it_needs)
     advance_to("03:10");
     program_install(EVERY_HOST, "dump", SECOND_MS, 1);
     advance_to("04:40");
-    expect_json(http("GET /status/mail"), "{'cause': {'parent': {'id': 'dump'}},"
-                                          " 'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
+    expect_json(http("GET /status/mail"),
+                "{'cause': {'parent': {'id': 'copy'}}, 'next_commands': ['baton status copy']}");
 }
 
-/* `sync` gets no trigger, which would have to wait for `copy`. */
-SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_runs)
+SCENARIO(a_failed_parent_comes_before_one_that_is_running)
 {
-    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
-    agent_start("a", "jobs: [{job: dump, cron: '0 4 * * *', shell: dump},"
+    agent_start("a", "jobs: [{job: dump, cron: '0 4 * * *', shell: fail 1s},"
                      "       {job: copy, cron: '0 4 * * *', shell: work 1h},"
-                     "       {job: sync, after: copy, window: 10m, shell: work 1s},"
-                     "       {job: mail, after: [dump, copy], window: 30m, shell: work 1s},"
-                     "       {job: post, after: [copy, sync, dump], window: 30m, shell: work 1s}]");
+                     "       {job: mail, after: [copy, dump], window: 30m, shell: work 1s}]");
     advance_to("04:40");
-    const char *advice = "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}";
-    expect_json(http("GET /status/mail"), advice);
-    expect_json(http("GET /status/post"), advice);
-}
-
-SCENARIO(a_failed_parent_gets_its_trigger_while_another_parent_lacks_a_host)
-{
-    static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 1h, stage: %d, shell: work 1s},"
-                               "       {job: dump, " NIGHTLY ", shell: dump},"
-                               "       {job: mail, after: [roll, dump], window: 30m, shell: work 1s}]";
-    program_install(EVERY_HOST, "dump", SECOND_MS, 1);
-    agent_start("a", format(yaml, 1));
-    agent_start("b", format(yaml, 2));
-    machine_power_off(host("a"));
-    advance_to("03:40");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history roll']}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton status dump']}");
 }
 
 /* `copy` fails at 03:00. A pause from 03:55 to 04:15 then costs `dump` its next firing, for which `copy` waits. */
@@ -120,7 +101,7 @@ static void pause_parent_of_failed_child(const char *scope, const char *keys)
 static void expect_trigger_of_parent_to_start_child(void)
 {
     advance_to("04:20");
-    expect_json(http("GET /status/copy"), "{'state': 'failing', 'next_commands': ['baton trigger dump --wait']}");
+    expect_json(http("GET /status/copy"), "{'state': 'failing', 'next_commands': ['baton trigger dump']}");
     baton_ok("trigger dump --wait");
     advance_to("04:22");
     expect_int(execution_count("copy"), 2);
@@ -133,7 +114,7 @@ static void expect_pause_of_parent_and_then_its_trigger(const char *keys)
     advance_to("04:10");
     const json_t *job = http("GET /status/copy");
     expect_json(job, "{'next_commands': ['baton freezes dump']}");
-    expect_contains(json_text(job, "alternative"), "baton trigger dump --force --wait");
+    expect_contains(json_text(job, "alternative"), "baton trigger dump --force");
     expect_trigger_of_parent_to_start_child();
 }
 
@@ -210,33 +191,6 @@ SCENARIO(the_pause_of_a_parent_does_not_hold_back_the_retry_of_a_halted_child)
     expect_json(http("GET /status/roll"), "{'halt': null}");
 }
 
-/* A trigger for `sync` would be missed again, because its window is shorter than the rest of the run of `copy`. */
-SCENARIO(a_waiting_child_gets_its_parent_triggered_only_when_that_parent_can_start)
-{
-    program_install("a", "mail", SECOND_MS, 1);
-    program_install("a", "copy", SECOND_MS, 0);
-    agent_start("a", "jobs: [{job: copy, cron: '0 3,4 * * *', shell: copy},"
-                     "       {job: sync, after: copy, window: 10m, shell: work 1s},"
-                     "       {job: mail, after: sync, window: 55m, shell: mail}]");
-    advance_to("03:55");
-    program_install("a", "copy", 40 * MINUTE_MS, 0);
-    advance_to("04:15");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history copy']}");
-    advance_to("04:45");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger sync --wait']}");
-}
-
-/* The trigger of `dump` alone does not start `mail`. */
-SCENARIO(a_waiting_child_shows_its_running_parent_after_the_trigger_of_another)
-{
-    program_install("a", "dump", SECOND_MS, 1);
-    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
-                     "       {job: copy, cron: '0 4 * * *', shell: work 30m},"
-                     "       {job: mail, cron: '0 3,4 * * *', after: [dump, copy], window: 50m, shell: work 1s}]");
-    advance_to("04:10");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger dump --wait', 'baton history copy']}");
-}
-
 /* Host `a` runs `roll` until `mail` has missed its firing. It then fails, which halts the round while `b` waits. */
 static void halt_parent_of_child(const char *parent_keys, const char *child_keys)
 {
@@ -250,17 +204,6 @@ static void halt_parent_of_child(const char *parent_keys, const char *child_keys
     program_install("a", "roll", SECOND_MS, 0);
 }
 
-/* `trigger --remaining` would find no host to trigger, and fail. */
-SCENARIO(a_halted_parent_whose_retry_is_waiting_is_not_triggered)
-{
-    halt_parent_of_child("window: 2h", "attempts: 1");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger roll --remaining --wait',"
-                                          " 'baton trigger mail']}");
-    machine_power_off(host("a"));
-    baton_ok("trigger roll@a");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history roll']}");
-}
-
 SCENARIO(a_parent_that_only_a_missing_host_halts_is_not_triggered)
 {
     static const char yaml[] = "jobs: [{job: roll, " NIGHTLY ", hosts: each, window: 2h, shell: work 1s},"
@@ -269,17 +212,42 @@ SCENARIO(a_parent_that_only_a_missing_host_halts_is_not_triggered)
     agent_start("b", yaml);
     machine_power_off(host("a"));
     advance_to("03:30");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history roll']}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton status roll']}");
 }
 
-SCENARIO(a_missed_child_in_the_group_of_its_halted_parent_gets_both_triggers)
+/* Expects that the job's advice is `command`, runs it, and lets a minute pass. */
+static void take_step(const char *job, const char *command)
+{
+    expect_json(http("GET /status/%s", job), format("{'next_commands': ['baton %s']}", command));
+    (void)baton("%s", command);
+    advance_by(MINUTE_MS);
+}
+
+SCENARIO(a_missed_child_in_the_group_of_its_halted_parent_follows_that_parent)
 {
     halt_parent_of_child("window: 20m, group: db", "group: db");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger roll --remaining --wait',"
-                                          " 'baton trigger mail']}");
-    expect_lacks(output_of(baton("status")), "trigger roll@a");
-    baton_ok("trigger roll --remaining --wait");
-    baton_ok("trigger mail --wait");
+    take_step("mail", "status roll");
+    take_step("roll", "trigger roll --remaining");
+    take_step("mail", "trigger mail");
+    baton_ok("status");
+}
+
+/* A rerun of `mail` would wait for the firing of `dump` at 03:00, which has failed, and which no later trigger replaces. */
+SCENARIO(a_child_gets_no_rerun_that_would_wait_in_vain)
+{
+    program_install("a", "dump", SECOND_MS, 1);
+    struct agent *agent =
+        agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
+                         "       {job: mail, cron: '10 3 * * *', after: dump, window: 10m, shell: work 1s}]");
+    advance_to("03:05");
+    agent_stop(agent);
+    program_install("a", "dump", SECOND_MS, 0);
+    advance_to("03:30");
+    agent_launch(agent);
+    advance_to("03:32");
+    take_step("mail", "status dump");
+    advance_to("04:02");
+    take_step("mail", "trigger mail");
     baton_ok("status");
 }
 
@@ -292,10 +260,23 @@ SCENARIO(a_failed_job_in_a_halted_group_is_rerun_after_the_retry_that_ends_the_h
     advance_to("03:30");
     program_install("a", "dump", SECOND_MS, 0);
     program_install("a", "roll", SECOND_MS, 0);
-    expect_json(http("GET /status/dump"),
-                "{'next_commands': ['baton trigger roll@a', 'baton trigger dump --firing 2027-03-01T03:00:00Z']}");
-    baton_ok("trigger roll@a");
-    baton_ok("trigger dump --firing 2027-03-01T03:00:00Z");
-    advance_to("03:33");
+    take_step("dump", "status roll");
+    take_step("roll", "trigger roll@a");
+    take_step("dump", "trigger dump --firing 2027-03-01T03:00:00Z");
+    baton_ok("status");
+}
+
+/* By the time that `diff` is repaired, the next firing of `index` is running. */
+SCENARIO(each_parent_and_then_the_child_gets_a_step_of_its_own)
+{
+    agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: work 1s},"
+                     "       {job: index, cron: '0 * * * *', shell: work 10m},"
+                     "       {job: diff, cron: '10 3 * * *', after: [index, full], window: 15m, shell: work 1s}]");
+    baton_ok("pause full --for 10m");
+    advance_to("04:01");
+    take_step("diff", "trigger full");
+    take_step("diff", "history index");
+    advance_to("04:11");
+    take_step("diff", "trigger diff");
     baton_ok("status");
 }

@@ -11,10 +11,8 @@ static json_t *entry_of(const char *list, const char *name)
 static void follow_advice(const char *name)
 {
     const json_t *commands = json_object_get(entry_of("problems", name), "next");
-    expect(json_array_size(commands) > 0);
-    for (size_t i = 0; i < json_array_size(commands); i++) {
-        baton_ok("%s", json_string_value(json_array_get(commands, i)) + strlen("baton "));
-    }
+    expect_int(json_array_size(commands), 1);
+    baton_ok("%s", json_string_value(json_array_get(commands, 0)) + strlen("baton "));
     advance_by(MINUTE_MS);
 }
 
@@ -72,11 +70,11 @@ SCENARIO(a_failed_parent_is_listed_with_its_children)
     agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: dump},"
                      "       {job: copy, " NIGHTLY ", after: [dump], window: 5m, shell: work 1s}]");
     advance_to("03:06");
-    expect_json(http("GET /status"),
-                "{'problems': [{'name': 'dump', 'jobs': ['dump', 'copy'], 'next': "
-                "['baton trigger dump --firing 2027-03-01T03:00:00Z --wait', 'baton trigger copy']}]}");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'dump', 'jobs': ['dump', 'copy'], 'next': "
+                                     "['baton trigger dump --firing 2027-03-01T03:00:00Z']}]}");
     program_install(EVERY_HOST, "dump", SECOND_MS, 0);
     follow_advice("dump");
+    follow_advice("copy");
     baton_ok("status");
 }
 

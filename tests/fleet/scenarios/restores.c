@@ -161,8 +161,7 @@ SCENARIO(a_child_does_not_get_its_parent_repeated)
     restore_at("04:30", back_up_at("02:59"));
     end_pause();
     advance_to("05:15");
-    expect_json(http("GET /status/mail"), "{'state': 'failing', 'next_commands': ['baton history report']}");
-    expect_contains(status_of("mail"), "baton trigger report --wait");
+    expect_json(http("GET /status/mail"), "{'state': 'failing', 'next_commands': ['baton status report']}");
     expect_json(http("GET /status"), "{'problems': [{'next': ['baton hosts --prefix report']}]}");
 }
 

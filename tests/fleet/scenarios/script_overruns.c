@@ -100,7 +100,7 @@ SCENARIO(no_trigger_is_advised_until_an_expired_script_has_reported)
     advance_to("04:10");
     expect_contains(cause_of("backup"), "may still be running");
     expect_json(http("GET /status"), "{'problems': [{'next': ['baton history backup']}]}");
-    expect_json(http("GET /status/upload"), "{'next_commands': ['baton history backup']}");
+    expect_json(http("GET /status/upload"), "{'next_commands': ['baton status backup']}");
     baton_ok("pause backup --for 10m");
     advance_to("04:30");
     expect_json(http("GET /status/backup"), "{'next_commands': ['baton history backup']}");

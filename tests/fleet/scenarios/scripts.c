@@ -192,15 +192,6 @@ SCENARIO(a_request_for_a_plain_lock_is_told_to_name_the_firing)
     expect_json(http("GET /status/backup"), "{'state': 'ok'}");
 }
 
-SCENARIO(the_trigger_of_a_scripted_parent_is_not_waited_for)
-{
-    agent_start("c", "jobs: [{job: upload, " NIGHTLY ", window: 10m, after: backup, shell: work 1m}]");
-    advance_to("03:00:01");
-    release("backup", acquire("backup", FIRING), "outcome=failed", 200);
-    advance_to("03:15");
-    expect_json(http("GET /status"), "{'problems': [{'next': ['baton trigger backup', 'baton trigger upload']}]}");
-}
-
 SCENARIO(only_the_job_of_an_agent_points_to_baton_logs)
 {
     baton_start("ops", "notify --webhook-file webhook");

@@ -15,10 +15,6 @@ static const char *next_command(const char *job)
 static void follow_advice(const char *job, const char *wanted)
 {
     expect_text(next_command(job), wanted);
-    static const char separator[] = " && baton ";
-    for (const char *end; (end = strstr(wanted, separator)) != NULL; wanted = end + strlen(separator)) {
-        expect_int(process_wait(baton_start("office", "%.*s", (int)(end - wanted), wanted), HOUR_MS)->exit_code, 0);
-    }
     baton_ok("%s", wanted);
 }
 
@@ -192,8 +188,15 @@ SCENARIO(a_child_runs_again_after_its_missing_ancestors)
                      "       {job: diff, cron: '10 * * * *', after: [index], window: 5m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("03:16");
-    follow_advice("diff", "trigger full --wait && baton trigger index --wait && baton trigger diff");
-    advance_to("03:38");
+    follow_advice("diff", "trigger index"); /* this trigger waits for `full`, and is missed */
+    advance_to("03:22");
+    expect_text(next_command("diff"), "status index");
+    follow_advice("index", "trigger full");
+    advance_to("03:33");
+    follow_advice("index", "trigger index");
+    advance_to("03:44");
+    follow_advice("diff", "trigger diff");
+    advance_to("03:45");
     baton_ok("status");
 }
 
@@ -227,21 +230,23 @@ static void expect_parent_advised_until_it_runs(const char *wanted)
 SCENARIO(the_parent_that_a_rerun_waits_for_is_triggered)
 {
     miss_child_of_paused_parent("");
-    follow_advice("diff", "trigger diff --firing 2027-03-01T04:00:00Z");
-    expect_parent_advised_until_it_runs("trigger full --wait");
+    baton_ok("trigger diff --firing 2027-03-01T04:00:00Z");
+    expect_parent_advised_until_it_runs("trigger full");
 }
 
 SCENARIO(the_parent_that_the_remaining_hosts_wait_for_is_triggered)
 {
     miss_child_of_paused_parent("hosts: each,");
     baton_ok("trigger diff --remaining");
-    expect_parent_advised_until_it_runs("trigger full --remaining --wait");
+    expect_parent_advised_until_it_runs("trigger full --remaining");
 }
 
 SCENARIO(the_parent_is_triggered_before_a_turn_that_nobody_requested)
 {
     miss_child_of_paused_parent("hosts: each,");
-    follow_advice("diff", "trigger full --remaining --wait && baton trigger diff --remaining");
+    follow_advice("diff", "trigger full --remaining");
+    advance_to("04:35");
+    follow_advice("diff", "trigger diff --remaining");
     advance_to("04:37");
     expect_int(execution_count("work"), 2);
     baton_ok("status");
@@ -253,7 +258,7 @@ SCENARIO(the_parent_that_an_overdue_child_waits_for_is_triggered)
                      "       {job: diff, cron: '30 * * * *', after: [full], expected_every: 70m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("04:20");
-    follow_advice("diff", "trigger full --wait");
+    follow_advice("diff", "trigger full");
     advance_to("04:21");
     baton_ok("status");
 }
@@ -268,21 +273,24 @@ SCENARIO(a_parent_whose_edit_has_left_its_last_firing_without_a_record_is_trigge
     advance_to("03:20");
     agent_reload(agent, format(yaml, "10 3 * * *", "10 3 * * *"));
     advance_to("03:36");
-    follow_advice("diff", "trigger full --wait && baton trigger each --wait && baton trigger diff");
+    follow_advice("diff", "trigger full");
+    advance_to("03:36:20");
+    follow_advice("diff", "trigger each");
+    advance_to("03:37");
+    follow_advice("diff", "trigger diff");
     advance_to("03:38");
     baton_ok("status");
 }
 
-SCENARIO(one_list_of_commands_reruns_a_parent_and_its_descendants_in_order)
+SCENARIO(the_descendants_of_a_failed_job_are_listed_under_its_one_step)
 {
     agent_start("a", "jobs: [{job: parent, " NIGHTLY ", shell: fail 1s},"
                      "       {job: child, " NIGHTLY ", after: [parent], window: 5m, shell: work 1s},"
                      "       {job: other-child, " NIGHTLY ", after: [parent], window: 5m, shell: work 1s},"
                      "       {job: a-grandchild, " NIGHTLY ", after: [child], window: 5m, shell: work 1s}]");
     advance_to("03:07");
-    expect_json(json_array_get(json_object_get(http("GET /status"), "problems"), 0),
-                "{'next': ['baton trigger parent --firing 2027-03-01T03:00:00Z --wait', 'baton trigger child --wait',"
-                "          'baton trigger a-grandchild', 'baton trigger other-child']}");
+    expect_json(http("GET /status"), "{'problems': [{'jobs': ['parent', 'a-grandchild', 'child', 'other-child'],"
+                                     " 'next': ['baton trigger parent --firing 2027-03-01T03:00:00Z']}]}");
 }
 
 /* ---- participants without agents ---- */

@@ -1,4 +1,4 @@
-/* Each row is the status of a job, the rule that applies to it, and the commands that the rule advises. */
+/* Each row is the status of a job, the rule that applies to it, and the resulting advice. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,6 +23,8 @@
 #define OVERDUE      .state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT
 #define STUCK(why)   .state = JOB_STUCK, .cause.kind = CAUSE_##why, .cause.holder = S("a"), .cause.token = 7
 
+#define PLANNED           .history.problem.view.record.planned_s = 86400
+#define CHILD             FAILING(DEPENDENCY), WITH_AGENT, .cause.parent.id = S("p")
 #define RESULT_IS_UNKNOWN FAILING(SERVICE_DOWN), .history.problem.view.is_result_unknown = true
 
 /* The job is rolling, and its host `a` has caused its state. */
@@ -58,7 +60,7 @@ static const struct row rows[] = {
     {NULL, "baton unfreeze '*'", NULL, {.state = JOB_PAUSED, RESTORED}},
     {"overdue", "baton unfreeze '*'", NULL, {OVERDUE, RESTORED}},
     {"overdue", "baton freezes", "baton trigger j --force", {OVERDUE, .freeze.scope = S("*")}},
-    {"run is pending", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
+    {"overdue", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
     {"canary is missing",
      "baton freezes j",
      "baton resume j",
@@ -67,20 +69,17 @@ static const struct row rows[] = {
      "baton hosts a",
      "baton resume j --without a",
      {A_HALTS(HOLDER_LOST), A_HAS_AGENT, A_IS_DRAINED, .cause.retry.is_away = true, .cause.retry.is_unfinished = true}},
-    {"halt with a pending retry",
+    {"halt with an agent",
      "baton history j@a",
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, A_IS_DRAINED, .cause.retry.state = RETRY_RUNNING}},
-    {"missed for a parent",
-     "baton freezes q",
-     "baton resume q",
-     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}, {S("q"), .hold.scope = S("q")}}, 2}}},
+    {"waits for a parent", "baton freezes p", "baton trigger p --force", {CHILD, .cause.parent.hold.scope = S("p")}},
 
     {"canary is missing",
      "baton hosts c",
      "baton resume j --without c",
      {A_IS_DOWN, .cause.retry.is_unfinished = true, .cause.retry.missing_canary = S("c")}},
-    {"retry waits for a dead host",
+    {"host died in its turn",
      "baton hosts a",
      "baton resume j --without a",
      {A_IS_DOWN, .cause.retry.is_unfinished = true, WAITING}},
@@ -88,6 +87,10 @@ static const struct row rows[] = {
      "baton trigger j@a",
      "baton resume j --without a",
      {A_IS_DOWN, .cause.retry.is_unfinished = true}},
+    {"host died in its turn",
+     "baton hosts a",
+     "baton resume j --without a",
+     {A_IS_DOWN, .cause.retry.is_unfinished = true, .cause.retry.state = RETRY_RUNNING}},
     {"host is missing", "baton hosts a", "baton resume j --without a", {A_IS_DOWN, .constraints.halts = true}},
     {"host is missing", "baton hosts a", "baton drain a", {A_IS_DOWN}},
     {"canary is missing",
@@ -107,19 +110,20 @@ static const struct row rows[] = {
      "baton hosts",
      "baton drain another-host",
      {FAILING(HALTED), .halt.job = S("*"), .halt.host = S("another-host")}},
-    {"halt with a skipped retry",
+    {"halt with an agent",
      "baton history j@a",
      "baton trigger j@a",
-     {A_HALTS(EXIT_CODE), .cause.retry.state = RETRY_SKIPPED}},
-    {"halt with a pending retry",
-     "baton history j@a",
-     "baton resume j --halt",
-     {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
-    {"halt with a late retry", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, LATE_RETRY}},
-    {"halt with an unknown result",
+     {A_HALTS(EXIT_CODE), A_HAS_AGENT, .cause.retry.state = RETRY_SKIPPED}},
+    {"halt with an agent", "baton history j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
+    {"halt with an agent", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, LATE_RETRY}},
+    {"halt with an agent",
      "baton hosts --prefix j",
      "baton trigger j@a",
      {A_HALTS(HOLDER_LOST), A_HAS_AGENT, .history.problem.view.is_result_unknown = true}},
+    {"halt by another job",
+     "baton status k",
+     NULL,
+     {FAILING(HALTED), WITH_AGENT, .halt = {S("a"), S("k"), .reason = FIRING_REASON_EXIT_CODE, .retry.job = S("k")}}},
     {"halt with an agent", "baton trigger j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
     {"halt with an agent",
      "baton trigger j --remaining",
@@ -146,15 +150,15 @@ static const struct row rows[] = {
     {"no host can start", "baton hosts --prefix j", NULL, {.state = JOB_NO_HOST}},
     {"drained host is missing", "baton hosts a", "baton host rm a", {A_IS_DOWN, A_IS_DRAINED}},
 
-    {"retry was skipped",
+    {"rerun",
      "baton history j",
      "baton trigger j",
-     {FAILING(EXIT_CODE), .cause.retry.state = RETRY_SKIPPED}},
-    {"script may still run",
+     {FAILING(EXIT_CODE), WITH_AGENT, .cause.retry.state = RETRY_SKIPPED}},
+    {"script has to run",
      "baton history j",
      "baton trigger j",
      {FAILING(HOLDER_LOST), .has_timetable = true, .history.problem.may_still_run = true}},
-    {"script may still run",
+    {"script has to run",
      "baton history j",
      NULL,
      {FAILING(HOLDER_LOST), .has_timetable = true, .history.problem.may_still_run = true,
@@ -172,27 +176,14 @@ static const struct row rows[] = {
      {FAILING(NOBODY_ASKED), ON_HOST_A, WITH_AGENT, .cause.is_unlisted = true}},
 
     {"stage command fails", "baton firings j@a", NULL, {FAILING(DECLINED), OPEN_PROBLEM, ON_HOST_A, WITH_AGENT}},
-    {"start is retried",
+    {"rerun",
      "baton history j",
      "baton trigger j",
      {FAILING(COULD_NOT_START), WITH_AGENT, .history.problem.is_awaited = true}},
-    {"firing waits for a parent",
-     "baton trigger p --wait",
-     NULL,
-     {FAILING(EXIT_CODE), WITH_AGENT, WAITING, .cause.retry.may_await_parent = true,
-      .cause.ancestors = {{{.id = S("p")}}, 1}}},
-    {"firing waits for a parent",
-     "baton history p",
-     NULL,
-     {FAILING(EXIT_CODE), WITH_AGENT, WAITING, .cause.retry.may_await_parent = true,
-      .cause.ancestors = {{{S("p"), .is_pending = true}}, 1}}},
-    {"run is pending", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
-    {"run is pending",
-     "baton hosts a",
-     "baton undrain a",
-     {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, A_IS_DRAINED}},
-    {"retry is late", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, LATE_RETRY}},
-    {"retry is late",
+    {"rerun", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
+    {"rerun", "baton hosts a", "baton undrain a", {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, A_IS_DRAINED}},
+    {"rerun", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, LATE_RETRY}},
+    {"overdue",
      "baton history j",
      "baton trigger j",
      {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT, LATE_RETRY}},
@@ -210,37 +201,22 @@ static const struct row rows[] = {
       WITH_AGENT,
       .cause.n_others = 1,
       .round = &open_round}},
-    {"missed for a parent that cannot be triggered",
-     "baton history p",
-     "baton trigger j",
-     {FAILING(DEPENDENCY), WITH_AGENT,
-      .cause.ancestors = {{{S("p"), .is_pending = true}, {S("q"), .has_awaited_ancestor = true}}, 2}}},
-    {"missed for a parent that cannot be triggered",
-     "baton trigger p --wait && baton history q",
-     "baton trigger j",
-     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}, {S("q"), .lacks_host = true}}, 2}}},
-    {"missed for a parent",
-     "baton trigger p --wait && baton trigger j",
-     NULL,
-     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}}, 1}}},
-    {"result of a parent is unknown",
-     "baton history p",
-     "baton trigger p --wait",
-     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p"), .is_result_unknown = true}}, 1}}},
-    {"script of a parent may still run",
-     "baton history p",
-     "baton trigger p",
-     {FAILING(DEPENDENCY), WITH_AGENT,
-      .cause.ancestors = {{{.id = S("p"), .is_scripted = true, .may_still_run = true}}, 1}}},
-    {"result is unknown", "baton hosts --prefix j", "baton trigger j", {RESULT_IS_UNKNOWN, WITH_AGENT}},
-    {"result is unknown",
+    {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.has_problem = true}},
+    {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.is_hidden = true}},
+    {"waits for a parent", "baton trigger p", NULL, {CHILD}},
+    {"waits for a parent", "baton trigger p", NULL, {CHILD, WAITING}},
+    {"waits for a parent", "baton trigger p --remaining", NULL, {CHILD, .cause.parent.has_round = true}},
+    {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.pending.is_running = true}},
+    {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.may_still_run = true}},
+    {"rerun", "baton history j", "baton trigger j", {CHILD, .cause.retry.pending.is_running = true}},
+    {"rerun", "baton trigger j", NULL, {FAILING(DEPENDENCY), WITH_AGENT, PLANNED}},
+    {"rerun", "baton trigger j", NULL, {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
+    {"rerun", "baton hosts --prefix j", "baton trigger j", {RESULT_IS_UNKNOWN, WITH_AGENT}},
+    {"script has to run",
      "baton history j",
      "baton trigger j",
      {RESULT_IS_UNKNOWN, .has_timetable = true, .naming = NAMING_BY_SERVICE}},
-    {"rerun",
-     "baton trigger j --firing 1970-01-02T00:00:00Z",
-     NULL,
-     {FAILING(EXIT_CODE), WITH_AGENT, .history.problem.view.record.planned_s = 86400}},
+    {"rerun", "baton trigger j --firing 1970-01-02T00:00:00Z", NULL, {FAILING(EXIT_CODE), WITH_AGENT, PLANNED}},
     {"rerun",
      "baton trigger j --remaining",
      NULL,
@@ -250,12 +226,11 @@ static const struct row rows[] = {
 };
 #define ROWS (sizeof rows / sizeof rows[0])
 
-static void expect_commands(const struct advised_action *actions, size_t count, const char *wanted)
+static void expect_command(bool is_set, const struct advised_action *action, const char *wanted)
 {
     struct buffer line = {0};
-    for (size_t i = 0; i < count; i++) {
-        buffer_printf(&line, "%s", i > 0 ? " && " : "");
-        advised_action_render(&actions[i], &line);
+    if (is_set) {
+        advised_action_render(action, &line);
     }
     buffer_append(&line, "", 1);
     assert_string_equal((const char *)line.base, wanted);
@@ -273,9 +248,8 @@ static void each_status_gets_its_advice(void **state)
         const char *rule = job_advice_rule(&job);
         assert_string_equal(rule != NULL ? rule : "none", row->rule != NULL ? row->rule : "none");
         struct advice advice = job_advice(&job);
-        size_t count = advice_size(&advice);
-        expect_commands(count > 0 ? advice_at(&advice, 0) : NULL, count, row->next);
-        expect_commands(&advice.alternative, advice.purpose != NULL, row->alternative != NULL ? row->alternative : "");
+        expect_command(advice.has_action, &advice.action, row->next);
+        expect_command(advice.purpose != NULL, &advice.alternative, row->alternative != NULL ? row->alternative : "");
         advice_close(&advice);
     }
 }

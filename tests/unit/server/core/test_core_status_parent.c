@@ -1,0 +1,196 @@
+/* Which parent keeps a child from starting, and what status knows about that parent. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "core/status/derive.h"
+#include "status_fixture.h"
+
+static int64_t last_instant_s(void *arg, const struct timetable_definition *definition, int64_t at_s)
+{
+    (void)arg, (void)at_s;
+    assert_int_equal(definition->every_ms, HOUR_MS);
+    return T0_S;
+}
+
+static struct blocking_parent find(struct fixture *f, const struct permit *permit, const char *after)
+{
+    const struct parent_search search = {.permit = permit, .now = now_of(f), .last_instant_s = last_instant_s};
+    struct job_status child = {.constraints.after = slice_of(after)};
+    status_find_parent(f->table, &search, &child);
+    return child.cause.parent;
+}
+
+static void only_a_direct_parent_is_named(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct slice prefix = slice_of("c");
+    firings_open(&f);
+    firings_add_job(&f, "a", HOURLY, slice_of("b\n"));
+    expect_text(find(&f, NULL, "a\n").id, "a");
+    assert_false(find(&f, NULL, "a\n").is_hidden);
+    assert_true(find(&f, &(struct permit){.prefixes = &prefix, .n_prefixes = 1}, "a\n").is_hidden);
+    fixture_close(&f);
+}
+
+static void only_a_rolling_parent_that_has_fired_has_a_round(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
+    assert_false(find(&f, NULL, "job\n").has_round);
+    tick_all_at(&f, 0);
+    assert_true(find(&f, NULL, "job\n").has_round);
+    assert_false(find(&f, NULL, "unknown\n").has_round);
+    fixture_close(&f);
+}
+
+/* ---- parents that are running or waiting ---- */
+
+static const struct constraints all_at_once = {.parallel = PARALLEL_ALL};
+
+static struct blocking_parent find_job(struct fixture *f)
+{
+    return find(f, NULL, "job\n");
+}
+
+static void trigger(struct fixture *f, const char *id)
+{
+    const struct trigger_command command = {.schedule_id = slice_of(id), .idempotency_key = slice_of("key")};
+    expect_code(fixture_apply(f, &(struct command){COMMAND_TRIGGER, .trigger = command}), OUTCOME_DONE);
+}
+
+static void a_parent_that_has_succeeded_is_left_out(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, HOURLY);
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    expect_text(find(&f, NULL, "job\na\n").id, "a");
+    fixture_close(&f);
+}
+
+static void a_running_parent_is_named_only_if_no_other_blocks(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, HOURLY);
+    firings_tick_at(&f, 0);
+    (void)firings_grant(&f, (struct firing_ask){0});
+    assert_true(find_job(&f).pending.is_running);
+    expect_text(find(&f, NULL, "job\na\n").id, "a");
+    fixture_close(&f);
+}
+
+static void a_parent_whose_next_attempt_is_late_is_pending(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS, .max_attempts = 2});
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_FAILED);
+    entry_at(&f, STATUS_RETRY_MS / 1000 + 1);
+    expect_state(&f, "failing");
+    assert_false(job.cause.retry.pending.is_waiting);
+    assert_true(find_job(&f).pending.may_be_waiting);
+    assert_true(find_job(&f).has_problem);
+    fixture_close(&f);
+}
+
+static void a_rolling_parent_has_the_problem_of_any_host(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    assert_false(find_job(&f).has_problem);
+    member_run(&f, "h1", RUN_FAILED);
+    assert_true(find_job(&f).has_problem);
+    expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+    assert_true(find_job(&f).has_problem);
+    fixture_close(&f);
+}
+
+/* ---- pauses and drains ---- */
+
+static void the_pause_of_a_drained_host_does_not_hold_a_parent(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
+    expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
+    expect_text(find_job(&f).hold.scope, "job@h1");
+    drain(&f, "h1");
+    expect_text(find_job(&f).hold.scope, NULL);
+    fixture_close(&f);
+}
+
+static void the_pause_of_one_host_does_not_hold_a_running_parent(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
+    tick_all_at(&f, 0);
+    expect_code(fixture_put_freeze(&f, "job@h2", HOUR_MS), OUTCOME_DONE);
+    expect_text(find_job(&f).held_host, "h2");
+    expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_DONE);
+    expect_text(find_job(&f).held_host, NULL);
+    fixture_close(&f);
+}
+
+/* ---- parents with more than STEP_SCHEDULES hosts ---- */
+
+/* These names sort before "h1". The string is valid until the next call. */
+static const char *early_host(unsigned i)
+{
+    static char name[16];
+    (void)snprintf(name, sizeof name, "a%u", i);
+    return name;
+}
+
+/* Opens a rolling job in which `n` hosts come before h1. */
+static void open_with_early_hosts(struct fixture *f, unsigned n, struct constraints constraints)
+{
+    firings_open(f);
+    for (unsigned i = 0; i <= n; i++) {
+        declare_member(f, i < n ? early_host(i) : "h1", constraints, (struct declaration){.definition = every(HOURLY)});
+    }
+}
+
+/* The searches read at most STEP_SCHEDULES hosts, to limit the time of one request. They miss a fact that only a later host shows. */
+static void the_searches_for_a_waiting_and_a_paused_host_are_bounded(void **state)
+{
+    (void)state;
+    for (unsigned n = STEP_SCHEDULES - 1; n <= STEP_SCHEDULES; n++) {
+        struct fixture f;
+        open_with_early_hosts(&f, n, all_at_once);
+        trigger(&f, "job@h1");
+        assert_int_equal(find_job(&f).pending.is_waiting, n < STEP_SCHEDULES);
+        tick_all_at(&f, 0);
+        expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
+        expect_text(find_job(&f).held_host, n < STEP_SCHEDULES ? "h1" : NULL);
+        fixture_close(&f);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_direct_parent_is_named),
+        cmocka_unit_test(only_a_rolling_parent_that_has_fired_has_a_round),
+        cmocka_unit_test(a_parent_that_has_succeeded_is_left_out),
+        cmocka_unit_test(a_running_parent_is_named_only_if_no_other_blocks),
+        cmocka_unit_test(a_parent_whose_next_attempt_is_late_is_pending),
+        cmocka_unit_test(a_rolling_parent_has_the_problem_of_any_host),
+        cmocka_unit_test(the_pause_of_a_drained_host_does_not_hold_a_parent),
+        cmocka_unit_test(the_pause_of_one_host_does_not_hold_a_running_parent),
+        cmocka_unit_test(the_searches_for_a_waiting_and_a_paused_host_are_bounded),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
