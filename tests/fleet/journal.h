@@ -14,7 +14,7 @@
  *   calm period        the last hours of a seed, without faults, in which everything must recover
  *   probe              one run of `baton status` by the simulated monitoring
  *   finding            one line of a probe's output
- *   advice             the commands after "Next:" in a finding
+ *   advice             the command after "Next:" in a finding
  *   clone              a second machine with the same host name and agent name
  *   one-off run        a `baton run` that the operator starts by hand
  *   patching fleet     a fleet whose first jobs reboot the hosts every hour

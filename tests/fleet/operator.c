@@ -15,16 +15,11 @@ struct command {
     struct command *next;
     struct action action;
     int64_t for_ms;
-    bool waits; /* `trigger --wait`, which moves to the background once the trigger is open */
-    bool is_recorded;
-    struct buffer printed; /* its standard output so far */
-    const char *rest;      /* the rest of the advice, which is typed if this command succeeds */
     const char *words[WORDS_MAX + 1];
 };
 
 static struct {
     struct command *queue;
-    struct command *waiting; /* the commands in the background */
     bool is_typing;
     bool has_changed; /* the newest step of advice did more than read */
     int steps_left;   /* in this visit */
@@ -65,8 +60,6 @@ static void command_read_word(struct command *command, const char *word, const c
         action->machine = host_find(value);
     } else if (strcmp(word, "--remaining") == 0) {
         action->is_for_remaining = true;
-    } else if (strcmp(word, "--wait") == 0) {
-        command->waits = true;
     } else if (strcmp(word, "--force") == 0) {
         action->is_forced = true;
     } else if (strcmp(word, "--min-hold") == 0) {
@@ -111,7 +104,6 @@ static struct command *command_parse(const char *line)
 static const char trigger_prefix[] = "trigger-";
 
 static void operator_go_on(void *arg);
-static void advice_enqueue(const char *commands, char *name);
 
 static void host_undrain(void *arg)
 {
@@ -133,12 +125,13 @@ static void drain_track(const struct action *action)
     }
 }
 
-static void command_record(struct command *command, int exit_code, const char *output)
+static void command_exited(void *context, int status, const char *output)
 {
+    struct command *command = context;
     struct action *action = &command->action;
     const char *opened = action->verb == VERB_TRIGGER ? strstr(output, trigger_prefix) : NULL;
-    command->is_recorded = true;
-    action->exit_code = exit_code;
+    CHECK(WIFEXITED(status));
+    action->exit_code = WEXITSTATUS(status);
     action->output = text_of(output);
     action->trigger = opened != NULL ? strtoull(opened + strlen(trigger_prefix), NULL, 10) : 0;
     int64_t from_ms = action->from_ms != 0 ? action->from_ms : os_now_ms();
@@ -154,44 +147,6 @@ static void command_record(struct command *command, int exit_code, const char *o
     }
 }
 
-static void command_exited(void *context, int status, const char *output)
-{
-    struct command *command = context;
-    CHECK(WIFEXITED(status));
-    if (!command->is_recorded) {
-        command_record(command, WEXITSTATUS(status), output);
-    } else {
-        struct command **link = &operator.waiting;
-        while (*link != command) {
-            link = &(*link)->next;
-        }
-        *link = command->next;
-    }
-    buffer_close(&command->printed);
-    if (command->rest != NULL && WEXITSTATUS(status) == 0) {
-        advice_enqueue(command->rest, command->action.advised_for);
-    }
-}
-
-/* Moves a `trigger --wait` to the background once it has printed something, or after 10 s. A `--remaining` that opens
- * no firing prints nothing while it waits for the round. */
-static void command_detach(void *arg)
-{
-    struct command *command = arg;
-    if (command->is_recorded) {
-        return;
-    }
-    if (command->printed.len == 0 && os_now_ms() < command->action.began_ms + 10 * SECOND_MS) {
-        after(100, command_detach, command);
-        return;
-    }
-    char output[512];
-    (void)snprintf(output, sizeof output, "%.*s", SLICE_PRINT(buffer_slice(&command->printed)));
-    command_record(command, 0, output);
-    command->next = operator.waiting;
-    operator.waiting = command;
-}
-
 static void operator_go_on(void *arg)
 {
     (void)arg;
@@ -204,15 +159,11 @@ static void operator_go_on(void *arg)
                                        .environment =
                                            (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
                                        .captures_output = true,
-                                       .copies = {&command->printed},
                                        .exited = command_exited,
                                        .context = command};
     operator.is_typing = true;
     command->action.began_ms = os_now_ms();
     (void)machine_spawn(&fleet.office, &program);
-    if (command->waits) {
-        after(100, command_detach, command);
-    }
 }
 
 static struct command *operator_enqueue(const char *line)
@@ -266,39 +217,12 @@ static void advice_await(void *arg)
     }
 }
 
-static void advice_enqueue(const char *commands, char *name)
+static void advice_enqueue(const struct finding *finding)
 {
-    for (const char *rest = commands; rest != NULL;) {
-        const char *end = strstr(rest, " && ");
-        char line[2048];
-        (void)snprintf(line, sizeof line, "%.*s", (int)(end != NULL ? (size_t)(end - rest) : strlen(rest)), rest);
-        struct command *command = operator_enqueue(line);
-        command->action.is_advice = true;
-        command->action.advised_for = name;
-        operator.has_changed |= command->action.verb != VERB_READ;
-        rest = end != NULL ? end + strlen(" && ") : NULL;
-        if (command->waits) {
-            command->rest = rest;
-            return;
-        }
-    }
-}
-
-/* Whether a line that the operator has typed is still going to trigger a job that this advice triggers too. */
-static bool advice_is_under_way(const struct finding *finding)
-{
-    for (const struct command *command = operator.waiting; command != NULL; command = command->next) {
-        for (int job = 0; job < fleet.journal.job_count; job++) {
-            char trigger[64];
-            (void)snprintf(trigger, sizeof trigger, "trigger %s", fleet.journal.jobs[job]);
-            bool is_typed =
-                command->action.job == job || (command->rest != NULL && strstr(command->rest, trigger) != NULL);
-            if (is_typed && strstr(finding->next, trigger) != NULL) {
-                return true;
-            }
-        }
-    }
-    return false;
+    struct action *action = &operator_enqueue(finding->next)->action;
+    action->is_advice = true;
+    action->advised_for = finding->name;
+    operator.has_changed |= action->verb != VERB_READ;
 }
 
 /* A failed host that is gone or no longer has the job cannot retry, so the operator goes on without its success.
@@ -345,21 +269,15 @@ static bool alternative_follow(const struct finding *finding)
     if (waiver_follow(finding) || late_retry_follow(finding)) {
         return true;
     }
-    bool is_job = strcmp(finding->kind, "job") == 0;
-    bool is_followed = false;
-    for (char *rest = text_of(finding->next), *line; (line = strsep(&rest, "&")) != NULL;) {
-        if (strstr(line, "baton trigger") == NULL && !(is_job && strstr(line, "baton hosts") != NULL)) {
-            continue;
-        }
-        const struct action *action = &command_parse(line)->action;
-        if (action->machine != NONE && fleet.hosts[action->machine].is_retired) {
-            operator_type("baton resume %s --without %s",
-                          action->job != NONE ? fleet.journal.jobs[action->job] : finding->name,
-                          fleet.hosts[action->machine].machine.host);
-            is_followed = true;
-        }
+    const struct action *action = &command_parse(finding->next)->action;
+    bool shows_host = strcmp(finding->kind, "job") == 0 && strstr(finding->next, "baton hosts") == finding->next;
+    if ((action->verb != VERB_TRIGGER && !shows_host) || action->machine == NONE ||
+        !fleet.hosts[action->machine].is_retired) {
+        return false;
     }
-    return is_followed;
+    operator_type("baton resume %s --without %s", action->job != NONE ? fleet.journal.jobs[action->job] : finding->name,
+                  fleet.hosts[action->machine].machine.host);
+    return true;
 }
 
 /* Follows the advice of each problem in the newest probe. Jobs of one group may advise the same command, which is typed
@@ -375,9 +293,8 @@ static void advice_follow(void *arg)
         while (first < finding && (!is_problem(first) || strcmp(first->next, finding->next) != 0)) {
             first++;
         }
-        if (first == finding && is_problem(finding) && finding->next[0] != 0 && !advice_is_under_way(finding) &&
-            !alternative_follow(finding)) {
-            advice_enqueue(finding->next, finding->name);
+        if (first == finding && is_problem(finding) && finding->next[0] != 0 && !alternative_follow(finding)) {
+            advice_enqueue(finding);
         }
     }
     advice_await(NULL);

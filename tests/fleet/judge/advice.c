@@ -229,7 +229,7 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
 
 /* ---- the steps ---- */
 
-/* The last command of a finding's advice, as the operator typed it. */
+/* A finding's advice, as the operator typed it. */
 struct step {
     const struct journal_entry *entry;
     const struct finding *finding;
@@ -298,13 +298,6 @@ static bool step_judge(const struct verdict *verdict, const struct step *step)
     return has_led_on;
 }
 
-/* Whether `command` is the last command of the advice. */
-static bool advice_ends_with(const struct finding *finding, const char *command)
-{
-    const char *last = strrchr(finding->next, '&');
-    return strcmp(last != NULL ? last + strlen("& ") : finding->next, command) == 0;
-}
-
 /* Excuse: overtaken. */
 static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry,
                                 struct judge_counts *counts)
@@ -314,7 +307,7 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     size_t next = probes_search(history, action->began_ms + 1);
     const struct finding *finding =
         next > 0 ? probe_find_problem(&history->probes[next - 1], action->advised_for) : NULL;
-    if (finding == NULL || next == history->probe_count || !advice_ends_with(finding, action->line)) {
+    if (finding == NULL || next == history->probe_count || strcmp(finding->next, action->line) != 0) {
         return;
     }
     const struct step step = {entry, finding, history->probes[next - 1].at_ms};

@@ -27,7 +27,7 @@ struct breach {
 
 /* How often some rules had anything to check. The counts show whether the seeds exercise those rules. */
 struct judge_counts {
-    unsigned followed_advice; /* times that the operator followed "Next:" to its last command */
+    unsigned followed_advice; /* times that the operator followed "Next:" */
     unsigned judged_advice;   /* those of them that led to green, to a further step or to a breach */
     unsigned night_firings;   /* firings that came due in a pause while no host of their job had an agent */
 };

@@ -8,9 +8,9 @@
 
 #define JUST_AFTER_MS (10 * MINUTE_MS)
 
-enum { LINE_BYTES = 2048, WORD_BYTES = 64 };
+enum { WORD_BYTES = 64 };
 
-/* One of the commands after "Next:". */
+/* The command after "Next:". */
 struct command {
     const char *line;
     char verb[WORD_BYTES];
@@ -270,22 +270,19 @@ static const char *command_find_breach(const struct history *history, const stru
 static bool finding_judge(const struct verdict *verdict, const struct finding *finding, int64_t at_ms)
 {
     const int subject = history_find_job(verdict->history, finding->name);
-    char next[LINE_BYTES];
-    (void)snprintf(next, sizeof next, "%s", finding->next);
-    for (char *rest = next, *line; (line = strsep(&rest, "&")) != NULL;) {
-        const struct command command = command_parse(verdict->history, line);
-        const char *rule = command_find_breach(verdict->history, &command, subject, at_ms);
-        if (rule != NULL) {
-            struct breach breach = {
-                .rule = rule, .job = subject, .machine = command.host, .from_ms = at_ms - GRACE_MS, .at_ms = at_ms};
-            breach_tag_value(&breach, "next-is", command.verb);
-            breach_tag_finding(&breach, finding);
-            verdict_report(verdict, &breach, "For %s, status advises \"%s\": %s", finding->name, finding->next,
-                           finding->cause);
-            return true;
-        }
+    const struct command command = command_parse(verdict->history, finding->next);
+    const char *rule = strchr(finding->next, '&') != NULL
+                           ? "5.advice-has-several-steps"
+                           : command_find_breach(verdict->history, &command, subject, at_ms);
+    if (rule == NULL) {
+        return false;
     }
-    return false;
+    struct breach breach = {
+        .rule = rule, .job = subject, .machine = command.host, .from_ms = at_ms - GRACE_MS, .at_ms = at_ms};
+    breach_tag_value(&breach, "next-is", command.verb);
+    breach_tag_finding(&breach, finding);
+    verdict_report(verdict, &breach, "For %s, status advises \"%s\": %s", finding->name, finding->next, finding->cause);
+    return true;
 }
 
 /* Checks that the problem of a paused job names the admin who set the pause, or a drain that also blocks the job, and

@@ -1047,6 +1047,11 @@ static void advice_shows_parent_that_lacks_host(struct builder *builder, bool is
     add_look(builder, OTHER, "baton history other");
 }
 
+static void advice_joins_commands(struct builder *builder, bool is_broken)
+{
+    advise(builder, 90, 100, is_broken ? "baton trigger other && baton trigger job" : "baton trigger other");
+}
+
 static void advice_revokes(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
@@ -1091,7 +1096,7 @@ static void advice_triggers_during_retry(struct builder *builder, bool is_broken
 static void advice_ends_freeze(struct builder *builder, bool is_broken)
 {
     add_action(builder, 50, VERB_FREEZE, NONE, NONE);
-    advise(builder, 70, 75, is_broken ? "baton resume '*' && baton trigger job" : "baton freezes");
+    advise(builder, 70, 75, is_broken ? "baton resume '*'" : "baton freezes");
 }
 
 static void advice_forces_paused_job(struct builder *builder, bool is_broken)
@@ -1523,6 +1528,7 @@ static const struct test_case cases[] = {
     CASE(advice_awaits_run, "5.advice-leads-nowhere", "unchanged"),
     CASE(advice_shows_parent, "5.advice-leads-nowhere", "next-is-status"),
     CASE(advice_shows_parent_that_lacks_host, "5.advice-leads-nowhere", "child"),
+    CASE(advice_joins_commands, "5.advice-has-several-steps", "next-is-trigger"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
