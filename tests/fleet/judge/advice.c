@@ -99,8 +99,8 @@ static int64_t finding_find_news(const struct history *history, const struct fin
 
 /* ---- what is left to wait for or decide ---- */
 
-/* Returns when a run of the job or of an ancestor is under way, or is due and going to start. Status gets 2 minutes
- * to show each result. Excuse: run-pending. */
+/* Returns when a run of the job or of an ancestor is under way, or is due and going to start, or a trigger can
+ * still start. Status gets 2 minutes to show each result. Excuse: run-pending. */
 static struct spans job_find_pending(const struct history *history, int index)
 {
     struct spans pending = {0};
@@ -112,6 +112,14 @@ static struct spans job_find_pending(const struct history *history, int index)
         const struct run *run = job->grants[i]->run;
         spans_add(history->arena, &pending, time_min(run_find_due(history->journal, run), run->granted_ms),
                   time_add(run->unlocked_ms, GRACE_MS));
+    }
+    for (const struct firing *firing = job->firings; firing < job->firings + job->firing_count; firing++) {
+        const int64_t until_ms = spec_has_window(firing->spec) ? firing_find_last_start(firing) : firing->closes_ms;
+        for (const struct turn *turn = firing->turns; turn < firing->turns + MACHINES_MAX; turn++) {
+            if (firing->id.trigger != 0 && turn->is_possible && turn->attempts == 0) {
+                spans_add(history->arena, &pending, firing->due_ms, time_min(until_ms, turn->cancelled_ms) + GRACE_MS);
+            }
+        }
     }
     for (int i = 0; job->version_count > 0 && i < job->versions[0].spec->parent_count; i++) {
         pending = spans_unite(history->arena, pending, job_find_pending(history, job->versions[0].spec->parents[i]));
@@ -286,8 +294,10 @@ static bool step_judge(const struct verdict *verdict, const struct step *step)
             (action->verb == VERB_READ && finding_awaits_host(history, left, probe->at_ms))) {
             continue;
         }
-        if (job != NONE && job_is_crowded_out(history, job, (struct span){step->entry->at_ms, probe->at_ms})) {
-            return false;
+        const struct span period = {step->entry->at_ms, probe->at_ms};
+        if (job != NONE && (job_find_spec(&history->jobs[job], period.from_ms, period.to_ms) == NULL ||
+                            job_is_crowded_out(history, job, period))) {
+            return false; /* Excuse: unsettled-step. */
         }
         struct breach breach = breach_make_for_step(history, "5.advice-leads-nowhere", step, probe->at_ms);
         breach_tag(&breach, has_led_on ? "circle" : "unchanged");

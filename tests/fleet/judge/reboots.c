@@ -28,6 +28,18 @@ static int grant_count_slots(const struct history *history, const struct grant *
     return spec_count_slots(grant->spec, census_count(&history->jobs[grant->run->job].most_undrained, at_ms));
 }
 
+/* Whether the host is already rebooting for another job. If both jobs were allowed to reboot in the same millisecond,
+ * the one that ran its reboot_command counts as the first. Excuse: shared-reboot. */
+static bool grant_joins_reboot(const struct history *history, const struct grant *grant, int64_t at_ms)
+{
+    for (int job = 0; job < history->journal->job_count && grant->run->rebooted_ms == NEVER; job++) {
+        if (job != grant->run->job && spans_contain(history->jobs[job].members[grant->host].reboots, at_ms)) {
+            return true;
+        }
+    }
+    return spans_contain(history->hosts[grant->host].rebooting.possibly, at_ms - 1);
+}
+
 /* Checks that the service allowed the reboot, and that `parallel` had room for it. A host that is already rebooting for
  * another job needs no further slot. */
 static void reboot_judge_consent(const struct verdict *verdict, const struct grant *grant)
@@ -41,8 +53,8 @@ static void reboot_judge_consent(const struct verdict *verdict, const struct gra
     }
     bool is_granted = run->reboot_granted_ms <= run->rebooted_ms &&
                       (run->rebooted_ms == NEVER || run->rebooted_ms < run->unlocked_ms);
-    if (is_granted && (rebooting < grant_count_slots(history, grant, at_ms) ||
-                       spans_contain(history->hosts[grant->host].rebooting.possibly, at_ms - 1))) {
+    if (is_granted &&
+        (rebooting < grant_count_slots(history, grant, at_ms) || grant_joins_reboot(history, grant, at_ms))) {
         return;
     }
     struct breach breach =

@@ -205,6 +205,16 @@ static void two_jobs_reboot(struct builder *builder, bool is_broken)
     run->rebooted_ms += SECOND_MS;
 }
 
+/* `other` has room for two reboots. `job` has not, and may only share a reboot that `other` orders. */
+static void job_shares_reboot(struct builder *builder, bool is_broken)
+{
+    builder->other->parallel.amount = 2;
+    add_reboot(builder, OTHER, B, 60, 70);
+    struct run *run = add_reboot(builder, JOB, A, 61, 70);
+    run->rebooted_ms = is_broken ? run->rebooted_ms : NEVER;
+    add_reboot(builder, OTHER, A, 61, 70);
+}
+
 static void reboot_precedes_consent(struct builder *builder, bool is_broken)
 {
     add_reboot(builder, JOB, A, 60, 70)->reboot_granted_ms += is_broken ? SECOND_MS : 0;
@@ -1433,6 +1443,7 @@ static const struct test_case cases[] = {
     CASE(check_precedes_boot, "2.success-before-verified", "rebooted"),
     CASE(lock_ends_during_reboot, "2.too-many-turns", "rebooted"),
     CASE(two_jobs_reboot, "2.too-many-reboots", "rolling"),
+    CASE(job_shares_reboot, "2.too-many-reboots", "rolling"),
     CASE(reboot_precedes_consent, "2.reboot-without-consent", "rolling"),
     CASE(reboot_cuts_run_short, "2.reboot-during-run", "rolling"),
     CASE(another_node_is_down, "2.reboot-costs-majority", "node-down"),
