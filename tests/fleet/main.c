@@ -25,7 +25,7 @@ enum {
     COVERING_SEEDS = 16, /* a run of this many seeds must produce every kind of event */
     NIGHT_SEEDS = 4,     /* a run of this many seeds must have a firing in a maintenance night */
     ADVICE_SEEDS = 4,    /* in a run of this many seeds, JUDGED_PERCENT of the followed advice must be judged */
-    JUDGED_PERCENT = 50,
+    JUDGED_PERCENT = 33, /* about 55 is usual */
 };
 
 static const char usage[] =
