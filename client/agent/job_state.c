@@ -487,11 +487,10 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }
-    /* A window ends by default at the next firing. If this firing stems from an earlier cron expression, its real
-     * successor is unknown, so keep its window open for at least FIRING_ON_TIME_MS from the present. */
+    /* A window ends by default at the next firing. If this firing stems from an earlier cron expression, only the
+     * service knows its successor, so the firing waits until the service closes it. */
     bool is_planned = timetable_fires_at(&job->timetable, planned_s);
-    struct pending pending = pending_planned(
-        job_state, planned_s, is_planned ? 0 : (plan_ms(job_state, now) + FIRING_ON_TIME_MS) / SECOND_MS);
+    struct pending pending = pending_planned(job_state, planned_s, is_planned ? 0 : planned_s + YEAR_S);
     struct pending *known = job_state_find(job_state, pending.firing.name);
     if (known != NULL) {
         known->is_catch_up = false;

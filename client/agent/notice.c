@@ -86,10 +86,11 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
               notice->holder[0] != 0 ? notice->holder : NULL, "count",
               notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, "hint",
               strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : NULL, NULL);
-    /* Cancel a trigger that the service has closed, since only the service knows when the time for starting it runs
-     * out. For a firing of the timetable, the agent computes that time itself. */
+    /* Only the service knows when the time runs out for a trigger, or for a firing of an earlier cron expression. For a
+     * firing of its present timetable, the agent computes that time itself. */
     struct pending *pending = job_state_find(job_state, notice->occurrence);
-    if (pending != NULL && pending->is_trigger) {
+    if (pending != NULL &&
+        (pending->is_trigger || !timetable_fires_at(&job_state->job->timetable, pending->planned_at_s))) {
         pending_cancel(pending, "the service closed it");
     }
 }

@@ -96,9 +96,9 @@ static bool needs_remaining_turns(const struct job_status *job)
     return round_is_unfinished(job) && !turn_may_be_dropped(job);
 }
 
-/* A firing that is still open cannot be rerun. A host's turn in a rolling job and a failed trigger are not rerun either,
- * unless they were themselves reruns. Nor is a firing that was missed for a parent, since its rerun would wait for the
- * parent's firing of that time. */
+/* A firing that is still open cannot be rerun. A host's turn in a rolling job and a failed trigger are not rerun
+ * either, unless they were themselves reruns. Nor is a firing that was missed for a parent, since its rerun would wait
+ * for the parent's firing of that time. */
 int64_t job_firing_to_rerun_s(const struct job_status *job)
 {
     const struct job_firing *problem = &job->history.problem;
@@ -427,7 +427,7 @@ static bool script_has_to_run(const struct job_status *job)
     return job_awaits_script(job) || (may_have_run && job->has_timetable && !job->has_agent);
 }
 
-/* Advises a trigger for the job's script to take. It is not a rerun, because a script normally doesn't request reruns. */
+/* Advises a trigger for the job's script to take. It is no rerun, since a script normally doesn't request reruns. */
 static void advise_for_script(struct advice *advice, const struct job_status *job)
 {
     advice_set(advice, action_on_culprit(ADVISE_TRIGGER, job));

@@ -420,3 +420,38 @@ SCENARIO(hosts_with_an_expired_token_come_back_and_run_the_waiting_firing_once)
     expect_int(execution_count("work"), 3);
     baton_ok("status");
 }
+
+/* Host `a` is off at 04:00, and returns with a new cron expression while its group is busy. Status shows the history,
+ * because the turn of 04:00 is open until 06:00. */
+static json_int_t return_with_new_cron(void)
+{
+    static const char yaml[] = "jobs: [{job: trim, cron: '%s', hosts: each, group: db, on_error: continue, shell: work 1s}]";
+    struct agent *agent = agent_start("a", format(yaml, "0 3,4,6 * * *"));
+    machine_power_off(host("a"));
+    json_int_t token = peer_acquire("scrub", "'constraints': {'group': 'db'}");
+    advance_to("04:30");
+    agent_edit(agent, format(yaml, "10 4 * * *"));
+    machine_power_on(host("a"));
+    agent_launch(agent);
+    advance_to("04:50");
+    expect_json(http("GET /status/trim"), "{'next_commands': ['baton history trim@a']}");
+    return token;
+}
+
+SCENARIO(a_host_waits_for_its_open_turn_of_an_earlier_cron_expression)
+{
+    peer_release("scrub", return_with_new_cron(), "succeeded");
+    advance_to("04:52");
+    expect_firing("trim@a", "04:00", "{'state': 'succeeded'}");
+    baton_ok("status");
+}
+
+SCENARIO(a_turn_of_an_earlier_cron_expression_is_given_up_once_it_is_missed)
+{
+    json_int_t token = return_with_new_cron();
+    advance_to("06:01");
+    peer_release("scrub", token, "succeeded");
+    advance_to("06:05");
+    expect_no_runs();
+    expect_json(http("GET /status/trim"), "{'next_commands': ['baton trigger trim --remaining']}");
+}
