@@ -7,6 +7,8 @@ baton_room(problems
         job.c
         job_advice.c
         job_cause.c
+        job_host_rules.c
+        job_run_rules.c
         members.c
         merge.c
         node.c

@@ -1,7 +1,7 @@
 /* hold: a pause of a job or a drain of a host that keeps a job from running again, and so from ending its problem.
  *
  * Somebody has set a hold on purpose, so the commands that `baton status` advises (advice.h) normally neither end nor
- * override it. The rules in job_advice.c choose those commands, and hold_restrict_advice then adapts them to the
+ * override it. The rules in job_rules.h choose those commands, and hold_restrict_advice then adapts them to the
  * hold. */
 #ifndef BATON_PROBLEMS_HOLD_H
 #define BATON_PROBLEMS_HOLD_H

@@ -18,13 +18,16 @@ void job_add_notes(const struct job_status *job, struct problem_list *list);
  * result. */
 struct advice job_advice(const struct job_status *job);
 struct hold job_find_hold(const struct job_status *job);
-/* The instant of the firing that `trigger --firing` would repeat to end the problem; 0: the job needs a new firing. */
-int64_t job_firing_to_rerun_s(const struct job_status *job);
 
 /* For tests. job_advice_rule returns the name of the rule that applies to the job, or NULL if none does.
  * job_advice_rule_at returns the name of the rule at `position` in the table of rules, or NULL past its end. */
 const char *job_advice_rule(const struct job_status *job);
 const char *job_advice_rule_at(size_t position);
+
+/* ---- job_run_rules.c ---- */
+
+/* The instant of the firing that `trigger --firing` would repeat to end the problem; 0: the job needs a new firing. */
+int64_t job_firing_to_rerun_s(const struct job_status *job);
 
 /* ---- job_cause.c ---- */
 

@@ -1,6 +1,6 @@
 /* trigger_filter: keeps "Next:" from advising a trigger that could run a job twice, or that would be of no use.
  *
- * The rules in job_advice.c advise a trigger wherever another run would end the problem. This filter then decides, for
+ * The rules in job_rules.h advise a trigger wherever another run would end the problem. This filter then decides, for
  * all of them, whether the operator has to wait or look first. */
 #ifndef BATON_PROBLEMS_TRIGGER_FILTER_H
 #define BATON_PROBLEMS_TRIGGER_FILTER_H

@@ -425,7 +425,8 @@ SCENARIO(hosts_with_an_expired_token_come_back_and_run_the_waiting_firing_once)
  * because the turn of 04:00 is open until 06:00. */
 static json_int_t return_with_new_cron(void)
 {
-    static const char yaml[] = "jobs: [{job: trim, cron: '%s', hosts: each, group: db, on_error: continue, shell: work 1s}]";
+    static const char yaml[] =
+        "jobs: [{job: trim, cron: '%s', hosts: each, group: db, on_error: continue, shell: work 1s}]";
     struct agent *agent = agent_start("a", format(yaml, "0 3,4,6 * * *"));
     machine_power_off(host("a"));
     json_int_t token = peer_acquire("scrub", "'constraints': {'group': 'db'}");
@@ -454,4 +455,26 @@ SCENARIO(a_turn_of_an_earlier_cron_expression_is_given_up_once_it_is_missed)
     advance_to("06:05");
     expect_no_runs();
     expect_json(http("GET /status/trim"), "{'next_commands': ['baton trigger trim --remaining']}");
+}
+
+/* The host is off at 03:00. Its turn of 04:00 waits through another host's reboot until the next turn replaces it. That
+ * miss is no problem, so status keeps reporting the first one, although the host has long been asking again. */
+SCENARIO(an_old_miss_shows_the_history_as_long_as_a_newer_turn_waits)
+{
+    struct agent *agent =
+        agent_start("a", "jobs: [{job: trim, cron: '0 * * * *', hosts: each, group: db, shell: work 1s}]");
+    machine_power_off(host("a"));
+    json_int_t token = peer_acquire("scrub@peer", "'constraints': {'job': 'scrub', 'group': 'db'}");
+    advance_to("04:01");
+    machine_power_on(host("a"));
+    agent_launch(agent);
+    advance_to("04:40");
+    http("POST /locks/scrub@peer/renew {'token': %lld, 'phase': 'rebooting'}", (long long)token);
+    advance_to("05:01");
+    expect_json(http("GET /status/trim"),
+                "{'cause': {'code': 'nobody_asked'}, 'next_commands': ['baton history trim@a']}");
+    peer_release("scrub@peer", token, "succeeded");
+    advance_to("05:03");
+    expect_int(execution_count("work"), 1);
+    baton_ok("status");
 }
