@@ -478,3 +478,19 @@ SCENARIO(an_old_miss_shows_the_history_as_long_as_a_newer_turn_waits)
     expect_int(execution_count("work"), 1);
     baton_ok("status");
 }
+
+SCENARIO(a_longer_window_does_not_start_a_missed_turn_beside_its_trigger)
+{
+    static const char yaml[] = "jobs: [{job: trim, " NIGHTLY ", hosts: each, group: db, window: %s, shell: work 1s}]";
+    struct agent *agent = agent_start("a", format(yaml, "30m"));
+    json_int_t token = peer_acquire("scrub", "'constraints': {'group': 'db'}");
+    advance_to("03:02");
+    agent_reload(agent, format(yaml, "2h"));
+    advance_to("03:35");
+    expect_json(http("GET /status/trim"), "{'next_commands': ['baton trigger trim --remaining']}");
+    baton_ok("trigger trim --remaining");
+    peer_release("scrub", token, "succeeded");
+    advance_to("03:40");
+    expect_int(execution_count("work"), 1);
+    baton_ok("status");
+}
