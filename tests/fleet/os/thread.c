@@ -64,8 +64,9 @@ static size_t globals_bytes(void)
     return (size_t)((uintptr_t)__stop_process_data - (uintptr_t)__start_process_data);
 }
 
-/* This avoids memcpy, because AddressSanitizer would report the red zones between the variables. UBSan is off too: the
- * copy runs at each switch between processes, and checking each word would dominate the run time. */
+#if defined(__SANITIZE_ADDRESS__)
+/* With memcpy, AddressSanitizer would report the red zones between the variables. UBSan is off too: the copy runs at
+ * each switch between processes, and checking each word would dominate the run time. */
 __attribute__((no_sanitize("address", "undefined"))) static void globals_copy(volatile uint64_t *to,
                                                                               const uint64_t *from)
 {
@@ -73,6 +74,12 @@ __attribute__((no_sanitize("address", "undefined"))) static void globals_copy(vo
         to[i] = from[i];
     }
 }
+#else
+static void globals_copy(void *to, const void *from)
+{
+    memcpy(to, from, globals_bytes());
+}
+#endif
 
 /* Finds the program's thread-local storage. dl_iterate_phdr visits the main program first, so this stops after one
  * object. */
